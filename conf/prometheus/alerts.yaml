@@ -134,6 +134,14 @@ groups:
           summary: "{{ $labels.instance }}: the coordinator cannot be read"
           description: "Nobody asks the gate through it; VMs run on. Another coordinator may serve the same cells."
 
+      - alert: QuorumfenceCertificateEnds
+        expr: quorumfence_certificate_remaining_seconds < 30 * 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: the coordinator's certificate ends in {{ $value | humanizeDuration }}"
+          description: "From then on no agent answers it, and nothing fails over. Give it a new one and restart it."
+
       - alert: QuorumfenceAgentUnreachable
         expr: quorumfence_agent_reachable == 0
         for: 30s

@@ -13,6 +13,8 @@ import io.vertx.ext.web.client.HttpResponse;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -242,12 +244,23 @@ final class Answers {
     }
 
     private static String tlsTrouble(Throwable cause) {
+        if (find(cause, CertificateExpiredException.class) != null) {
+            return "the certificate or its authority has ended";
+        }
+        if (find(cause, CertificateNotYetValidException.class) != null) {
+            return "the certificate is not valid yet, by this machine's clock";
+        }
         CertificateException certificate = find(cause, CertificateException.class);
         String text = certificate == null ? "" : String.valueOf(certificate.getMessage());
         if (text.startsWith("No subject alternative") || text.startsWith("No name matching")) {
             return "the certificate does not name this host";
         }
-        return certificate == null ? "the handshake failed" : "the certificate is not of this cell's authority";
+        if (certificate != null) {
+            return "the certificate is not of this cell's authority";
+        }
+        SSLException refused = find(cause, SSLException.class);
+        boolean ours = refused != null && String.valueOf(refused.getMessage()).contains("certificate");
+        return ours ? "it does not take this machine's certificate" : "the handshake failed";
     }
 
     private static <T extends Throwable> @Nullable T find(Throwable cause, Class<T> type) {

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.app;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
@@ -7,6 +8,7 @@ import io.quorumfence.coordinator.api.ApiDocument;
 import io.quorumfence.coordinator.api.GateApi;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.Spans;
+import io.quorumfence.coordinator.config.TlsCheck;
 import io.quorumfence.coordinator.core.GatePolicy;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.StartRequest;
@@ -26,6 +28,8 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.micrometer.MicrometerMetricsFactory;
 import io.vertx.micrometer.MicrometerMetricsOptions;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,6 +63,13 @@ public final class Coordinator implements AutoCloseable {
                 .with(new VertxOptions().setMetricsOptions(new MicrometerMetricsOptions().setEnabled(true)))
                 .withMetrics(new MicrometerMetricsFactory(registry))
                 .build();
+        // What it began with: a new file counts from the next start.
+        Instant end = TlsCheck.certificate(config.tls()).end();
+        Gauge.builder(
+                        "quorumfence_certificate_remaining_seconds",
+                        () -> Duration.between(Instant.now(), end).toSeconds())
+                .description("Until the coordinator's certificate or its authority ends, and no agent answers")
+                .register(registry);
     }
 
     /**

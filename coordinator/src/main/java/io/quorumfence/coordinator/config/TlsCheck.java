@@ -1,16 +1,14 @@
 package io.quorumfence.coordinator.config;
 
 import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.wire.CellCertificate;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,14 +17,15 @@ import org.slf4j.LoggerFactory;
  * wrong by the calendar only is a warning: a clock that is behind after a loss of power comes right, and nobody would
  * start again a coordinator that has refused its configuration.
  */
-final class TlsCheck {
+public final class TlsCheck {
     private static final Logger LOG = LoggerFactory.getLogger(TlsCheck.class);
 
     private TlsCheck() {}
 
     static void of(TlsFiles files) {
-        certificate("security.tls.ca", files.ca());
-        certificate("security.tls.certificate", files.certificate());
+        CellCertificate member = certificate(files);
+        judge("security.tls.ca", files.ca(), member.authority());
+        judge("security.tls.certificate", files.certificate(), member.own());
         try {
             String key = Files.readString(files.key(), StandardCharsets.US_ASCII);
             if (!key.contains("-----BEGIN PRIVATE KEY-----")) {
@@ -37,21 +36,26 @@ final class TlsCheck {
         }
     }
 
-    private static void warn(String key, Path path, String why) {
-        LOG.warn("{}: the certificate in {} {}; until then no agent answers", key, path, why);
+    /**
+     * Who the coordinator is to its agents.
+     *
+     * @throws ConfigFault when a file holds no certificate
+     */
+    public static CellCertificate certificate(TlsFiles files) {
+        return CellCertificate.of(
+                read("security.tls.certificate", files.certificate()), read("security.tls.ca", files.ca()));
     }
 
-    private static void certificate(String key, Path path) {
-        try (InputStream in = Files.newInputStream(path)) {
-            X509Certificate found =
-                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-            found.checkValidity();
-        } catch (CertificateExpiredException e) {
-            warn(key, path, "has expired; give the coordinator a new one");
-        } catch (CertificateNotYetValidException e) {
-            warn(key, path, "is not valid yet; look at this host's clock");
+    private static List<X509Certificate> read(String key, Path path) {
+        try {
+            return CellCertificate.read(Files.readAllBytes(path));
         } catch (CertificateException | IOException e) {
             throw new ConfigFault(key + ": " + path + " holds no certificate in PEM form");
         }
+    }
+
+    private static void judge(String key, Path path, X509Certificate certificate) {
+        CellCertificate.trouble(certificate, "the coordinator", "no agent answers")
+                .ifPresent(what -> LOG.warn("{}: the certificate in {} {}", key, path, what));
     }
 }

@@ -24,6 +24,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -133,6 +135,22 @@ class HttpAgentCallsTest {
         assertThat(on(() -> calls.status(cell.address("h1"))))
                 .isInstanceOfSatisfying(
                         Silent.class, silent -> assertThat(silent.why()).startsWith("TLS: "));
+    }
+
+    @Test
+    void whoseCertificateHasEndedIsSaid() {
+        Instant past = Instant.now().minus(2, ChronoUnit.DAYS);
+        authority.files("h3", past);
+        try (FakeCell old = FakeCell.start(VERTX, authority, "h3")) {
+            AgentCalls calls = calls(authority.files("coordinator"));
+            assertThat(why(calls, old.address("h3"))).isEqualTo("TLS: the certificate or its authority has ended");
+        }
+        assertThat(why(calls(authority.files("coordinator2", past)), cell.address("h1")))
+                .isEqualTo("TLS: it does not take this machine's certificate");
+    }
+
+    private String why(AgentCalls calls, AgentAddress agent) {
+        return ((Silent) on(() -> calls.status(agent))).why();
     }
 
     @Test

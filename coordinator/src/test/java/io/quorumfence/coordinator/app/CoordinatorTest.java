@@ -350,7 +350,8 @@ class CoordinatorTest {
         assertThat(rig.get("/metrics").body())
                 .contains("quorumfence_gate_decisions_total{reason=\"host-says\",verdict=\"ALLOW\"} 1.0")
                 .contains("quorumfence_agent_reachable{cell=\"lab1\",host=\"h1\"} 1.0")
-                .contains("quorumfence_gate_requests_open 0.0");
+                .contains("quorumfence_gate_requests_open 0.0")
+                .containsPattern("quorumfence_certificate_remaining_seconds 3[56]\\d\\d\\.0");
     }
 
     @Test

@@ -46,11 +46,7 @@ class ConfirmDeadTest {
 
     private void h1IsSuspected() {
         rig.cell.powerLoss("h1");
-        Waits.until(
-                "h1 is suspected",
-                () -> new JsonObject(rig.get("/v1/hosts/h1").body())
-                        .getString("state")
-                        .equals("suspected"));
+        Waits.until("both others suspect h1", () -> suspects("h2") && suspects("h3"));
     }
 
     private List<JsonObject> words() {

@@ -51,7 +51,7 @@ public final class TestAuthority {
             directory = Files.createTempDirectory(parent, "authority");
             keys = keyPair();
             file = directory.resolve("ca.pem");
-            write(file, certificate(ISSUER, null, keys, true));
+            write(file, certificate(ISSUER, null, keys, madeAt));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (GeneralSecurityException | OperatorCreationException e) {
@@ -61,12 +61,17 @@ public final class TestAuthority {
 
     /** Files of somebody whose common name and DNS name are this. */
     public TlsFiles files(String name) {
+        return files(name, madeAt);
+    }
+
+    /** The same, from a time of its own on; later calls return these files. */
+    public TlsFiles files(String name, Instant since) {
         Path certificate = directory.resolve(name + ".pem");
         Path key = directory.resolve(name + ".key");
         if (!Files.exists(certificate)) {
             try {
                 KeyPair own = keyPair();
-                write(certificate, certificate(new X500Principal("CN=" + name), name, own, false));
+                write(certificate, certificate(new X500Principal("CN=" + name), name, own, since));
                 write(key, new JcaPKCS8Generator(own.getPrivate(), null));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -77,16 +82,16 @@ public final class TestAuthority {
         return new TlsFiles(file, certificate, key);
     }
 
-    private X509Certificate certificate(X500Principal subject, @Nullable String dnsName, KeyPair own, boolean authority)
+    private X509Certificate certificate(X500Principal subject, @Nullable String dnsName, KeyPair own, Instant since)
             throws IOException, GeneralSecurityException, OperatorCreationException {
         JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 ISSUER,
                 BigInteger.valueOf(serials.getAndIncrement()),
-                Date.from(madeAt.minus(1, ChronoUnit.HOURS)),
-                Date.from(madeAt.plus(1, ChronoUnit.HOURS)),
+                Date.from(since.minus(1, ChronoUnit.HOURS)),
+                Date.from(since.plus(1, ChronoUnit.HOURS)),
                 subject,
                 own.getPublic());
-        builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
+        builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(dnsName == null));
         if (dnsName != null) {
             builder.addExtension(
                     Extension.subjectAlternativeName,

@@ -1,26 +1,20 @@
 package io.quorumfence.agent.app;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.wire.CellCertificate;
 import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Looks at the key files before anything uses them, so that a wrong one is one line at start and not a host that nobody
@@ -28,8 +22,7 @@ import java.util.Optional;
  */
 final class Secrets {
     private static final int DNS = 2;
-    private static final Duration NOTICE = Duration.ofDays(30);
-    private static final String DEAF = " peers and coordinators cannot ask it anything";
+    private static final String DEAF = "peers and coordinators cannot ask it anything";
 
     private Secrets() {}
 
@@ -68,8 +61,12 @@ final class Secrets {
     static List<String> check(AgentConfig.Security security, HostId host) {
         List<String> warnings = new ArrayList<>();
         macKeys(security);
-        certificate("security.tls.ca", security.tlsCa(), warnings);
-        List<String> names = names(certificate("security.tls.certificate", security.tlsCertificate(), warnings));
+        List<X509Certificate> authorities = certificates("security.tls.ca", security.tlsCa());
+        CellCertificate member =
+                CellCertificate.of(certificates("security.tls.certificate", security.tlsCertificate()), authorities);
+        warn("security.tls.ca", security.tlsCa(), member.authority(), warnings);
+        warn("security.tls.certificate", security.tlsCertificate(), member.own(), warnings);
+        List<String> names = names(member.own());
         if (names.stream().noneMatch(host.value()::equalsIgnoreCase)) {
             throw new StartException("security.tls.certificate: " + security.tlsCertificate() + " is for " + names
                     + ", not for this host, which is '" + host + "'; its DNS name must be the host id");
@@ -89,30 +86,18 @@ final class Secrets {
         }
     }
 
-    private static X509Certificate certificate(String key, Path file, List<String> warnings) {
-        try (InputStream in = Files.newInputStream(file)) {
-            X509Certificate found =
-                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-            whatAils(found).ifPresent(what -> warnings.add(key + ": the certificate in " + file + " " + what));
-            return found;
+    private static void warn(String key, Path file, X509Certificate certificate, List<String> warnings) {
+        CellCertificate.trouble(certificate, "this host", DEAF)
+                .ifPresent(what -> warnings.add(key + ": the certificate in " + file + " " + what));
+    }
+
+    private static List<X509Certificate> certificates(String key, Path file) {
+        try {
+            return CellCertificate.read(Files.readAllBytes(file));
         } catch (CertificateException e) {
             throw new StartException(key + ": " + file + " holds no certificate in PEM form");
         } catch (IOException e) {
             throw unreadable(key, file, e);
-        }
-    }
-
-    private static Optional<String> whatAils(X509Certificate certificate) {
-        Instant end = certificate.getNotAfter().toInstant();
-        try {
-            certificate.checkValidity();
-            return Instant.now().isBefore(end.minus(NOTICE))
-                    ? Optional.empty()
-                    : Optional.of("ends at " + end + "; from then on" + DEAF + ". Give this host a new one");
-        } catch (CertificateExpiredException e) {
-            return Optional.of("ended at " + end + "; until this host has a new one" + DEAF);
-        } catch (CertificateNotYetValidException e) {
-            return Optional.of("is not valid yet, so look at this host's clock; until then" + DEAF);
         }
     }
 

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -61,6 +62,24 @@ class KeysCommandTest {
                 .contains("security.tls.ca: ", "security.tls.certificate: ", "ends at 20");
         Files.delete(of("kvm1", "tls/host.key"));
         assertThat(CertificateWatch.trouble(security(), new HostId("kvm1"))).contains("host.key is not there");
+    }
+
+    /** The new one is trusted, and this host's certificate still hangs on the old one. */
+    @Test
+    void anAuthorityThatEndsSoonIsToldBesideItsSuccessor() throws IOException {
+        keys("--days", "29", "kvm2");
+        keys("kvm1");
+        assertThat(CertificateWatch.trouble(security(), new HostId("kvm1"))).contains("security.tls.ca: ");
+        Path old = Files.move(directory.resolve("keys"), directory.resolve("old"));
+        keys("kvm1");
+        String both = Files.readString(of("kvm1", "tls/ca.pem")) + Files.readString(old.resolve("kvm1/tls/ca.pem"));
+
+        Files.writeString(of("kvm1", "tls/ca.pem"), both);
+        assertThat(CertificateWatch.trouble(security(), new HostId("kvm1"))).isEmpty();
+        Files.copy(old.resolve("kvm1/tls/host.pem"), of("kvm1", "tls/host.pem"), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(CertificateWatch.trouble(security(), new HostId("kvm1")))
+                .startsWith("security.tls.ca: ")
+                .contains("ends at 20");
     }
 
     private AgentConfig.Security security() {
