@@ -4,7 +4,8 @@
    the proof by time needs of the network: among those who will not acknowledge S any more is one who did, or was seen
    to end, since S last renewed. Time, the storage plane and the register are in the other specifications.
 
-   A host that joins, joins behind an open claim: the record that it enters tells it of the claim. *)
+   A host that joins, joins behind an open claim: the record that it enters tells it of the claim. One whose life is
+   proven over by its own promise stays counted and is as good as promised (decision 0196). *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS Others,    \* all that may ever be in the cell beside S
@@ -21,15 +22,17 @@ VARIABLES
     up, joined, \* hosts with power; those whose present life is in the record
     claim,    \* "none", "CLAIMED", "PROVEN" by time
     bound,    \* hosts that know they must not acknowledge S
-    promised  \* whose promises the claimer holds
+    promised, \* whose promises the claimer holds
+    ended     \* record: whose newest life is proven over by its own promise, its kernel perhaps not
 
 suspect == <<known, acks>>
 evidence == <<since, shown>>
 machines == <<up, joined>>
-claimVars == <<claim, bound, promised>>
+claimVars == <<claim, bound, promised, ended>>
 vars == <<counts, suspect, evidence, machines, claimVars>>
 
 Off(rule) == rule \in Removed
+Suspect == "suspect"
 Epochs == 1..Len(counts)
 Counted == counts[Len(counts)]
 Open == claim # "PROVEN"
@@ -39,11 +42,11 @@ Majority(hosts, epoch) == 2 * (Cardinality(hosts \cap counts[epoch]) + 1) > Card
 
 (* Who is out of the counts acknowledges nobody, until it joins again. *)
 Gone(epoch) == UNION {Others \ counts[e] : e \in IF Off("GoneUntilItJoins") THEN 1..epoch ELSE {epoch}}
-Silent(epoch) == promised \cup Gone(epoch)
+Silent(epoch) == promised \cup Gone(epoch) \cup ended
 
 Init == /\ counts = <<First>> /\ known = 1 /\ acks = {} /\ since = First
         /\ shown = [o \in Others |-> 0] /\ up = First /\ joined = First
-        /\ claim = "none" /\ bound = {} /\ promised = {}
+        /\ claim = "none" /\ bound = {} /\ promised = {} /\ ended = {}
 
 ---------------------------------------------------------------------------
 (* S. A round counts from its sending, by the record that S has when the last acknowledgement arrives. *)
@@ -72,7 +75,11 @@ AgentStarted == /\ acks' = {} /\ known' = (IF Off("RecordSurvives") THEN 1 ELSE 
 (* The other hosts. *)
 PowerLost(o) == /\ o \in up /\ up' = up \ {o} /\ joined' = joined \ {o} /\ bound' = bound \ {o}
                 /\ shown' = [shown EXCEPT ![o] = IF o \in promised THEN @ ELSE 0]
-                /\ UNCHANGED <<counts, suspect, since, claim, promised>>
+                /\ UNCHANGED <<counts, suspect, since, claim, promised, ended>>
+
+(* It latches, and acknowledges nobody until a later life of it joins. *)
+LeaseLost(o) == /\ o \in joined /\ joined' = joined \ {o}
+                /\ UNCHANGED <<counts, suspect, evidence, up, claimVars>>
 
 HostBoots(o) == /\ o \notin up /\ up' = up \cup {o}
                 /\ UNCHANGED <<counts, suspect, evidence, joined, claimVars>>
@@ -83,16 +90,22 @@ HostJoined(o) ==
     /\ o \in up \ joined /\ joined' = joined \cup {o}
     /\ IF o \in Counted THEN Open /\ counts' = counts ELSE Room /\ counts' = Append(counts, Counted \cup {o})
     /\ bound' = (IF claim = "none" \/ Off("JoinsBehindClaim") THEN bound ELSE bound \cup {o})
+    /\ ended' = (IF Off("EndedUntilItJoins") THEN ended ELSE ended \ {o})
     /\ UNCHANGED <<suspect, evidence, up, claim, promised>>
 
 (* Proven HOST_GONE, or taken out of the cell with its life over. *)
-HostLeft(o) == /\ Room /\ o \in Counted \ joined /\ counts' = Append(counts, Counted \ {o})
-               /\ UNCHANGED <<suspect, evidence, machines, claimVars>>
+HostLeft(o) == /\ Room /\ o \in Counted \ joined /\ counts' = Append(counts, Counted \ {o}) /\ ended' = ended \ {o}
+               /\ UNCHANGED <<suspect, evidence, machines, claim, bound, promised>>
+
+(* By time, or by its own word. What a shell says ends VMs and no life (H1a). *)
+OtherProven(o) == /\ Open /\ o \in Counted \ ended /\ (o \notin joined \/ Off("OnlyEndedLives"))
+                  /\ ended' = ended \cup {o}
+                  /\ UNCHANGED <<counts, suspect, evidence, machines, claim, bound, promised>>
 
 ---------------------------------------------------------------------------
 (* The claimer. *)
 Promise(o) == /\ o \in joined /\ bound' = bound \cup {o} /\ promised' = promised \cup {o}
-              /\ UNCHANGED <<counts, suspect, evidence, machines>>
+              /\ UNCHANGED <<counts, suspect, evidence, machines, ended>>
 
 ClaimDecided(o) == claim = "none" /\ claim' = "CLAIMED" /\ Promise(o)
 
@@ -106,14 +119,17 @@ BlockedBy(silent, epoch) ==
         ~Majority(Others \ silent, e)
 Blocked(epoch) == BlockedBy(Silent(epoch), epoch)
 
-AbsenceProven ==
+SuspectProven ==
     /\ claim = "CLAIMED" /\ claim' = "PROVEN"
     /\ \E epoch \in (IF Off("ProofOfItsEpoch") THEN Epochs ELSE {Len(counts)}) : Blocked(epoch)
-    /\ UNCHANGED <<counts, suspect, evidence, machines, bound, promised>>
+    /\ UNCHANGED <<counts, suspect, evidence, machines, bound, promised, ended>>
 
-Next == \/ SendAckRequest \/ BallotsRead \/ AgentStarted \/ AbsenceProven
+AbsenceProven(h) == IF h = Suspect THEN SuspectProven ELSE OtherProven(h)
+
+Next == \/ SendAckRequest \/ BallotsRead \/ AgentStarted
+        \/ \E h \in Others \cup {Suspect} : AbsenceProven(h)
         \/ \E o \in Others : \/ AckArrived(o) \/ AckRequestArrived(o) \/ PowerLost(o) \/ HostBoots(o) \/ HostJoined(o)
-                             \/ HostLeft(o) \/ ClaimDecided(o) \/ PromiseReceived(o)
+                             \/ LeaseLost(o) \/ HostLeft(o) \/ ClaimDecided(o) \/ PromiseReceived(o)
 
 Spec == Init /\ [][Next]_vars
 Same == Permutations(First) \cup Permutations(Others \ First)

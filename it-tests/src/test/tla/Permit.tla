@@ -183,6 +183,16 @@ HostSaid(h) ==
     /\ barrier' = [barrier EXCEPT ![h] = TRUE]
     /\ UNCHANGED <<up, boot, runs, hook, arm, record, flying, shell, stale>>
 
+(* Decision 0202: a host that is shut down without a VM latches and says so in the record, with no claim before it. *)
+GoingDown(h) ==
+    /\ "down" \in Rungs /\ Len(claims) < MaxClaims /\ Member(h) /\ ~Claimed(h, boot[h])
+    /\ Off("DownIsEmpty") \/ (~runs[h] /\ ~\E p \in Permits : /\ permits[p].stage = "REDEEMED" /\ permits[p].on = h
+                                                             /\ permits[p].life = boot[h])
+    /\ claims' = Append(claims, [suspect |-> h, life |-> boot[h], claimer |-> h, claimerLife |-> boot[h],
+                                 stage |-> "PROVEN", level |-> "VMS_GONE"])
+    /\ barrier' = [barrier EXCEPT ![h] = TRUE]
+    /\ UNCHANGED <<up, boot, runs, hook, arm, joined, gone, permits, flight>>
+
 Free(h) == /\ joined[h] > 0 /\ ~gone[h] /\ ~Claimed(h, joined[h]) /\ h \notin Steady
            /\ (Off("BootBarrier") \/ ~Barred(h))
 
@@ -266,7 +276,7 @@ VmsListed(h) ==
     /\ UNCHANGED <<machine, joined, gone, claims, flight>>
 
 Next ==
-    \/ \E h \in Hosts : \/ PowerLost(h) \/ HostBoots(h) \/ HostJoined(h) \/ ArmedChanged(h) \/ HostSaid(h)
+    \/ \E h \in Hosts : \/ PowerLost(h) \/ HostBoots(h) \/ HostJoined(h) \/ ArmedChanged(h) \/ HostSaid(h) \/ GoingDown(h)
                         \/ GrantAsked(h) \/ ArrivalAsked(h) \/ VmStarted(h) \/ VmStopped(h) \/ VmsListed(h)
                         \/ \E s \in Hosts : ClaimDecided(h, s) \/ VmMoved(s, h)
                         \/ \E k \in Claims : ClaimTakenOver(h, k)
@@ -288,6 +298,7 @@ OneClaim == \A j, k \in Claims :
 NoStaleKill == ~stale
 (* Two that suspect each other cannot both be fenced. *)
 NoMutualFence == \A j, k \in Claims :
-    ~(/\ Standing(j) /\ Standing(k) /\ claims[j].suspect = claims[k].claimer /\ claims[j].life = claims[k].claimerLife
+    ~(/\ j # k /\ Standing(j) /\ Standing(k)
+      /\ claims[j].suspect = claims[k].claimer /\ claims[j].life = claims[k].claimerLife
       /\ claims[k].suspect = claims[j].claimer /\ claims[k].life = claims[j].claimerLife)
 =============================================================================

@@ -23,6 +23,7 @@ final class LeaseMutants {
                 acknowledgesBeforeItsJoin(),
                 listFromBeforeTheLatch(),
                 startsUnarmed(),
+                armsAfterItIsKnown(),
                 disarmsBeforeItIsKnown(),
                 latchedCountsAsSeen(),
                 expiredLifeGoesOn(),
@@ -156,6 +157,15 @@ final class LeaseMutants {
                         "return ofOwn || hasRedeemed(s) ||",
                         "return !s.vms.isEmpty() || s.vmsInFlight || unknown ||")
                 .within(300);
+    }
+
+    private static Mutant armsAfterItIsKnown() {
+        return Mutant.of("arms-after-it-is-known", "4")
+                .core(
+                        "Rounds.java",
+                        "s.arming.bounded() ? endNs",
+                        "s.arming.bounded() && s.arming.state != Arming.State.ARMING ? endNs")
+                .shownBy("H4");
     }
 
     private static Mutant disarmsBeforeItIsKnown() {

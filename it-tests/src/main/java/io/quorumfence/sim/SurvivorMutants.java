@@ -42,7 +42,8 @@ final class SurvivorMutants {
                 fewEpochsInALargeCell(),
                 showsACountItMayForget(),
                 onceAliveAlwaysAlive(),
-                theOldestTermsHold());
+                theOldestTermsHold(),
+                anyArmedTermsHold());
     }
 
     private static Mutant awaitedWithoutStorages() {
@@ -132,5 +133,14 @@ final class SurvivorMutants {
                         "newest.terms.withSpansOf(older.terms)",
                         "newest.terms.withArmed(newest.terms.armed() && older.terms.armed())")
                 .shownBy("OLDTERMS");
+    }
+
+    private static Mutant anyArmedTermsHold() {
+        return Mutant.of("any-armed-terms-hold", "0197")
+                .shared(
+                        "model/ShownTerms.java",
+                        "newest.terms.withSpansOf(older.terms)",
+                        "newest.terms.withArmed(newest.terms.armed() || older.terms.armed())")
+                .shownBy("WEAKER");
     }
 }

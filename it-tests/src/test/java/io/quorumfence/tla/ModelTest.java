@@ -39,7 +39,9 @@ class ModelTest {
                 "LeaseRestart",
                 "PermitMoves",
                 "PermitThreeHosts",
-                "CountsFourHosts"
+                "PermitShutdown",
+                "CountsFourHosts",
+                "TermsThreeStorages"
             })
     @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
     void holdsInTheLargerConfiguration(String configuration) throws Exception {
@@ -100,7 +102,16 @@ class ModelTest {
                 arguments("CountsThreeHosts", Set.of("ProofOfItsEpoch"), "RenewedBeforeLastSeen"),
                 arguments("CountsFourHosts", Set.of("EveryEpochSince"), "RenewedBeforeLastSeen"),
                 arguments("CountsFourHosts", Set.of("RecordSurvives"), "RenewedBeforeLastSeen"),
-                arguments("CountsFourHosts", Set.of("EpochOfTheAcknowledged"), "RenewedBeforeLastSeen"));
+                arguments("CountsFourHosts", Set.of("EpochOfTheAcknowledged"), "RenewedBeforeLastSeen"),
+                arguments("CountsThreeHosts", Set.of("EndedUntilItJoins"), "RenewedBeforeLastSeen"),
+                arguments("CountsThreeHosts", Set.of("OnlyEndedLives"), "RenewedBeforeLastSeen"),
+                arguments("PermitShutdown", Set.of("DownIsEmpty"), "NeverTwice"),
+                arguments("PermitShutdown", Set.of("ClaimedMayNotStart"), "NeverTwice"),
+                arguments("TermsThreeStorages", Set.of("KeeperFirst"), "ProvenHeldAnExpiry"),
+                arguments("TermsThreeStorages", Set.of("StoredFirst"), "ProvenHeldAnExpiry"),
+                arguments("TermsThreeStorages", Set.of("HeldIsNotStored"), "ProvenHeldAnExpiry"),
+                arguments("TermsThreeStorages", Set.of("CountsOn"), "ProvenHeldAnExpiry"),
+                arguments("TermsThreeStorages", Set.of("NewestHolds"), "ProvenHeldAnExpiry"));
     }
 
     @ParameterizedTest
