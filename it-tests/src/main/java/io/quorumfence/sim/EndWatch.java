@@ -1,5 +1,7 @@
 package io.quorumfence.sim;
 
+import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.event.JournalEvent;
 
 /** The upper half of T_self: whoever is awake when its lease ends acts on it before another beat is due. */
@@ -10,6 +12,14 @@ final class EndWatch {
 
     EndWatch(SimHost host) {
         this.host = host;
+    }
+
+    /** A lease that was over when it was told, and still is as the agent wakes, has not lived in between. */
+    void wakes(AgentState state) {
+        long nowNs = host.nowNs();
+        if (toldNs != Long.MIN_VALUE && toldNs < nowNs && !AgentFacts.leaseLives(state, toldNs)) {
+            toldNs = nowNs;
+        }
     }
 
     void event(JournalEvent event) {

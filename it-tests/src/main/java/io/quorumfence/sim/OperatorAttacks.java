@@ -39,7 +39,8 @@ final class OperatorAttacks {
                 new Attack("WORDLIFE", "his screen shows an earlier life of the host", OperatorAttacks::earlierLife),
                 new Attack("WORDSOON", "he pulls the plug and says so at once", OperatorAttacks::soon),
                 new Attack("WORDSHELL", "a shell finds the VM alive that he calls dead", OperatorAttacks::shell),
-                new Attack("UNRELEASED", "an agent ends at its join, fenced meanwhile", OperatorAttacks::unreleased),
+                new Attack("UNRELEASED", "an agent ends at its join, fenced meanwhile", () -> unreleased(1)),
+                new Attack("UNRELEASED2", "the same, one command later", () -> unreleased(2)),
                 new Attack("RELEASEDSOON", "a host is released as it joins", OperatorAttacks::releasedSoon),
                 new Attack("WORDSTORM", "he passes the storm guard, and only if he says so", OperatorAttacks::storm));
     }
@@ -208,7 +209,7 @@ final class OperatorAttacks {
     }
 
     /** It began to join before anybody had claimed its last life, and ends before it knows that it has joined. */
-    private static String unreleased() {
+    private static String unreleased(int afterCommands) {
         Stage stage = new Stage(awaitingRelease(), 42).vmOn(3);
         SimHost host = stage.h(3);
         stage.slow(3, 0);
@@ -219,7 +220,7 @@ final class OperatorAttacks {
         stage.must(stage.await(25_000, () -> stage.isProven(3)), "I7", "h3's last life is not proven");
         stage.cell.tap = (at, seen, nowNs, step) -> {
             if (at == host && step.events().stream().anyMatch(JournalEvent.HostJoined.class::isInstance)) {
-                host.agent.kill(1);
+                host.agent.kill(afterCommands);
                 stage.cell.tap = null;
             }
         };

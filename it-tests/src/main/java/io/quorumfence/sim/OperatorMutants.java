@@ -48,11 +48,15 @@ final class OperatorMutants {
                         .core("Declaration.java", ".filter(OperatorWord::overridesStorm).isPresent()", ".isPresent()")
                         .shownBy("WORDSTORM"),
                 Mutant.of("fence-forgotten-at-the-join", "0050")
-                        .core(
-                                "Quarantine.java",
-                                "s.formerCounter = Math.min(known, unsure);",
-                                "s.formerCounter = known;")
+                        .core("Quarantine.java", "- (endedAtJoin ? 1 : 0);", "- 0;")
                         .shownBy("UNRELEASED"),
+                Mutant.of("joined-before-it-is-barred", "0050")
+                        .core(
+                                "Joining.java",
+                                "        Quarantine.joined(s, record, out); // first:",
+                                "        out.command(new LocalCommand.StoreIncarnation(life, true));\n"
+                                        + "        Quarantine.joined(s, record, out); // first:")
+                        .shownBy("UNRELEASED2"),
                 Mutant.of("barrier-comes-back-after-its-release", "0050")
                         .core("PermitDesk.java", "if (!stored.vm().equals(Quarantine.ANY)) {", "if (stored.ok()) {")
                         .shownBy("RELEASEDSOON"));

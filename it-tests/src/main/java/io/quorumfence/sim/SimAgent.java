@@ -75,6 +75,9 @@ final class SimAgent {
     /** It was started, or it or its host went on after a pause. */
     void wakes() {
         awakeNs = host.nowNs();
+        if (state != null) {
+            ends.wakes(state);
+        }
     }
 
     void start() {

@@ -67,11 +67,11 @@ final class Joining {
         });
         s.lease.nextRoundNs = Timing.NEVER;
         Incarnation life = s.requireLife();
+        out.event(new JournalEvent.HostJoined(s.self(), life, record.version()));
+        Quarantine.joined(s, record, out); // first: the rest tells the next process that this life has joined
         out.command(new LocalCommand.SetExpiry(life.counter(), LocalCommand.NO_EXPIRY, s.leaseEndNs()));
         PromiseRules.keep(s, PromiseRules.NO_CLAIM, out);
         out.command(new LocalCommand.StoreIncarnation(life, true));
-        out.event(new JournalEvent.HostJoined(s.self(), life, record.version()));
-        Quarantine.joined(s, record, out);
     }
 
     static void refused(AgentState s, RegisterOutcome.Refused refused, Out out) {

@@ -38,18 +38,12 @@ final class Quarantine {
      * the JOIN can be decided, or an agent that ends in between would leave a successor that sees only the new life.
      */
     static void begins(AgentState s, CellRecord record, Out out) {
-        long known = record.host(s.self())
-                .map(HostEntry::incarnation)
-                .map(Incarnation::counter)
-                .orElse(0L);
+        Optional<Incarnation> shown = record.host(s.self()).map(HostEntry::incarnation);
         // A process that ended at its join may have joined: then the record shows its life, and not the one before.
-        long unsure = s.facts
-                .stored()
-                .filter(stored -> !s.facts.storedJoined())
-                .map(stored -> stored.counter() - 1)
-                .orElse(known);
-        s.formerCounter = Math.min(known, unsure);
-        s.formerLatched = s.phase == HostPhase.LATCHED;
+        boolean endedAtJoin = !s.facts.storedJoined()
+                && shown.filter(life -> life.bootId().equals(s.facts.bootId())).isPresent();
+        s.formerCounter = shown.map(Incarnation::counter).orElse(0L) - (endedAtJoin ? 1 : 0);
+        s.formerLatched = s.phase == HostPhase.LATCHED || (endedAtJoin && s.facts.latchedCounter() >= s.formerCounter);
         boolean claimed = record.host(s.self())
                 .flatMap(entry -> record.standingClaimOn(s.self(), entry.incarnation()))
                 .filter(claim -> !claim.isOwnWord())
