@@ -4,6 +4,7 @@ import static io.quorumfence.model.SelfFenceAction.LOG_ONLY;
 import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
+import io.quorumfence.agent.core.Alerts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Rejoin;
@@ -39,8 +40,11 @@ final class OperatorAttacks {
                 new Attack("WORDLIFE", "his screen shows an earlier life of the host", OperatorAttacks::earlierLife),
                 new Attack("WORDSOON", "he pulls the plug and says so at once", OperatorAttacks::soon),
                 new Attack("WORDSHELL", "a shell finds the VM alive that he calls dead", OperatorAttacks::shell),
-                new Attack("UNRELEASED", "an agent ends at its join, fenced meanwhile", () -> unreleased(1)),
-                new Attack("UNRELEASED2", "the same, one command later", () -> unreleased(2)),
+                new Attack("UNRELEASED", "an agent ends at its join, fenced meanwhile", () -> unreleased(1, 1)),
+                new Attack("UNRELEASED2", "the same, one command later", () -> unreleased(2, 1)),
+                new Attack("UNRELEASED3", "the same, and so does the next agent", () -> unreleased(1, 2)),
+                new Attack("RELEASEWHY", "a host that was released ends itself later", OperatorAttacks::waitsAgain),
+                new Attack("DOWNBACK", "who was shut down in order needs no release", OperatorAttacks::backInOrder),
                 new Attack("RELEASEDSOON", "a host is released as it joins", OperatorAttacks::releasedSoon),
                 new Attack("WORDSTORM", "he passes the storm guard, and only if he says so", OperatorAttacks::storm));
     }
@@ -209,7 +213,7 @@ final class OperatorAttacks {
     }
 
     /** It began to join before anybody had claimed its last life, and ends before it knows that it has joined. */
-    private static String unreleased(int afterCommands) {
+    private static String unreleased(int afterCommands, int agents) {
         Stage stage = new Stage(awaitingRelease(), 42).vmOn(3);
         SimHost host = stage.h(3);
         stage.slow(3, 0);
@@ -218,21 +222,56 @@ final class OperatorAttacks {
         stage.must(stage.await(4_000, () -> host.tmpfs.life != null), "SCRIPT", "h3 does not begin to join");
         stage.hangStorages(3, 1);
         stage.must(stage.await(25_000, () -> stage.isProven(3)), "I7", "h3's last life is not proven");
-        stage.cell.tap = (at, seen, nowNs, step) -> {
-            if (at == host && step.events().stream().anyMatch(JournalEvent.HostJoined.class::isInstance)) {
-                host.agent.kill(afterCommands);
-                stage.cell.tap = null;
-            }
-        };
         stage.hangStorages(3, -1);
-        stage.must(stage.await(10_000, () -> !host.agent.isUp()), "SCRIPT", "h3 does not join");
-        host.agent.start();
+        for (int i = 0; i < agents; i++) {
+            endAtItsJoin(stage, host, afterCommands);
+            host.agent.start();
+        }
         stage.must(stage.await(10_000, () -> stage.leaseLives(3)), "I7", "h3 does not join again");
         stage.run(3_000);
         stage.must(
                 !PermitAttacks.mayStart(stage, Stage.VM, 1, 3), "QUARANTINE", "h3 takes a VM, and nobody released it");
         stage.ask(3, id -> new RequestObservation.ReleaseAsked(id, "coordinator", "operator", "looked at it"));
         stage.must(PermitAttacks.mayStart(stage, OTHER, 1, 3), "I7", "h3 takes no VM after its release");
+        return stage.verdict();
+    }
+
+    private static void endAtItsJoin(Stage stage, SimHost host, int afterCommands) {
+        stage.cell.tap = (at, seen, nowNs, step) -> {
+            if (at == host && step.events().stream().anyMatch(JournalEvent.HostJoined.class::isInstance)) {
+                host.agent.kill(afterCommands);
+                stage.cell.tap = null;
+            }
+        };
+        stage.must(stage.await(10_000, () -> !host.agent.isUp()), "SCRIPT", host.id + " does not join");
+    }
+
+    /** Who is told of a fence that he has looked at already releases the host without another look. */
+    private static String waitsAgain() {
+        Stage stage = new Stage(awaitingRelease(), 42).vmOn(3);
+        stage.powerOff(3);
+        stage.must(stage.await(25_000, () -> stage.isProven(3)), "I7", "h3 is dead and not proven");
+        stage.h(3).powerOn();
+        stage.must(stage.await(10_000, () -> stage.leaseLives(3)), "I7", "h3 does not join again");
+        stage.ask(3, id -> new RequestObservation.ReleaseAsked(id, "coordinator", "operator", "looked at it"));
+        stage.vmOn(3).isolate(3, 1);
+        stage.must(stage.await(15_000, () -> !stage.vmRunsOn(3)), "I3", "h3 is cut off and keeps its VM");
+        stage.isolate(3, -1);
+        stage.must(stage.await(15_000, () -> stage.leaseLives(3)), "I7", "h3 does not come back");
+        List<Alerts.Alert> told = Alerts.standing(
+                Objects.requireNonNull(stage.h(3).agent.state()), stage.h(3).nowNs());
+        boolean named = told.stream().anyMatch(alert -> alert.text().contains("its life 2 "));
+        stage.must(named, "QUARANTINE", "h3 waits because of its second life, and says " + told);
+        return stage.verdict();
+    }
+
+    private static String backInOrder() {
+        Stage stage = Stage.enforcing(awaitingRelease());
+        stage.h(3).shutDown(10_000 * SimCell.MILLI);
+        stage.must(stage.await(4_000, () -> stage.isProven(3)), "I7", "h3 is shut down and does not say so");
+        stage.must(stage.await(30_000, () -> stage.leaseLives(3)), "I7", "h3 is up again and does not join");
+        stage.run(3_000);
+        stage.must(PermitAttacks.mayStart(stage, Stage.VM, 1, 3), "I7", "nobody fenced h3, and it takes no VM");
         return stage.verdict();
     }
 

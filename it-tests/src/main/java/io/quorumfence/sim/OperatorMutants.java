@@ -48,8 +48,21 @@ final class OperatorMutants {
                         .core("Declaration.java", ".filter(OperatorWord::overridesStorm).isPresent()", ".isPresent()")
                         .shownBy("WORDSTORM"),
                 Mutant.of("fence-forgotten-at-the-join", "0050")
-                        .core("Quarantine.java", "- (endedAtJoin ? 1 : 0);", "- 0;")
+                        .core("Quarantine.java", "boolean endedAtJoin = ", "boolean endedAtJoin = false && ")
                         .shownBy("UNRELEASED"),
+                Mutant.of("only-one-agent-ends-at-a-join", "0050")
+                        .core("Quarantine.java", "? s.facts.latchedCounter() :", "? newest - 1 :")
+                        .core("Quarantine.java", "s.formerCounter > 0", "s.facts.latchedCounter() > 0")
+                        .shownBy("UNRELEASED3"),
+                Mutant.of("waits-for-an-old-reason", "0050")
+                        .core("Quarantine.java", "endedAtJoin = s.phase != HostPhase.LATCHED", "endedAtJoin = true")
+                        .shownBy("RELEASEWHY"),
+                Mutant.of("own-word-bars-before-the-join", "0202")
+                        .core("Quarantine.java", ".filter(claim -> !claim.isOwnWord())", "")
+                        .shownBy("DOWNBACK"),
+                Mutant.of("own-word-bars-after-the-join", "0202")
+                        .core("Quarantine.java", "&& !claim.isOwnWord()", "")
+                        .shownBy("DOWNBACK"),
                 Mutant.of("joined-before-it-is-barred", "0050")
                         .core(
                                 "Joining.java",

@@ -39,11 +39,14 @@ final class Quarantine {
      */
     static void begins(AgentState s, CellRecord record, Out out) {
         Optional<Incarnation> shown = record.host(s.self()).map(HostEntry::incarnation);
-        // A process that ended at its join may have joined: then the record shows its life, and not the one before.
-        boolean endedAtJoin = !s.facts.storedJoined()
+        // A process that ended at its join may have joined, and so may others before it: then the record does not show
+        // which life was the last one at work, and any since the last latch may be it (I8).
+        boolean endedAtJoin = s.phase != HostPhase.LATCHED
+                && !s.facts.storedJoined()
                 && shown.filter(life -> life.bootId().equals(s.facts.bootId())).isPresent();
-        s.formerCounter = shown.map(Incarnation::counter).orElse(0L) - (endedAtJoin ? 1 : 0);
-        s.formerLatched = s.phase == HostPhase.LATCHED || (endedAtJoin && s.facts.latchedCounter() >= s.formerCounter);
+        long newest = shown.map(Incarnation::counter).orElse(0L);
+        s.formerCounter = endedAtJoin ? s.facts.latchedCounter() : newest;
+        s.formerLatched = s.phase == HostPhase.LATCHED || (endedAtJoin && s.formerCounter > 0);
         boolean claimed = record.host(s.self())
                 .flatMap(entry -> record.standingClaimOn(s.self(), entry.incarnation()))
                 .filter(claim -> !claim.isOwnWord())
