@@ -28,7 +28,7 @@ final class SimEffects {
 
     /** Commands that need the journal wait for it, or are refused like the shell refuses them. */
     void carryOut(SimHost host, Command command) {
-        if (!command.needsFlush() || cell.journal.isQuick(host)) {
+        if (cell.journal.isQuick(host) || !command.needsFlush()) {
             now(host, command);
         } else if (cell.journal.isBroken(host)) {
             String why = "journal broken";

@@ -1,7 +1,7 @@
 package io.quorumfence.model;
 
-import java.util.Comparator;
 import java.util.List;
+import java.util.TreeSet;
 
 /**
  * The VMs a host said it has.
@@ -12,9 +12,7 @@ public record VmList(List<VmId> vms, boolean complete) {
     public static final VmList UNKNOWN = new VmList(List.of(), false);
 
     public VmList {
-        vms = vms.size() < 2
-                ? List.copyOf(vms)
-                : vms.stream().distinct().sorted(Comparator.naturalOrder()).toList();
+        vms = List.copyOf(vms.size() < 2 ? vms : new TreeSet<>(vms));
     }
 
     /** Whether the VM may be there, an incomplete list included. */

@@ -40,7 +40,8 @@ public record BlockRoom(ToIntFunction<BallotBlock> bytesOf, int bytes) {
         }
         boolean exempts = next.exemptions().size() > base.exemptions().size();
         grants |= exempts;
-        claims &= open(next) > open(base); // one that takes an own permit's place leaves as much room as there was
+        // One that takes an own permit's place leaves as much room as there was.
+        claims = claims && open(next) > open(base);
         claims |= exempts;
         if (grants) {
             long permitted = 2L * bytesOf.applyAsInt(BallotBlock.of(next));

@@ -46,6 +46,9 @@ final class Compaction {
     }
 
     static List<Permit> permits(List<Permit> permits) {
+        if (permits.size() <= ENDED_PERMITS) {
+            return permits;
+        }
         List<Permit> ended = permits.stream().filter(permit -> !permit.isOpen()).toList();
         return dropOldest(permits, ended, ENDED_PERMITS);
     }

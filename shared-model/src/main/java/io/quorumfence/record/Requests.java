@@ -79,7 +79,7 @@ final class Requests {
 
     /** Whether something waits that the pass in progress covers. */
     boolean isPassOpen() {
-        return waiting.values().stream().anyMatch(Waiting::isInPass);
+        return !waiting.isEmpty() && waiting.values().stream().anyMatch(Waiting::isInPass);
     }
 
     /** The pass has read a majority: everything decided before it began is at most this version. */

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -135,7 +136,7 @@ final class RecordWriter {
 
     private void goneSet(GoneSet set) {
         to.number(set.epoch());
-        list(set.gone().stream().sorted().toList(), this::host);
+        list(new TreeSet<>(set.gone()), this::host);
     }
 
     private void hostEntry(HostEntry entry) {

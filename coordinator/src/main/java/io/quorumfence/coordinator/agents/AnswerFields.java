@@ -27,11 +27,16 @@ final class AnswerFields {
     }
 
     boolean has(String name) {
-        return json.getValue(name) != null;
+        return plain(name) != null;
+    }
+
+    /** As it was parsed; only objects and lists need the wrapping of {@code getValue}, which is slow. */
+    private @Nullable Object plain(String name) {
+        return json.getMap().get(name);
     }
 
     String text(String name) throws UnreadableAnswer {
-        if (json.getValue(name) instanceof String text) {
+        if (plain(name) instanceof String text) {
             return text;
         }
         throw fault(name, "a text");
@@ -47,7 +52,7 @@ final class AnswerFields {
     }
 
     long number(String name) throws UnreadableAnswer {
-        Object value = json.getValue(name);
+        Object value = plain(name);
         if (value instanceof Integer || value instanceof Long) {
             return ((Number) value).longValue();
         }
@@ -71,7 +76,7 @@ final class AnswerFields {
     }
 
     boolean flag(String name) throws UnreadableAnswer {
-        if (json.getValue(name) instanceof Boolean flag) {
+        if (plain(name) instanceof Boolean flag) {
             return flag;
         }
         throw fault(name, "true or false");

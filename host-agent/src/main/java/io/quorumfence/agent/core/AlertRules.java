@@ -26,7 +26,7 @@ final class AlertRules {
         s.reacting.nextAlertNs = nowNs + EVERY_NS;
         List<Alerts.Alert> alerts = Alerts.standing(s, nowNs);
         Map<String, Alerts.Alert> before = s.reacting.standing;
-        if (List.copyOf(before.values()).equals(alerts)) {
+        if (alerts.isEmpty() ? before.isEmpty() : List.copyOf(before.values()).equals(alerts)) {
             return; // the common case: nothing has changed, or there is nothing
         }
         Map<String, Alerts.Alert> standing = new LinkedHashMap<>();

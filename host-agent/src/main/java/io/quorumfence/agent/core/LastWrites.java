@@ -175,14 +175,14 @@ final class LastWrites {
 
     /** A storage that may still have to take writes of the VM, which is gone. */
     static Optional<StorageId> waitFor(AgentState s, VmId vm) {
-        return s.permits.lastWrites.getOrDefault(vm, List.of()).stream()
-                .map(Due::storage)
-                .findFirst();
+        List<Due> dues = s.permits.lastWrites.getOrDefault(vm, List.of());
+        return dues.isEmpty() ? Optional.empty() : Optional.of(dues.get(0).storage());
     }
 
     /** Whether this host may hold a write that it has to end with its life. */
     static boolean areHeld(AgentState s) {
-        return s.permits.lastWrites.keySet().stream().anyMatch(vm -> !s.spares(vm));
+        return !s.permits.lastWrites.isEmpty()
+                && s.permits.lastWrites.keySet().stream().anyMatch(vm -> !s.spares(vm));
     }
 
     // --- who waits for them

@@ -70,7 +70,11 @@ final class Lease {
 
     /** When the newest round that is kept went out, {@link Timing#NEVER} if there is none. */
     long lastRoundNs() {
-        return rounds.values().stream().mapToLong(round -> round.sentNs).max().orElse(Timing.NEVER);
+        long last = Timing.NEVER;
+        for (Round round : rounds.values()) {
+            last = Math.max(last, round.sentNs);
+        }
+        return last;
     }
 
     long lastRenewalNs() {

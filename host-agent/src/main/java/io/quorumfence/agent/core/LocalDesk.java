@@ -6,7 +6,8 @@ import io.quorumfence.model.VmList;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Takes in what the host itself shows. */
 final class LocalDesk {
@@ -19,13 +20,7 @@ final class LocalDesk {
             s.vmsInFlight = listed.inFlight();
             LastWrites.listed(s, listed.complete(), nowNs);
             StorageLossRules.listed(s, listed, nowNs);
-            Stream<VmId> here = listed.vms().stream()
-                    .filter(seen -> seen.pid() > 0 || !mayBeStarting(s, seen.vm()))
-                    .map(VmSeen::vm);
-            VmList told = new VmList(
-                    Stream.concat(here, StorageLossRules.stillWriting(s).stream())
-                            .toList(),
-                    listed.complete() || (listed.scanned() && asksForEachStart(s)));
+            VmList told = toTell(s, listed);
             if (!told.equals(s.vmList)) {
                 s.vmList = told;
                 // Siblings shall know at once what runs here.
@@ -58,6 +53,17 @@ final class LocalDesk {
         } else if (observation instanceof LocalObservation.Ticked) {
             PromiseRules.progress(s, nowNs, out);
         }
+    }
+
+    /** The VMs that beats name from now on. */
+    private static VmList toTell(AgentState s, LocalObservation.VmsListed listed) {
+        List<VmId> here = new ArrayList<>(StorageLossRules.stillWriting(s));
+        for (VmSeen seen : listed.vms()) {
+            if (seen.pid() > 0 || !mayBeStarting(s, seen.vm())) {
+                here.add(seen.vm());
+            }
+        }
+        return new VmList(here, listed.complete() || (listed.scanned() && asksForEachStart(s)));
     }
 
     /**

@@ -73,7 +73,7 @@ final class PermitDesk {
     }
 
     private static void say(AgentState s, PermitWork.AbsenceWait wait, VmsListed listed, Out out) {
-        boolean present = listed.vms().stream().anyMatch(seen -> seen.vm().equals(wait.vm()));
+        boolean present = s.lists(wait.vm());
         Optional<Permit> redeemed = ownRedeemed(s).stream()
                 .filter(permit -> permit.vm().equals(wait.vm()))
                 .findFirst();

@@ -180,6 +180,9 @@ final class RecordDesk {
 
     /** A spent token binds nobody (rule 8); a proven one binds until a later life joined. */
     private static void releasePromises(AgentState s, CellRecord record, Out out) {
+        if (s.promises.bound.isEmpty()) {
+            return;
+        }
         List<FenceToken> over = s.promises.bound.values().stream()
                 .filter(promise -> isSpent(promise, record))
                 .map(Promise::token)

@@ -135,7 +135,7 @@ public final class StatusReport {
 
     private List<Map<String, @Nullable Object>> hosts() {
         List<Map<String, @Nullable Object>> list = new ArrayList<>();
-        for (HostId host : s.config.hosts()) {
+        for (HostId host : s.hosts) {
             list.add(host.equals(s.self()) ? self() : other(host));
         }
         return list;

@@ -72,16 +72,17 @@ final class Suspicion {
 
     /** One that joined and fell silent before anybody heard of the record that shows it. */
     private static boolean hasLaterLife(AgentState s, PeerView peer, @Nullable HostEntry entry) {
-        boolean heard = peer.request != null
+        for (Lane lane : s.lanes.values()) {
+            Sighting seen = lane.sighting(peer.host);
+            if (seen != null
+                    && seen.joined().isPresent()
+                    && isLater(seen.joined().get().incarnation(), entry)) {
+                return true;
+            }
+        }
+        return peer.request != null
                 && peer.request.phase() == HostPhase.JOINED
                 && isLater(peer.request.incarnation(), entry);
-        return heard
-                || s.lanes.values().stream()
-                        .map(lane -> lane.sighting(peer.host))
-                        .anyMatch(seen -> seen != null
-                                && seen.joined()
-                                        .filter(beat -> isLater(beat.incarnation(), entry))
-                                        .isPresent());
     }
 
     private static boolean isLater(Incarnation life, @Nullable HostEntry entry) {

@@ -44,7 +44,8 @@ final class VmEnds {
 
     /** Its caller starts the VM once more under it, and is told yes from a record that may not show the end. */
     static boolean isRedeemedAgain(AgentState s, Permit permit) {
-        return s.permits.redeems.values().stream().anyMatch(wait -> wait.permit() == permit.id());
+        return !s.permits.redeems.isEmpty()
+                && s.permits.redeems.values().stream().anyMatch(wait -> wait.permit() == permit.id());
     }
 
     /** Found cleared, neither that life nor one before it has a start under way, whatever its next process has seen. */
