@@ -27,7 +27,7 @@ public final class SimBench implements Callable<Integer> {
             throw new IllegalArgumentException("--seeds and --threads are at least 1");
         }
         long began = System.nanoTime();
-        Summary sum = new Campaign(Schedule.Wish.NONE, threads, failure -> {}).run(from, seeds, Long.MAX_VALUE / 2);
+        Summary sum = new Campaign(Schedule.Wish.NONE, threads, System.err::println).run(from, seeds);
         Map<String, Object> all = sum.json((System.nanoTime() - began) / 1e9, Schedule.Wish.NONE.profile(), "");
         Map<String, Object> told = new LinkedHashMap<>();
         told.put("bench", "sim");

@@ -195,7 +195,7 @@ final class SimCommands {
             System.out.println(Summary.HEADINGS);
             for (Story story : Story.values()) {
                 Schedule.Wish wish = new Schedule.Wish(0, Optional.empty(), story);
-                Summary sum = new Campaign(wish, threads, failure -> {}).run(1, seeds, Long.MAX_VALUE / 2);
+                Summary sum = new Campaign(wish, threads, System.err::println).run(1, seeds);
                 System.out.println(sum.row(story));
                 clean &= sum.violations().isEmpty();
             }

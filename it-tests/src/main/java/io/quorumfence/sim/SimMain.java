@@ -4,6 +4,8 @@ import io.quorumfence.config.Profile;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -13,6 +15,7 @@ import picocli.CommandLine.Option;
 public final class SimMain {
     static final int USAGE = 64;
     private static final int INTERNAL = 70;
+    private static final long LAST_SEEDS_SECONDS = 20;
 
     private SimMain() {}
 
@@ -98,7 +101,7 @@ public final class SimMain {
         @Option(names = "--threads", description = "default: one for each processor")
         int threads = Runtime.getRuntime().availableProcessors();
 
-        @Option(names = "--seconds", description = "stop after that long; default: never")
+        @Option(names = "--seconds", description = "stop after that long, and say how to go on; default: never")
         long seconds = Long.MAX_VALUE / 2_000_000_000L;
 
         @Option(names = "--json", description = "one object on standard output")
@@ -110,9 +113,30 @@ public final class SimMain {
             positive("--threads", threads);
             positive("--seconds", seconds);
             Schedule.Wish wish = pins.wish();
+            Campaign campaign = new Campaign(wish, threads, System.err::println);
+            CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS).execute(campaign::stop);
+            CompletableFuture<Boolean> printed = new CompletableFuture<>();
+            // Ctrl-C or a SIGTERM after hours loses nothing; a seed that never ends does not keep the process.
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                campaign.stop();
+                printed.completeOnTimeout(false, LAST_SEEDS_SECONDS, TimeUnit.SECONDS)
+                        .join();
+            }));
+            try {
+                return play(campaign, wish);
+            } finally {
+                printed.complete(true);
+            }
+        }
+
+        private int play(Campaign campaign, Schedule.Wish wish) {
             long began = System.nanoTime();
-            Summary sum = new Campaign(wish, threads, this::tell).run(from, seeds, began + seconds * 1_000_000_000L);
+            Summary sum = campaign.run(from, seeds);
             Map<String, Object> result = sum.json((System.nanoTime() - began) / 1e9, wish.profile(), wish.pins());
+            long left = seeds - sum.schedules();
+            if (left > 0) {
+                result.put("resume", "./qf sim --from " + (from + sum.schedules()) + " --seeds " + left + wish.pins());
+            }
             if (json) {
                 SimCommands.printJson(result);
             } else {
@@ -125,12 +149,6 @@ public final class SimMain {
             if (value < 1) {
                 throw new IllegalArgumentException(option + " is at least 1, not " + value);
             }
-        }
-
-        private void tell(Run.Result failure) {
-            Violation first = failure.violations().get(0);
-            System.err.println(first.invariant() + " " + first.what() + "; replay with: "
-                    + Summary.replayOf(failure.seed(), pins.wish().pins()));
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The sum of many runs. Not thread-safe; each thread has its own, and they are added up. */
+/** The sum of many runs. Any thread adds to it and asks for the progress; the rest is read when all have ended. */
 final class Summary {
     private static final int FAILURES_KEPT = 20;
 
@@ -31,7 +31,7 @@ final class Summary {
     private final List<Long> permitNs = new ArrayList<>();
     private final List<Run.Result> failures = new ArrayList<>();
 
-    void add(Run.Result result) {
+    synchronized void add(Run.Result result) {
         schedules++;
         simulatedNs += result.simulatedNs();
         steps += result.steps();
@@ -51,19 +51,17 @@ final class Summary {
         }
     }
 
-    void add(Summary other) {
-        schedules += other.schedules;
-        simulatedNs += other.simulatedNs;
-        steps += other.steps;
-        starts += other.starts;
-        fences += other.fences;
-        resets += other.resets;
-        falseFences += other.falseFences;
-        fingerprint += other.fingerprint;
-        permitNs.addAll(other.permitNs);
-        other.proofs.forEach((rung, number) -> proofs.merge(rung, number, Long::sum));
-        other.violations.forEach((invariant, number) -> violations.merge(invariant, number, Long::sum));
-        failures.addAll(other.failures);
+    /** How far a campaign of so many seeds is, as a line for people. */
+    synchronized String progress(long seeds, double wallSeconds) {
+        double perSecond = Math.max(schedules, 1) / wallSeconds;
+        return String.format(
+                Locale.ROOT,
+                "%,d of %,d seeds, %,d failed; %.0f a second, about %.0f min to go",
+                schedules,
+                seeds,
+                failures.size(),
+                perSecond,
+                Math.ceil((seeds - schedules) / perSecond / 60));
     }
 
     long schedules() {

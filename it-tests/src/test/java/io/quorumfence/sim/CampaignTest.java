@@ -37,7 +37,7 @@ class CampaignTest {
 
     private static Summary run(Schedule.Wish wish, long from, long seeds, int threads) {
         long began = System.nanoTime();
-        Summary sum = new Campaign(wish, threads, failure -> {}).run(from, seeds, Long.MAX_VALUE / 2);
+        Summary sum = new Campaign(wish, threads, System.out::println).run(from, seeds);
         System.out.println("simulated " + wish + " from seed " + from + ": "
                 + sum.json((System.nanoTime() - began) / 1e9, wish.profile(), wish.pins()));
         return sum;

@@ -29,6 +29,7 @@ class SimMainTest {
                 "sim --profile quick",
                 "sim --story none",
                 "sim --threads 0",
+                "sim --from 9223372036854775807 --seeds 2",
                 "sim replay",
                 "sim replay first",
                 "sim attack H99",
