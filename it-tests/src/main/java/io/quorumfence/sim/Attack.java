@@ -26,6 +26,16 @@ record Attack(String name, String what, Supplier<String> script) {
         }
     }
 
+    /** The same, with its timeline on standard output. */
+    String show(int roll) {
+        Stage.PRINTS.set(true);
+        try {
+            return play(roll);
+        } finally {
+            Stage.PRINTS.remove();
+        }
+    }
+
     static List<Attack> all() {
         return Stream.of(
                         LeaseAttacks.all(),

@@ -91,8 +91,7 @@ final class SimCommands {
 
         @Override
         public Integer call() {
-            System.setProperty("qf.sim.print", "true");
-            String verdict = Attack.named(name).play(roll);
+            String verdict = Attack.named(name).show(roll);
             System.out.println(verdict.isEmpty() ? "all held" : "broken: " + verdict);
             return verdict.isEmpty() ? 0 : 1;
         }

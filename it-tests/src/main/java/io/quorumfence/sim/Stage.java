@@ -32,10 +32,13 @@ final class Stage {
     /** Of the script that this thread plays. */
     static final ThreadLocal<Integer> ROLL = ThreadLocal.withInitial(() -> 0);
 
+    /** Whether that script prints its timeline; {@code -Dqf.sim.print=true} makes all do so. */
+    static final ThreadLocal<Boolean> PRINTS = ThreadLocal.withInitial(() -> Boolean.getBoolean("qf.sim.print"));
+
     final SimCell cell;
 
     Stage(List<CellConfig> configs, long seed) {
-        cell = new SimCell(configs, seed + ROLL.get(), Boolean.getBoolean("qf.sim.print"));
+        cell = new SimCell(configs, seed + ROLL.get(), PRINTS.get());
         cell.tickNs = 25 * SimCell.MILLI;
         cell.ssh.lost = 0;
         cell.failedStarts = 0;

@@ -44,6 +44,13 @@ class SimMainTest {
     }
 
     @Test
+    void aTimelineIsPrintedForItsOwnScriptOnly() {
+        assertThat(execute("sim", "attack", "H7")).isZero();
+        assertThat(new Stage(Schedule.of(7, Schedule.Wish.NONE).configs(), 7).cell.trace.isOn())
+                .isFalse();
+    }
+
+    @Test
     void aFewSeedsRunAndReplay() {
         assertThat(execute("sim", "--seeds", "5", "--from", "7", "--threads", "1", "--json"))
                 .isZero();
