@@ -43,6 +43,9 @@ final class SimCell {
     long quietTickNs;
 
     long steps;
+    /** When the last beat lands, or has landed, whose host lost its power before; 0 if there was none. */
+    long lateBeatNs;
+
     long fingerprint;
     /** Whether all that is decided goes into the digest, word for word; the same for equal runs in one process. */
     boolean isDigesting;

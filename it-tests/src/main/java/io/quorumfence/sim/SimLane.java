@@ -226,6 +226,9 @@ final class SimLane {
         op = null;
         if (last != null && !last.landed && SimStorage.writes(last.command) && host.cell.chance(0.5)) {
             long flight = host.cell.edgy(host.config.flight().toNanos());
+            if (last.command instanceof StorageCommand.BeatRound) {
+                host.cell.lateBeatNs = Math.max(host.cell.lateBeatNs, host.cell.time.nowNs() + flight);
+            }
             host.cell.time.after(flight, () -> storage.land(host, last.command, last.sentNs, last.process));
         }
     }

@@ -65,6 +65,13 @@ class OperatorOrdersTest {
         assertThat(broken).isEmpty();
     }
 
+    @Test
+    void aBeatThatLandsAfterTheResetPutsOffTheStartOnce() {
+        OperatorPlay play = new OperatorPlay(4, false);
+        happens(play, List.of("cancel", "storages of h1", "agent of h1"), 8_000);
+        assertThat(play.end()).isEmpty();
+    }
+
     private static int follow(int way, List<String> before, List<String> broken) {
         int orders = 0;
         for (String act : ACTS.keySet()) {

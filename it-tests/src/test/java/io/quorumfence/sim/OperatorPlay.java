@@ -287,6 +287,8 @@ final class OperatorPlay {
     String end() {
         held.forEach(this::starts);
         pass(BUDGET_MS);
+        // A beat that hung may land as the watchdog resets its host. Nobody can tell its age, so time counts from it.
+        pass(BUDGET_MS - (stage.cell.time.nowNs() - stage.cell.lateBeatNs) / SimCell.MILLI);
         boolean runs = stage.cell.hosts().stream().anyMatch(host -> host.vms.isRunning(Stage.VM));
         boolean isAnyWhole =
                 stage.cell.hosts().stream().anyMatch(host -> !faulty.contains(host) && !struck.contains(host));
