@@ -5,7 +5,9 @@ import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
+import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StorageId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.observation.RequestObservation.MemberAsked;
@@ -14,6 +16,7 @@ import io.quorumfence.record.PermitBasis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 
 /** Hosts are added to a running cell and taken out of it, at a bad moment or in a wrong way (decision 0120). */
 final class MemberAttacks {
@@ -33,6 +36,7 @@ final class MemberAttacks {
                 new Attack("LEAVEIGNORED", "a host leaves beside a VM that it ignores", MemberAttacks::leavesIgnored),
                 new Attack("LEAVECLAIM", "a host that leaves loses its lease and its VM", MemberAttacks::leavesLatched),
                 new Attack("LEAVETWICE", "taken out, added, and taken out as it joins", MemberAttacks::leavesTwice),
+                new Attack("LEAVELAST", "a host leaves as the only other one dies", MemberAttacks::leavesLast),
                 new Attack("SHORTUNKEPT", "the old list again, by an agent that forgot", MemberAttacks::shortUnkept));
     }
 
@@ -263,6 +267,31 @@ final class MemberAttacks {
         stage.must(ask(stage, 1, 3, false, false).equals("leaving"), "SCRIPT", "h3 is not taken out again");
         stage.hangStorages(3, -1);
         stage.must(stage.await(15_000, () -> stage.isGone(3)), "I7", "h3 has no life and does not leave");
+        return stage.verdict();
+    }
+
+    /** For one epoch nobody is counted. A claim on a life that has shown no epoch looks back at that one, too. */
+    private static String leavesLast() {
+        Stage stage = Stage.of(2, 1, SelfFenceAction.REBOOT);
+        VmId other = new VmId(new UUID(7, 8));
+        stage.vmOn(1).hangStorages(2, 1); // it reads of it when it has a VM, and stays for that
+        stage.must(ask(stage, 1, 2, false, false).equals("leaving"), "SCRIPT", "h2 is not taken out");
+        stage.h(2).adopt(other);
+        stage.run(3_000);
+        stage.hangStorages(2, -1);
+        stage.powerOff(1);
+        stage.must(stage.await(25_000, () -> stage.isGone(1)), "I7", "h1 is dead and not proven");
+        stage.h(2).vms.stop(other);
+        stage.must(stage.await(15_000, () -> stage.record().counted().isEmpty()), "SCRIPT", "somebody is counted");
+        stage.h(1).powerOn();
+        stage.must(stage.await(10_000, () -> stage.leaseLives(1)), "I7", "h1 does not come back");
+        ask(stage, 1, 2, true, false);
+        stage.must(stage.await(10_000, () -> stage.leaseLives(2)), "I7", "h2 does not come back");
+        stage.powerOff(1);
+        stage.h(1).powerOn();
+        OperatorAttacks.endAtItsJoin(stage, stage.h(1), 1);
+        stage.run(20_000);
+        stage.must(stage.isClaimed(1) && stage.leaseLives(2), "I7", "h2 does not work on h1, which is silent");
         return stage.verdict();
     }
 

@@ -236,7 +236,7 @@ final class OperatorAttacks {
         return stage.verdict();
     }
 
-    private static void endAtItsJoin(Stage stage, SimHost host, int afterCommands) {
+    static void endAtItsJoin(Stage stage, SimHost host, int afterCommands) {
         stage.cell.tap = (at, seen, nowNs, step) -> {
             if (at == host && step.events().stream().anyMatch(JournalEvent.HostJoined.class::isInstance)) {
                 host.agent.kill(afterCommands);

@@ -127,6 +127,7 @@ final class TimeProof {
                 .filter(set -> set.epoch() >= epoch)
                 .map(GoneSet::gone)
                 .map(record::countedWithout)
+                .filter(counted -> !counted.isEmpty()) // the last one left when the others were gone: nobody renewed
                 .filter(counted -> strict || !counted.equals(Set.of(work.suspect)))
                 .allMatch(counted -> Quorum.blocks(counted, promised, work.suspect));
     }
