@@ -40,7 +40,6 @@ final class Oracle {
     private final Map<Place, Long> lostNs = new HashMap<>();
     private final Map<VmId, Long> outageNs = new HashMap<>();
     private final Map<Suspicion, Long> suspectedNs = new HashMap<>();
-    private final Set<Long> acted = new HashSet<>();
 
     /** VMs that began while their host could promise no end; they are not bound before it arms. */
     private final Set<Place> begunUnarmed = new HashSet<>();
@@ -215,15 +214,6 @@ final class Oracle {
 
     void proven(Rung rung) {
         proofs.merge(rung.code(), 1, Integer::sum);
-    }
-
-    void acted(Claim claim, int stormLimit) {
-        if (operators.passesStorm(claim)) {
-            return;
-        }
-        if (acted.add(claim.token().value()) && acted.size() > stormLimit) {
-            broken("I6", acted.size() + " fences proven, limit " + stormLimit);
-        }
     }
 
     // --- who is seen, and who is fenced all the same

@@ -34,6 +34,7 @@ final class ProofAttacks {
                 new Attack("H15b", "the whole cell loses power with a claim open", ProofAttacks::h15b),
                 new Attack("H16", "three hosts fail one after the other", ProofAttacks::h16),
                 new Attack("H17", "six hosts drop out 3 s apart", ProofAttacks::h17),
+                new Attack("STORMENDS", "a second dead host waits for the end of the window", ProofAttacks::stormEnds),
                 new Attack("PILL", "one storage of three comes back to a fenced host", ProofAttacks::pill),
                 new Attack("PILL-D", "it comes back while a VM hangs in the kernel", ProofAttacks::pillWithSurvivor));
     }
@@ -259,6 +260,18 @@ final class ProofAttacks {
         stage.run(40_000);
         long proven = stage.record().claims().stream().filter(Claim::isProven).count();
         stage.must(proven == 2, "I6", proven + " hosts of six proven, two are the share");
+        return stage.verdict();
+    }
+
+    /** The guard opens by itself; that it does not open early is the oracle's to see. */
+    private static String stormEnds() {
+        Stage stage = new Stage(Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 1, false), 42);
+        stage.h(2).adopt(new VmId(new UUID(8, 2)));
+        stage.vmOn(3).powerOff(3);
+        stage.must(stage.await(25_000, () -> stage.isProven(3)), "I7", "h3 is dead and not proven");
+        stage.powerOff(2);
+        stage.run(stage.h(1).config.stormWindow().toMillis());
+        stage.must(stage.isProven(2), "I7", "the window is over, and h2 is not proven");
         return stage.verdict();
     }
 }

@@ -16,6 +16,8 @@ final class RecordMutants {
                 goneAfterItJoined(),
                 goneStillCounts(),
                 noStormGuard(),
+                stormWindow("storm-window-ends-early", " / 2"),
+                stormWindow("storm-window-ends-late", " * 2"),
                 secondClaim(),
                 claimedClaimers(),
                 proofOfAnotherEpoch(),
@@ -93,6 +95,12 @@ final class RecordMutants {
                 .coveredBecause("who was proven by time counts as promised, gone or not")
                 .core("TimeProof.java", "promised.addAll(EndedLives.of(record));", "")
                 .shownBy("H16");
+    }
+
+    private static Mutant stormWindow(String name, String factor) {
+        return Mutant.of(name, "15")
+                .core("RecordDesk.java", "stormWindowNs()", "stormWindowNs()" + factor)
+                .shownBy("STORMENDS");
     }
 
     private static Mutant noStormGuard() {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordWatch {
     private final SimCell cell;
     private final Oracle oracle;
+    private final StormWatch storms;
     private final Map<Long, CellRecord> versions = new HashMap<>();
     /** Whoever was ever taken out: one that is added again stays gone until it joins. */
     private final Set<HostId> left = new HashSet<>();
@@ -37,6 +38,7 @@ final class RecordWatch {
     RecordWatch(SimCell cell, Oracle oracle) {
         this.cell = cell;
         this.oracle = oracle;
+        storms = new StormWatch(cell);
     }
 
     @Nullable
@@ -164,6 +166,7 @@ final class RecordWatch {
         if (standing > 1) {
             oracle.broken("I4", standing + " tokens stand on " + claim.suspect() + " " + claim.incarnation());
         }
+        storms.seen(claim);
         claim.proof().ifPresent(proof -> proven(claim, proof, now));
     }
 
@@ -175,8 +178,8 @@ final class RecordWatch {
         if (claim.isOwnWord()) {
             oracle.sightings.left(host.index); // from here on it sees nobody
         }
-        if (proof.rung() != Rung.REBORN && proof.rung() != Rung.HOST_SAYS) {
-            oracle.acted(claim, cell.stormLimit(host));
+        if (proof.rung() != Rung.REBORN && proof.rung() != Rung.HOST_SAYS && !oracle.operators.passesStorm(claim)) {
+            storms.fenced(claim, host);
         }
         oracle.proven(proof.rung());
         long counter = claim.incarnation().counter();
