@@ -70,10 +70,10 @@ final class FaultPlan {
         return takeoverNs;
     }
 
-    List<Fault> draw() {
+    List<Fault> draw(int incidents) {
         long start = Schedule.WARM_UP_NS + random.nextLong(2_000 * SimCell.MILLI);
         switch (story) {
-            case ANY -> anything(start);
+            case ANY -> oneAfterTheOther(start, incidents);
             case POWER_LOSS -> faults.add(new Fault(Fault.Kind.POWER_LOSS, start, Fault.FOR_GOOD, host(), 0));
             case AGENT_TROUBLE -> agentTrouble(start);
             case STORAGE_STALLS -> several(start, 4, STALLS, 60_000);
@@ -87,6 +87,20 @@ final class FaultPlan {
                         .draw(story, start));
         }
         return List.copyOf(faults);
+    }
+
+    /** Each meets what those before have left: later lives, spent tokens, other counts, VMs on other hosts. */
+    private void oneAfterTheOther(long start, int incidents) {
+        long at = start;
+        for (int i = 1; i < incidents; i++) {
+            anything(at);
+            // Only the last one leaves anything for good, or soon nobody would be left to strike.
+            faults.replaceAll(fault -> fault.forNs() == Fault.FOR_GOOD
+                    ? new Fault(fault.kind(), fault.atNs(), takeoverNs + edge(), fault.host(), fault.other())
+                    : fault);
+            at += random.nextInt(3) * takeoverNs + edge();
+        }
+        anything(at);
     }
 
     private void anything(long start) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * All that a seed decides: the cell, its faults and how its gates behave.
@@ -47,18 +48,28 @@ record Schedule(
             .mapToObj(number -> new HostId("h" + number))
             .toList();
 
-    /** What a caller may pin; 0 or empty leaves it to the seed. */
-    record Wish(int hosts, Optional<Profile> profile, Story story, boolean coordinated) {
+    /**
+     * What a caller may pin; 0 or empty leaves it to the seed.
+     *
+     * @param incidents how many follow each other in a schedule of {@link Story#ANY}, at least 1
+     */
+    record Wish(int hosts, int storages, Optional<Profile> profile, Story story, boolean coordinated, int incidents) {
         static final Wish NONE = new Wish(0, Optional.empty(), Story.ANY);
 
         Wish(int hosts, Optional<Profile> profile, Story story) {
             this(hosts, profile, story, false);
         }
 
+        Wish(int hosts, Optional<Profile> profile, Story story, boolean coordinated) {
+            this(hosts, 0, profile, story, coordinated, 1);
+        }
+
         /** The options that pin the same, for a replay. */
         String pins() {
             String pins = profile.map(one -> " --profile " + word(one)).orElse("");
             pins += hosts == 0 ? "" : " --hosts " + hosts;
+            pins += storages == 0 ? "" : " --storages " + storages;
+            pins += incidents == 1 ? "" : " --incidents " + incidents;
             pins += story == Story.ANY ? "" : " --story " + word(story);
             return pins + (coordinated ? " --coordinators" : "");
         }
@@ -74,7 +85,8 @@ record Schedule(
         ExtraPlan extra = new ExtraPlan(seed);
         int drawn = hosts(random);
         int hosts = wish.hosts() > 0 ? wish.hosts() : any ? extra.hosts(drawn) : drawn;
-        int storages = random.nextInt(3) == 0 ? 3 : 1;
+        int usual = random.nextInt(3) == 0 ? 3 : 1;
+        int storages = wish.storages() > 0 ? wish.storages() : usual;
         int planes = random.nextInt(3) == 0 ? 2 : 1;
         Deadlines deadlines = wish.profile().map(Profile::deadlines).orElseGet(() -> deadlines(random, any));
         SelfFenceAction action = any || random.nextBoolean() ? action(random, any) : SelfFenceAction.STOP_VMS;
@@ -89,13 +101,14 @@ record Schedule(
         List<CellConfig> configs = members.configs(
                 operators.configs(new PowerDraw(seed).configs(hooks.configs(reactions.configs(plain)))));
         FaultPlan plan = new FaultPlan(random, configs.get(0), wish.story());
-        List<Fault> faults = new ArrayList<>(reactions.faults(plan.draw(), hosts));
+        List<Fault> faults = new ArrayList<>(reactions.faults(plan.draw(wish.incidents()), hosts));
         long last = faults.stream().mapToLong(Fault::atNs).max().orElse(WARM_UP_NS);
         long until = last + plan.takeoverNs() + random.nextLong(2_000) * SimCell.MILLI;
         faults.addAll(any ? extra.draw(faults, configs.get(0)) : List.of());
         faults = new ClassDraw(seed, wish.story(), live).faults(hooks.faults(faults, hosts, until), hosts, until);
         faults = members.faults(faults, hosts, until);
         faults = operators.faults(faults, hosts, until);
+        until = any ? until : Math.max(until, endNs(faults.stream())); // a story is told to its end
         // Terms may have become longer, and what was switched off is switched on again first.
         boolean changed =
                 operators.isDrawn() || has(faults, Fault.Kind.CONFIG_CHANGE) || has(faults, Fault.Kind.ROLLING_CHANGE);
@@ -134,11 +147,16 @@ record Schedule(
 
     /** A paused agent decides nothing, nor does a host without power; the cell has its time from when they are back. */
     private static long pausesEndNs(List<Fault> faults) {
-        return faults.stream()
+        return endNs(faults.stream()
                 .filter(fault -> fault.kind() == Fault.Kind.JVM_PAUSE
                         || fault.kind() == Fault.Kind.FREEZE
                         || fault.kind() == Fault.Kind.HOST_SHUT_DOWN
-                        || (fault.kind() == Fault.Kind.POWER_LOSS && fault.forNs() != Fault.FOR_GOOD))
+                        || fault.kind() == Fault.Kind.POWER_LOSS));
+    }
+
+    /** When the last one ends of those that do. */
+    private static long endNs(Stream<Fault> faults) {
+        return faults.filter(fault -> fault.forNs() != Fault.FOR_GOOD)
                 .mapToLong(fault -> fault.atNs() + fault.forNs())
                 .max()
                 .orElse(0);

@@ -60,6 +60,12 @@ public final class SimMain {
         @Option(names = "--hosts", description = "2 to 64; without it the seed decides", defaultValue = "0")
         int hosts;
 
+        @Option(names = "--storages", description = "1 to 5; without it the seed decides for 1 or 3")
+        int storages;
+
+        @Option(names = "--incidents", description = "1 to 100 in a schedule, one after the other; default 1")
+        int incidents = 1;
+
         @Option(names = "--story", description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
         Story story = Story.ANY;
 
@@ -72,7 +78,16 @@ public final class SimMain {
             if (hosts != 0 && (hosts < 2 || hosts > 64)) {
                 throw new IllegalArgumentException("--hosts is 2 to 64, not " + hosts);
             }
-            return new Schedule.Wish(hosts, Optional.ofNullable(profile), story, coordinated);
+            if (storages < 0 || storages > 5) {
+                throw new IllegalArgumentException("--storages is 1 to 5, not " + storages);
+            }
+            if (incidents < 1 || incidents > 100) {
+                throw new IllegalArgumentException("--incidents is 1 to 100, not " + incidents);
+            }
+            if (incidents > 1 && story != Story.ANY) {
+                throw new IllegalArgumentException("a story has its own incidents; leave out --incidents or --story");
+            }
+            return new Schedule.Wish(hosts, storages, Optional.ofNullable(profile), story, coordinated, incidents);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Campaigns of seeds: 100,000 in an ordinary run, others each day and the same all day, so that every day explores
@@ -102,6 +103,29 @@ class CampaignTest {
         long seeds = NIGHTLY ? 20_000 : 100;
         Schedule.Wish wish = new Schedule.Wish(0, Optional.empty(), story);
         clean(run(wish, 1, seeds, THREADS), seeds, wish);
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Story.class, mode = EnumSource.Mode.EXCLUDE, names = "ANY")
+    void noFaultOfAStoryIsHealedBeforeItsTime(Story story) {
+        for (long seed = 1; seed <= 20; seed++) {
+            Schedule schedule = Schedule.of(seed, new Schedule.Wish(0, Optional.empty(), story));
+            assertThat(schedule.faults())
+                    .filteredOn(fault -> fault.forNs() != Fault.FOR_GOOD)
+                    .allMatch(fault -> fault.atNs() + fault.forNs() <= schedule.faultsUntilNs());
+        }
+    }
+
+    /** Cells with a past, on each number of storages that a configuration may have. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void incidentsInARowBreakNothing(int storages) {
+        long seeds = NIGHTLY ? 20_000 : 200;
+        Schedule.Wish wish = new Schedule.Wish(0, storages, Optional.empty(), Story.ANY, false, 5);
+        Summary sum = run(wish, today(5 * seeds) + (storages - 1) * seeds, seeds, THREADS);
+        clean(sum, seeds, wish);
+        assertThat(Schedule.of(1, wish).configs().get(0).storages()).hasSize(storages);
+        assertThat(sum.permitSeconds(1)).isPositive();
     }
 
     /** The start gate of production, polling and asking agents that fail. */
