@@ -97,7 +97,7 @@ final class HookMutants {
 
     private static Mutant beatNamesAStart() {
         return Mutant.of("beat-names-a-start", "10")
-                .core("LocalDesk.java", ".filter(seen -> seen.pid() > 0 || !mayBeStarting(s, seen.vm()))", "")
+                .core("LocalDesk.java", "seen.pid() > 0 || !mayBeStarting(s, seen.vm())", "true")
                 .shownBy("UNFORKED-OFF");
     }
 
