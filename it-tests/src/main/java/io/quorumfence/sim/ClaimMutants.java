@@ -126,19 +126,13 @@ final class ClaimMutants {
                         "if (moved && work.stage.ordinal() <= FenceWork.Stage.RAISING.ordinal()) {",
                         "if (moved && work.token == null) {")
                 .coveredBecause("the same read ends the suspicion, and a host that is no suspect is withdrawn")
-                .core(
-                        "Declaration.java",
-                        "!s.suspectedNs.containsKey(work.suspect) && !proves && !shellWorks",
-                        "nowNs < 0")
+                .core("Declaration.java", "work.wasSeen && !proves && !shellWorks", "nowNs < 0")
                 .shownBy("AGAIN");
     }
 
     private static Mutant seenAgainGoesOn() {
         return Mutant.of("seen-again-goes-on", "I5")
-                .core(
-                        "Declaration.java",
-                        "!s.suspectedNs.containsKey(work.suspect) && !proves && !shellWorks",
-                        "nowNs < 0")
+                .core("Declaration.java", "work.wasSeen && !proves && !shellWorks", "nowNs < 0")
                 .shownBy("BACK");
     }
 
@@ -204,10 +198,7 @@ final class ClaimMutants {
 
     private static Mutant withdrawsUnderTheShell() {
         return Mutant.of("withdraws-under-the-shell", "8")
-                .core(
-                        "Declaration.java",
-                        "!s.suspectedNs.containsKey(work.suspect) && !proves && !shellWorks",
-                        "!s.suspectedNs.containsKey(work.suspect) && !proves")
+                .core("Declaration.java", "work.wasSeen && !proves && !shellWorks", "work.wasSeen && !proves")
                 .shownBy("SHELL");
     }
 

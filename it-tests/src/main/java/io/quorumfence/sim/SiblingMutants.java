@@ -32,6 +32,9 @@ final class SiblingMutants {
                 Mutant.of("lent-by-who-sees", "I5")
                         .core("LentShells.java", "if (!s.suspectedNs.containsKey(suspect)) {", "if (nowNs < 0) {")
                         .shownBy("SIBLING-SEES"),
+                Mutant.of("a-sign-is-forgotten", "0081")
+                        .core("Declaration.java", "work.wasSeen |=", "work.wasSeen =")
+                        .shownBy("SIBLING-FLICKER"),
                 Mutant.of("a-shell-a-question", "4")
                         .core(
                                 "LentShells.java",

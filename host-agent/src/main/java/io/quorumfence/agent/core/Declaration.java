@@ -96,6 +96,7 @@ final class Declaration {
     }
 
     private static void advance(AgentState s, FenceWork work, long nowNs, Out out) {
+        work.wasSeen |= !s.suspectedNs.containsKey(work.suspect);
         PowerRung.early(s, work, nowNs, out);
         if (Pill.isProof(s, work) && PowerRung.mayProve(s, work, nowNs)) {
             Ladder.prove(s, work, Pill.proof(work), nowNs);
@@ -104,7 +105,7 @@ final class Declaration {
         // A shell that is there already may have killed: its end is awaited, for a withdrawn claim costs nothing.
         boolean proves = work.stage.ordinal() >= FenceWork.Stage.PROVING.ordinal();
         boolean shellWorks = work.hasShell(nowNs) || work.power.deferred != null || LentShells.isOutFor(s, work);
-        if (!s.suspectedNs.containsKey(work.suspect) && !proves && !shellWorks) {
+        if (work.wasSeen && !proves && !shellWorks) {
             Withdrawal.seen(s, work, "this host sees it again", nowNs, out);
             return;
         }

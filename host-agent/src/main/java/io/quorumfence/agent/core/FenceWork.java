@@ -43,6 +43,11 @@ final class FenceWork {
     Stage stage = Stage.LOCK;
     long sinceNs;
     boolean locked;
+    /**
+     * The suspect gave a sign since this work began. Opinions and promises are of the silence before, so nothing more
+     * is begun against it, also if it is silent again: the work only waits for its shells, to withdraw then (I5).
+     */
+    boolean wasSeen;
     /** The claimer this work takes over from; null for a claim of its own. */
     @Nullable
     HostId takeOverFrom;
@@ -95,6 +100,7 @@ final class FenceWork {
         FenceWork twin = new FenceWork(id, suspect, life, sinceNs);
         twin.stage = stage;
         twin.locked = locked;
+        twin.wasSeen = wasSeen;
         twin.takeOverFrom = takeOverFrom;
         twin.token = token;
         twin.claimVersion = claimVersion;

@@ -46,7 +46,7 @@ final class Ladder {
         // Who was found alive is asked until he is not: nothing else would take that back.
         boolean inTime = s.config.ladder().of(work.suspect).shell().holdsAt(nowNs - work.climbedNs)
                 || work.sshVerdict == SshVerdict.STILL_ALIVE;
-        boolean wanted = inTime && hasSsh(s, work.suspect) && s.suspectedNs.containsKey(work.suspect);
+        boolean wanted = inTime && hasSsh(s, work.suspect) && !work.wasSeen;
         NextSibling.progress(s, work, wanted, nowNs, out);
         boolean free = !work.sshRunning && !work.round.isOn() && !LentShells.isOut(s, work.suspect);
         if (wanted && free && nowNs >= work.sshNextNs) {

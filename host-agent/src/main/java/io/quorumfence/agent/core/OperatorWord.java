@@ -136,10 +136,8 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
         }
         boolean shellIsDue = Ladder.hasSsh(s, work.suspect) && (work.sshRunning || work.sshVerdict == null);
         boolean landed = nowNs - word.get().sinceNs > s.timing.flightNs();
-        boolean proves = s.suspectedNs.containsKey(work.suspect)
-                && TimeProof.mayBeBlocked(s, work, s.record().orElseThrow())
-                && !shellIsDue
-                && landed;
+        boolean proves =
+                !work.wasSeen && TimeProof.mayBeBlocked(s, work, s.record().orElseThrow()) && !shellIsDue && landed;
         return proves ? Optional.of(word.get().asProof()) : Optional.empty();
     }
 

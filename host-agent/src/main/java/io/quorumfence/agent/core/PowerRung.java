@@ -245,7 +245,7 @@ final class PowerRung {
             leaveToTheBound(s, work, nowNs, out);
             return;
         }
-        if (proven || !isBound(s) || !s.suspectedNs.containsKey(work.suspect)) {
+        if (proven || !isBound(s) || work.wasSeen) {
             return;
         }
         // The suspicion may be of a later life of the host: the claim is not on that one (seed 2077927080).
