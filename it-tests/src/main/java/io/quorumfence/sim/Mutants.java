@@ -22,6 +22,7 @@ final class Mutants {
                         MoveMutants.all(),
                         ReactionMutants.all(),
                         OperatorMutants.all(),
+                        QuarantineMutants.all(),
                         ConfigMutants.all(),
                         ClassMutants.all(),
                         StorageMutants.all(),
