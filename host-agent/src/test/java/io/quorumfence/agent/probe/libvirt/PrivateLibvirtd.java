@@ -2,6 +2,8 @@ package io.quorumfence.agent.probe.libvirt;
 
 import io.quorumfence.agent.effect.local.Await;
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -51,8 +53,17 @@ final class PrivateLibvirtd implements AutoCloseable {
                 .start();
         Path socket = directory.resolve("libvirt-sock");
         PrivateLibvirtd started = new PrivateLibvirtd(process, socket);
-        Await.until("libvirtd listens", () -> Files.exists(socket));
+        Await.until("libvirtd listens", started::listens);
         return started;
+    }
+
+    /** The socket's file is there before the daemon listens; until then a caller is refused. */
+    private boolean listens() {
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return channel.isConnected();
+        } catch (IOException notYet) {
+            return false;
+        }
     }
 
     /** libvirt's test driver behind this daemon: a real connection, and no qemu. */
