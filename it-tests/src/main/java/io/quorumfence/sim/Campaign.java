@@ -49,7 +49,7 @@ final class Campaign {
      */
     Summary run(long from, long seeds) {
         if (from > Long.MAX_VALUE - seeds) {
-            throw new IllegalArgumentException("--from plus --seeds is at most " + Long.MAX_VALUE);
+            throw new BadInput("--from plus --seeds is at most " + Long.MAX_VALUE);
         }
         Summary sum = new Summary();
         AtomicLong begun = new AtomicLong();

@@ -36,6 +36,6 @@ final class Mutants {
         return all().stream()
                 .filter(mutant -> mutant.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no mutant is called " + name));
+                .orElseThrow(() -> new BadInput("no mutant is called " + name));
     }
 }

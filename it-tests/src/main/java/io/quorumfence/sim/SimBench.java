@@ -24,7 +24,7 @@ public final class SimBench implements Callable<Integer> {
     @Override
     public Integer call() {
         if (seeds < 1 || threads < 1) {
-            throw new IllegalArgumentException("--seeds and --threads are at least 1");
+            throw new BadInput("--seeds and --threads are at least 1");
         }
         long began = System.nanoTime();
         Summary sum = new Campaign(Schedule.Wish.NONE, threads, System.err::println).run(from, seeds);

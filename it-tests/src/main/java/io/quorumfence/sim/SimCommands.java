@@ -121,7 +121,7 @@ final class SimCommands {
         @Override
         public Integer call() {
             if (seeds < 0) {
-                throw new IllegalArgumentException("--by-seeds is positive");
+                throw new BadInput("--by-seeds is positive");
             }
             Path root = root();
             List<Mutant> wanted = names.isEmpty()
@@ -164,7 +164,7 @@ final class SimCommands {
         static Path root() {
             Path root = Path.of(System.getProperty("qf.home", "."));
             if (!Files.isDirectory(root.resolve("shared-model/src/main/java"))) {
-                throw new IllegalArgumentException(root + " holds no sources; mutants need a source tree (-Dqf.home)");
+                throw new BadInput(root + " holds no sources; mutants need a source tree (-Dqf.home)");
             }
             return root;
         }
@@ -188,7 +188,7 @@ final class SimCommands {
         @Override
         public Integer call() {
             if (seeds < 1 || threads < 1 || hours <= 0) {
-                throw new IllegalArgumentException("--seeds, --threads and --hours are positive");
+                throw new BadInput("--seeds, --threads and --hours are positive");
             }
             boolean clean = true;
             System.out.println(Summary.HEADINGS);

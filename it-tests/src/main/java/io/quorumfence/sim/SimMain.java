@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** The simulator's command line; the other commands are in {@link SimCommands}. */
 public final class SimMain {
     static final int USAGE = 64;
-    private static final int INTERNAL = 70;
+    static final int INTERNAL = 70;
     private static final long LAST_SEEDS_SECONDS = 20;
 
     private SimMain() {}
@@ -28,7 +28,7 @@ public final class SimMain {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((wrong, args) -> refuse(wrong.getMessage(), wrong.getCommandLine()))
                 .setExecutionExceptionHandler((failed, command, parsed) -> {
-                    if (failed instanceof IllegalArgumentException) {
+                    if (failed instanceof BadInput) {
                         return refuse(String.valueOf(failed.getMessage()), command);
                     }
                     failed.printStackTrace(command.getErr());
@@ -47,7 +47,7 @@ public final class SimMain {
     static final class Top implements Runnable {
         @Override
         public void run() {
-            throw new IllegalArgumentException("say: sim");
+            throw new BadInput("say: sim");
         }
     }
 
@@ -76,16 +76,16 @@ public final class SimMain {
 
         Schedule.Wish wish() {
             if (hosts != 0 && (hosts < 2 || hosts > 64)) {
-                throw new IllegalArgumentException("--hosts is 2 to 64, not " + hosts);
+                throw new BadInput("--hosts is 2 to 64, not " + hosts);
             }
             if (storages < 0 || storages > 5) {
-                throw new IllegalArgumentException("--storages is 1 to 5, not " + storages);
+                throw new BadInput("--storages is 1 to 5, not " + storages);
             }
             if (incidents < 1 || incidents > 100) {
-                throw new IllegalArgumentException("--incidents is 1 to 100, not " + incidents);
+                throw new BadInput("--incidents is 1 to 100, not " + incidents);
             }
             if (incidents > 1 && story != Story.ANY) {
-                throw new IllegalArgumentException("a story has its own incidents; leave out --incidents or --story");
+                throw new BadInput("a story has its own incidents; leave out --incidents or --story");
             }
             return new Schedule.Wish(hosts, storages, Optional.ofNullable(profile), story, coordinated, incidents);
         }
@@ -162,7 +162,7 @@ public final class SimMain {
 
         private static void positive(String option, long value) {
             if (value < 1) {
-                throw new IllegalArgumentException(option + " is at least 1, not " + value);
+                throw new BadInput(option + " is at least 1, not " + value);
             }
         }
     }

@@ -2,12 +2,14 @@ package io.quorumfence.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.quorum.Quorum;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** What the simulator's command line says to bad input, and that a campaign can be asked for. */
 class SimMainTest {
@@ -44,6 +46,16 @@ class SimMainTest {
     void badInputGetsOneLineAndExitCode64(String words) {
         assertThat(execute(words.split(" "))).isEqualTo(SimMain.USAGE);
         assertThat(errors.toString().lines()).hasSize(1);
+    }
+
+    @Test
+    void anExceptionOfACoreIsNotBlamedOnTheCaller() {
+        Runnable defect = () -> Quorum.blocking(0);
+        CommandLine line = SimMain.commandLine().addSubcommand("defect", CommandSpec.wrapWithoutInspection(defect));
+        line.setErr(new PrintWriter(errors, true));
+
+        assertThat(line.execute("defect")).isEqualTo(SimMain.INTERNAL);
+        assertThat(errors.toString()).contains("at io.quorumfence.quorum.Quorum.blocking");
     }
 
     @Test
