@@ -44,6 +44,7 @@ record Attack(String name, String what, Supplier<String> script) {
                         ClaimAttacks.all(),
                         HeardAttacks.all(),
                         SiblingAttacks.all(),
+                        FlickerAttacks.all(),
                         ProofAttacks.all(),
                         SurvivorAttacks.all(),
                         TimeAttacks.all(),
@@ -70,6 +71,6 @@ record Attack(String name, String what, Supplier<String> script) {
         return all().stream()
                 .filter(attack -> attack.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no attack is called " + name));
+                .orElseThrow(() -> new BadInput("no attack is called " + name));
     }
 }

@@ -13,7 +13,6 @@ import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Schedules around a sibling that sends its shell under another host's claim: h1 holds it, h3 is the suspect. */
@@ -34,7 +33,6 @@ final class SiblingAttacks {
                 new Attack("SIBLING-BACK", "the suspect is back under a sibling's shell", SiblingAttacks::back),
                 new Attack("SIBLING-SLOW", "who is asked has longer ssh times than the claimer", SiblingAttacks::slow),
                 new Attack("SIBLING-RESTART", "the agent of who was asked restarts", SiblingAttacks::restarted),
-                new Attack("SIBLING-FLICKER", "the suspect is seen, and silent again", SiblingAttacks::flickers),
                 new Attack("SIBLING-OVER", "a lent shell outlasts its claim", SiblingAttacks::over),
                 new Attack("SIBLING-HELPER", "a shell arrives behind the end of its claim", SiblingAttacks::helper));
     }
@@ -235,22 +233,6 @@ final class SiblingAttacks {
             }
         }
         return "";
-    }
-
-    /** The claim stands only until a question has ended: whoever agreed to it has not been asked since the sign. */
-    private static String flickers() {
-        Stage stage = climbing(3, LOG_ONLY);
-        stage.cell.ssh.cut(stage.h(2), stage.h(3), true);
-        stage.must(stage.await(4_000, () -> stage.cell.ssh.sentBy(stage.h(2)) > 0), "I7", "nobody asks h2");
-        stage.restartAgent(2, 25);
-        stage.part(1, 3, -1);
-        stage.must(stage.await(3_000, () -> !stage.isSuspectedBy(3, 1)), "I5", "h1 hears h3, and suspects it");
-        stage.part(1, 3, 1);
-        Optional<Claim> old = stage.claimOn(3);
-        int sent = stage.cell.ssh.sentBy(stage.h(1));
-        stage.must(stage.await(40_000, () -> stage.cell.ssh.sentBy(stage.h(1)) > sent), "I7", "h1 never goes on");
-        stage.must(!stage.claimOn(3).equals(old), "I5", "h1 has seen h3, and sends a shell under its claim of before");
-        return stage.verdict();
     }
 
     /** It is at a life that has ended, and no reason to keep a claim of one's own on a host that is seen. */

@@ -35,6 +35,12 @@ final class SiblingMutants {
                 Mutant.of("a-sign-is-forgotten", "0081")
                         .core("Declaration.java", "work.wasSeen |=", "work.wasSeen =")
                         .shownBy("SIBLING-FLICKER"),
+                Mutant.of("an-off-behind-a-sign", "0081")
+                        .core("PowerRung.java", "work.wasSeen", "!s.suspectedNs.containsKey(work.suspect)")
+                        .shownBy("POWER-FLICKER"),
+                Mutant.of("a-word-behind-a-sign", "0081")
+                        .core("OperatorWord.java", "!work.wasSeen", "s.suspectedNs.containsKey(work.suspect)")
+                        .shownBy("WORD-FLICKER"),
                 Mutant.of("a-shell-a-question", "4")
                         .core(
                                 "LentShells.java",
