@@ -140,9 +140,10 @@ final class Run {
         boolean eager = schedule.story() == Story.POWER_LOSS
                 || schedule.story() == Story.RACK_POWER
                 || schedule.story() == Story.RESTART_BURST;
-        long pace = (eager ? 200 : 1_500) * SimCell.MILLI;
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 31 + 11);
         boolean coordinated = schedule.coordinated() || (schedule.story() == Story.ANY && aside.nextInt(32) == 0);
+        // A coordinator answers a waiting request as soon as it can: only who looks for himself has to look often.
+        long pace = (eager && !coordinated ? 200 : 1_500) * SimCell.MILLI;
         for (int i = 0; i < 2; i++) {
             SimGate gate = new SimGate(cell, i + 1, vms, home);
             if (coordinated) {
