@@ -227,6 +227,7 @@ final class Oracle {
     }
 
     void heard(SimHost by, SimHost from, AckRequest request, long sentNs) {
+        sightings.arrived(from.index, request);
         if (request.phase() == HostPhase.JOINED
                 && from.powered
                 && request.incarnation().equals(from.tmpfs.life)) {

@@ -161,7 +161,7 @@ final class Rest {
                 .flatMap(storage -> storage.beat(host.id).stream())
                 .filter(beat -> beat.incarnation().equals(life) && beat.phase() == HostPhase.JOINED)
                 .max(Comparator.comparingLong(Beat::sequence))
-                .filter(beat -> beat.terms().isEndEnforced())
+                .filter(beat -> beat.terms().isEndEnforced() && !cell.oracle.sightings.tookBack(host.index, beat))
                 .isPresent();
     }
 }

@@ -1,8 +1,10 @@
 package io.quorumfence.sim;
 
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.Beat;
 import io.quorumfence.model.Terms;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Ground truth of who is seen: which beats landed and which requests were heard. True time. */
 final class Sightings {
@@ -22,6 +24,8 @@ final class Sightings {
     private final long[] any;
     /** The length of its lease, as the newest sign tells it. */
     private final long[] selfNs;
+    /** The newest request that reached anybody; unlike the times it outlasts its host. */
+    private final @Nullable AckRequest[] lastWord;
 
     Sightings(int hosts, int storages, long suspectNs) {
         this.hosts = hosts;
@@ -34,6 +38,7 @@ final class Sightings {
         visible = new long[hosts];
         any = new long[hosts];
         selfNs = new long[hosts];
+        lastWord = new AckRequest[hosts];
         for (int i = 0; i < hosts; i++) {
             forget(i);
         }
@@ -71,6 +76,22 @@ final class Sightings {
         if (byWitness) {
             note(host, heard[host], by, sentNs, nowNs);
         }
+    }
+
+    void arrived(int host, AckRequest word) {
+        AckRequest before = lastWord[host];
+        if (before == null || !before.incarnation().equals(word.incarnation()) || before.sequence() < word.sequence()) {
+            lastWord[host] = word;
+        }
+    }
+
+    /** Whether that life told a peer, after this beat, that it promises no end. */
+    boolean tookBack(int host, Beat beat) {
+        AckRequest word = lastWord[host];
+        return word != null
+                && word.incarnation().equals(beat.incarnation())
+                && word.sequence() > beat.sequence()
+                && !word.terms().isEndEnforced();
     }
 
     /** A peer acknowledged the newest request that it heard. */
