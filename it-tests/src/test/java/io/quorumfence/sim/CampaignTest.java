@@ -3,10 +3,8 @@ package io.quorumfence.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.config.Profile;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -17,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /**
  * Campaigns of seeds: 100,000 in an ordinary run, others each day and the same all day, so that every day explores
@@ -45,30 +44,18 @@ class CampaignTest {
     }
 
     private static void clean(Summary sum, long seeds, Schedule.Wish wish) {
-        List<Long> open = seedsOf("/sim/open-seeds.txt");
-        var known = sum.failures().stream()
-                .filter(failure -> open.contains(failure.seed()))
-                .toList();
-        known.forEach(
-                failure -> System.out.println("OPEN FINDING: seed " + failure.seed() + " " + failure.violations()));
         assertThat(sum.failures().stream()
-                        .filter(failure -> !open.contains(failure.seed()))
                         .map(failure -> failure.violations().get(0) + "; replay with: "
                                 + Summary.replayOf(failure.seed(), wish.pins())))
                 .isEmpty();
         assertThat(sum.schedules()).isEqualTo(seeds);
-        assertThat(sum.falseFences()).isLessThanOrEqualTo(known.size());
+        assertThat(sum.falseFences()).isZero();
     }
 
-    private static List<Long> seedsOf(String file) {
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(
-                Objects.requireNonNull(CampaignTest.class.getResourceAsStream(file)), StandardCharsets.UTF_8))) {
-            return lines.lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> Long.parseLong(line.substring(0, line.indexOf(' '))))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static List<String> regressionSeeds() throws IOException {
+        try (InputStream file = CampaignTest.class.getResourceAsStream("/sim/regression-seeds.txt")) {
+            String text = new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
+            return text.lines().filter(line -> !line.startsWith("#")).toList();
         }
     }
 
@@ -85,14 +72,16 @@ class CampaignTest {
     }
 
     @Test
-    void seedsThatOnceFailedHold() {
-        List<Long> seeds = seedsOf("/sim/regression-seeds.txt");
-        assertThat(seeds).isNotEmpty();
-        for (long seed : seeds) {
-            assertThat(new Run(Schedule.of(seed, Schedule.Wish.NONE), false)
+    void seedsThatOnceFailedHold() throws IOException {
+        List<String> lines = regressionSeeds();
+        assertThat(lines).isNotEmpty();
+        for (String line : lines) {
+            String words = line.substring(0, line.indexOf(':'));
+            SimCommands.Replay replay = CommandLine.populateCommand(new SimCommands.Replay(), words.split(" "));
+            assertThat(new Run(Schedule.of(replay.seed, replay.pins.wish()), false)
                             .go()
                             .violations())
-                    .as("replay with: " + Summary.replayOf(seed, ""))
+                    .as("replay with: ./qf sim replay " + words)
                     .isEmpty();
         }
     }
