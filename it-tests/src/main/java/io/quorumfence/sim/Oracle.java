@@ -335,10 +335,12 @@ final class Oracle {
     void look() {
         lookAtHolds();
         for (SimHost host : cell.hosts()) {
-            if ((host.handled || !cell.arms(host)) && !host.keeper.isBounded()) {
+            // Switched on by its configuration, it promises nothing before an agent has lived to arm it.
+            boolean waits = armsLater.contains(host) && !host.agent.isResponsive() && !host.keeper.isBounded();
+            if (waits || ((host.handled || !cell.arms(host)) && !host.keeper.isBounded())) {
                 armedLateNs.put(host, cell.time.nowNs()); // switched off: it owes nothing from before
             }
-            if (host.powered && !host.watchdogBroken && cell.arms(host) && !host.vms.isEmpty()) {
+            if (!waits && host.powered && !host.watchdogBroken && cell.arms(host) && !host.vms.isEmpty()) {
                 lookAt(host);
             }
         }
