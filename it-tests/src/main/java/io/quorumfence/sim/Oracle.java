@@ -268,15 +268,10 @@ final class Oracle {
         }
     }
 
-    /** A shell for another host goes behind a read of the record that still shows the claim (decision 0081). */
+    /** A shell goes behind a read of the record that still shows the claim (decision 0081). */
     void shellSent(SimHost by, LocalCommand.FenceBySsh command) {
-        CellRecord record = records.latest();
         Long since = withdrawnNs.get(command.token());
-        boolean lent = record != null
-                && record.claim(command.token())
-                        .filter(claim -> !claim.claimer().equals(by.id))
-                        .isPresent();
-        if (lent && since != null && since < by.clock.trueAt(command.decidedNs())) {
+        if (since != null && since < by.clock.trueAt(command.decidedNs())) {
             broken("I5", by.id + " sends its shell under token " + command.token() + ", which was taken back before");
         }
     }

@@ -3,6 +3,8 @@ package io.quorumfence.sim;
 import static io.quorumfence.model.SelfFenceAction.LOG_ONLY;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.Rung;
@@ -12,6 +14,7 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -28,6 +31,7 @@ final class SiblingAttacks {
                 new Attack("SIBLING-LATE", "a question is older than a sign of life may be", SiblingAttacks::late),
                 new Attack("SIBLING-SPENT", "a question meets a claim that was taken back", SiblingAttacks::spent),
                 new Attack("SIBLING-TAKEN", "a question of a claimer that was succeeded", SiblingAttacks::taken),
+                new Attack("SIBLING-BLIND", "a slow suspect is back, and its claimer blind", SiblingAttacks::blind),
                 new Attack("SIBLING-SEES", "who is asked sees the suspect again", SiblingAttacks::sees),
                 new Attack("SIBLING-TWICE", "questions by the dozen, one shell at a time", SiblingAttacks::twice),
                 new Attack("SIBLING-BACK", "the suspect is back under a sibling's shell", SiblingAttacks::back),
@@ -233,6 +237,31 @@ final class SiblingAttacks {
             }
         }
         return "";
+    }
+
+    /** h3 asks for 5 s of patience. That must not let h1 act for 5 s on what it has last read. */
+    private static String blind() {
+        Deadlines fast = Profile.FAST.deadlines();
+        Deadlines slow = new Deadlines(
+                fast.beat(), Duration.ofSeconds(5), Duration.ofSeconds(12), fast.act(), fast.watchdog(), fast.margin());
+        List<CellConfig> all = new ArrayList<>(Schedule.configs(3, 1, 1, fast, LOG_ONLY, 3, true));
+        all.set(2, ConfigChange.with(all.get(2), slow, LOG_ONLY));
+        Stage stage = new Stage(all, 42).vmOn(3);
+        stage.h(3).sshOpen = false;
+        stage.cell.lock.hold(stage.h(1), stage.h(3).id);
+        stage.isolate(3, 1);
+        stage.must(stage.await(15_000, () -> stage.cell.ssh.sentBy(stage.h(2)) > 0), "I7", "nobody asks h2");
+        stage.hangStorages(1, 1);
+        stage.cell.faults.ioFloor(2, 0, 700 * SimCell.MILLI); // it takes seconds to learn or decide anything
+        stage.hangStorages(3, -1);
+        stage.run(2_900);
+        stage.must(!stage.isSuspectedBy(3, 2), "SCRIPT", "h2 does not see the beats of h3");
+        stage.h(3).sshOpen = true;
+        stage.run(6_000);
+        stage.must(stage.vmRunsOn(3), "I5", "h3 has been beating for seconds, and loses its VM to a blind claimer");
+        stage.hangStorages(1, -1);
+        stage.must(stage.await(5_000, () -> !stage.isClaimed(3)), "I7", "h1 sees again, and h3 stays claimed");
+        return stage.verdict();
     }
 
     /** It is at a life that has ended, and no reason to keep a claim of one's own on a host that is seen. */

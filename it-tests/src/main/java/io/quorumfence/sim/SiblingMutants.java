@@ -1,12 +1,39 @@
 package io.quorumfence.sim;
 
 import java.util.List;
+import java.util.stream.Stream;
 
-/** What stands between a question to a sibling and its shell. */
+/** What stands before a shell: the claimer's own, and one that it asks a sibling for. */
 final class SiblingMutants {
     private SiblingMutants() {}
 
     static List<Mutant> all() {
+        return Stream.concat(ofTheClaimer().stream(), ofTheQuestion().stream()).toList();
+    }
+
+    private static List<Mutant> ofTheClaimer() {
+        return List.of(
+                Mutant.of("own-shell-without-a-read", "I5")
+                        .core("Ladder.java", "long readNs = work.sshReadNs;", "long readNs = nowNs;")
+                        .shownBy("SIBLING-BLIND"),
+                Mutant.of("one-read-for-all-shells", "I5")
+                        .core("Ladder.java", "work.sshReadNs = Timing.NEVER;", "")
+                        .shownBy("SIBLING-BLIND"),
+                Mutant.of("time-before-the-first-read", "I2")
+                        .core("Ladder.java", "work.sshReading || ", "")
+                        .shownBy("DEVICE-HEIR"),
+                Mutant.of("a-sign-is-forgotten", "0081")
+                        .core("Declaration.java", "work.wasSeen |=", "work.wasSeen =")
+                        .shownBy("SIBLING-FLICKER"),
+                Mutant.of("an-off-behind-a-sign", "0081")
+                        .core("PowerRung.java", "work.wasSeen", "!s.suspectedNs.containsKey(work.suspect)")
+                        .shownBy("POWER-FLICKER"),
+                Mutant.of("a-word-behind-a-sign", "0081")
+                        .core("OperatorWord.java", "!work.wasSeen", "s.suspectedNs.containsKey(work.suspect)")
+                        .shownBy("WORD-FLICKER"));
+    }
+
+    private static List<Mutant> ofTheQuestion() {
         return List.of(
                 Mutant.of("lent-without-a-read", "I5")
                         .core(
@@ -32,15 +59,6 @@ final class SiblingMutants {
                 Mutant.of("lent-by-who-sees", "I5")
                         .core("LentShells.java", "if (!s.suspectedNs.containsKey(suspect)) {", "if (nowNs < 0) {")
                         .shownBy("SIBLING-SEES"),
-                Mutant.of("a-sign-is-forgotten", "0081")
-                        .core("Declaration.java", "work.wasSeen |=", "work.wasSeen =")
-                        .shownBy("SIBLING-FLICKER"),
-                Mutant.of("an-off-behind-a-sign", "0081")
-                        .core("PowerRung.java", "work.wasSeen", "!s.suspectedNs.containsKey(work.suspect)")
-                        .shownBy("POWER-FLICKER"),
-                Mutant.of("a-word-behind-a-sign", "0081")
-                        .core("OperatorWord.java", "!work.wasSeen", "s.suspectedNs.containsKey(work.suspect)")
-                        .shownBy("WORD-FLICKER"),
                 Mutant.of("a-shell-a-question", "4")
                         .core(
                                 "LentShells.java",

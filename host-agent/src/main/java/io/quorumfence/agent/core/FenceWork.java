@@ -62,6 +62,11 @@ final class FenceWork {
     final Set<StorageId> held = new HashSet<>();
     final Set<StorageId> raised = new HashSet<>();
     long sshAttempt;
+    /** The record is being read for the next shell. */
+    boolean sshReading;
+    /** When that read began, from its end until the next look at the ladder. */
+    long sshReadNs = Timing.NEVER;
+
     boolean sshRunning;
     long sshNextNs = Timing.NEVER;
     long sshStartedNs = Timing.NEVER;
@@ -110,6 +115,8 @@ final class FenceWork {
         twin.held.addAll(held);
         twin.raised.addAll(raised);
         twin.sshAttempt = sshAttempt;
+        twin.sshReading = sshReading;
+        twin.sshReadNs = sshReadNs;
         twin.sshRunning = sshRunning;
         twin.sshNextNs = sshNextNs;
         twin.sshStartedNs = sshStartedNs;

@@ -32,6 +32,8 @@ final class Ladder {
     private Ladder() {}
 
     static void climb(AgentState s, FenceWork work, long nowNs, Out out) {
+        long readNs = work.sshReadNs;
+        work.sshReadNs = Timing.NEVER; // a read serves now or never
         PromiseCollecting.ask(s, work, nowNs, out);
         if (work.power.deferred != null && PowerRung.mayProve(s, work, nowNs)) {
             prove(s, work, work.power.deferred, nowNs);
@@ -50,12 +52,7 @@ final class Ladder {
         NextSibling.progress(s, work, wanted, nowNs, out);
         boolean free = !work.sshRunning && !work.round.isOn() && !LentShells.isOut(s, work.suspect);
         if (wanted && free && nowNs >= work.sshNextNs) {
-            work.sshRunning = true;
-            work.sshStartedNs = nowNs;
-            // None begins while this claim is open, and none ends while it stands (decision 0042).
-            work.spared = s.spared();
-            out.command(new LocalCommand.FenceBySsh(
-                    work.id, ++work.sshAttempt, work.suspect, work.life, work.requireToken(), nowNs, work.spared));
+            shell(s, work, readNs, nowNs, out);
         }
         Optional<Proof> word = OperatorWord.proof(s, work, nowNs, out);
         if (word.isPresent() && PowerRung.mayProve(s, work, nowNs)) {
@@ -65,6 +62,35 @@ final class Ladder {
         if (word.isEmpty() || work.power.running) {
             PowerRung.climb(s, work, nowNs, out);
         }
+        byTime(s, work, nowNs);
+    }
+
+    /**
+     * Each shell goes behind a linearizable read of its own, and is as old as that read. The suspect or a sibling may
+     * have taken the claim back unnoticed; a read that shows so ends this work (decision 0081).
+     */
+    private static void shell(AgentState s, FenceWork work, long readNs, long nowNs, Out out) {
+        if (readNs > Timing.NEVER) {
+            work.sshRunning = true;
+            work.sshStartedNs = nowNs;
+            // None begins while this claim is open, and none ends while it stands (decision 0042).
+            work.spared = s.spared();
+            out.command(new LocalCommand.FenceBySsh(
+                    work.id, ++work.sshAttempt, work.suspect, work.life, work.requireToken(), readNs, work.spared));
+        } else if (!work.sshReading) {
+            work.sshReading = true;
+            RecordDesk.read(s, new Pending.OwnShellRead(work.id, nowNs), nowNs);
+        }
+    }
+
+    static void fresh(AgentState s, Pending.OwnShellRead read) {
+        Declaration.byId(s, read.work()).ifPresent(work -> {
+            work.sshReading = false;
+            work.sshReadNs = work.stage == FenceWork.Stage.CLIMBING ? read.askedNs() : Timing.NEVER;
+        });
+    }
+
+    private static void byTime(AgentState s, FenceWork work, long nowNs) {
         TimeProof.Judgement time = TimeProof.judge(s, work, nowNs);
         work.detail = time.reason();
         boolean open = time.possible() && nowNs > time.opensNs() && PowerRung.mayProve(s, work, nowNs);
@@ -99,7 +125,7 @@ final class Ladder {
     private static boolean contradicted(AgentState s, FenceWork work, long opensNs, long nowNs) {
         // An earlier claimer may have found it alive past its deadline: who begins after that asks first, and waits as
         // long as a host takes that answers.
-        boolean asks = work.sshRunning || work.round.isOn() || LentShells.isOut(s, work.suspect);
+        boolean asks = work.sshReading || work.sshRunning || work.round.isOn() || LentShells.isOut(s, work.suspect);
         boolean soon = nowNs - work.climbedNs < FIRST_ANSWER_NS;
         if (opensNs < work.climbedNs && work.sshVerdict == null && asks && soon) {
             work.detail = "its time is over; waits for the first shell";
