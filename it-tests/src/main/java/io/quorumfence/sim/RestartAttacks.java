@@ -5,6 +5,7 @@ import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import java.util.List;
 import java.util.UUID;
@@ -24,6 +25,8 @@ final class RestartAttacks {
                 new Attack("UPGRADECLAIMER", "a claimer is upgraded at its work", RestartAttacks::claimer),
                 new Attack("CLAIMERLOOPS", "a claimer's agent crashes again and again", RestartAttacks::loops),
                 new Attack("UPGRADEHEIR", "the successor says a word, and ends", RestartAttacks::heir),
+                new Attack("FIRSTSTEP", "an agent stands still before its first step", RestartAttacks::firstStep),
+                new Attack("FIRSTSTEP-ARMED", "the same, and an end was promised", RestartAttacks::firstStepArmed),
                 new Attack("UNKEPTLIFE", "tmpfs is full while a host joins anew", RestartAttacks::unkeptLife),
                 new Attack("UNLISTED", "an agent begins, and libvirt does not answer", RestartAttacks::unlisted));
     }
@@ -120,6 +123,32 @@ final class RestartAttacks {
         stage.cell.host(claimer).upgrade(12_000 * SimCell.MILLI);
         stage.must(stage.await(13_000, () -> stage.isProven(4)), "I7", "h4 stays claimed while its claimer is away");
         return stage.verdict();
+    }
+
+    /** h3 has no VM and has promised nothing; its new agent takes it for armed until it has a list. */
+    private static String firstStep() {
+        Stage stage = Stage.of(3, 1, SelfFenceAction.REBOOT);
+        beginsLate(stage.h(3), 8_000);
+        stage.run(30_000);
+        stage.must(stage.cell.resets == 0, "I5", "h3 had promised nothing, and is reset");
+        stage.must(stage.leaseLives(3), "I7", "h3 waits for a reset of which its keeper knows nothing");
+        return stage.verdict();
+    }
+
+    /** Behind the end of its lease, and before its keeper would latch. */
+    private static String firstStepArmed() {
+        Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
+        beginsLate(stage.h(3), 6_100);
+        stage.run(9_000);
+        stage.must(!stage.vmRunsOn(3), "I3", "the lease of h3 had ended, and lives again");
+        return stage.verdict();
+    }
+
+    private static void beginsLate(SimHost host, long ms) {
+        host.agent.stop();
+        host.freeze(ms * SimCell.MILLI, false);
+        host.keeper.resume();
+        host.agent.start();
     }
 
     /** There is room again long before the next agent begins: it has to go on with the life that its VM runs in. */

@@ -8,6 +8,12 @@ final class RestartMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of("owes-what-no-keeper-holds", "4")
+                        .core("Latch.java", "s.lease.floorNs = nowNs;", "")
+                        .shownBy("FIRSTSTEP"),
+                Mutant.of("a-late-first-step-revives", "I3")
+                        .core("Latch.java", "hasNotBegun(s)", "s.lease.toldExpiryNs == Timing.NEVER")
+                        .shownBy("FIRSTSTEP-ARMED"),
                 leavesUnannounced(),
                 usesMoreUnheard(),
                 usesMoreUntold(),

@@ -16,6 +16,9 @@ final class Latch {
     private Latch() {}
 
     static void check(AgentState s, long nowNs, Out out) {
+        if (s.isJoined() && nowNs >= s.leaseEndNs() && hasNotBegun(s)) {
+            s.lease.floorNs = nowNs;
+        }
         boolean over = s.isJoined() && nowNs >= s.leaseEndNs();
         if (over && ReactionRules.endsLife(s)) {
             latch(s, nowNs, out, "lease ended: " + EarlyWarning.planes(s, nowNs));
@@ -27,6 +30,16 @@ final class Latch {
                 ReactionRules.lost(s, nowNs, out);
             }
         }
+    }
+
+    /**
+     * Whether this process found no end promised, and has told its keeper nothing yet. It is as good as one that starts
+     * now; a latch would owe a reset that no watchdog enforces (rule 4, decision 0004).
+     */
+    private static boolean hasNotBegun(AgentState s) {
+        return !s.facts.endPromised()
+                && s.lease.toldExpiryNs == Timing.NEVER
+                && s.lease.floorNs == s.facts.processStartNs();
     }
 
     /** Ends this life: it never renews again, whoever answers later. */

@@ -16,6 +16,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.WatchdogKind;
+import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,7 @@ class EarlyWarningTest {
         state.life = new Incarnation(4, new UUID(1, 1));
         state.lease.restart(START_NS);
         state.lease.renewedByStorage(START_NS);
+        state.lease.toldExpiryNs = LocalCommand.NO_EXPIRY; // as after any step of a joined life
         state.vms = List.of(new VmSeen(new VmId(new UUID(7, 7)), "v", 1, 1, "running"));
         state.vmsComplete = true;
     }
