@@ -4,7 +4,6 @@ import static io.quorumfence.model.SelfFenceAction.LOG_ONLY;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
 import io.quorumfence.config.CellConfig;
-import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
@@ -13,7 +12,6 @@ import io.quorumfence.model.WatchdogKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -47,7 +45,7 @@ final class FlickerAttacks {
         FenceToken old = flicker(stage);
         stage.powerOff(3);
         stage.await(5_000, () -> stage.isSuspectedBy(3, 1));
-        Incarnation life = stage.record().host(stage.h(3).id).orElseThrow().incarnation();
+        Incarnation life = OperatorAttacks.life(stage, 3);
         stage.must(OperatorAttacks.told(stage, 1, 3, life, false), "SCRIPT", "h1 does not take the word");
         return underANewClaim(stage, old, "a proof", () -> stage.isProven(3));
     }
@@ -56,10 +54,8 @@ final class FlickerAttacks {
     private static Stage stage(boolean powered) {
         List<CellConfig> all = new ArrayList<>(Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 3, true));
         all.set(2, all.get(2).under(Profile.FAST.deadlines(), LOG_ONLY, WatchdogKind.DEVICE));
-        FenceLadder.Rungs rungs = new FenceLadder.Rungs(powered, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS);
-        FenceLadder ladder =
-                new FenceLadder(Map.of(all.get(0).hosts().get(2), rungs), Duration.ofSeconds(1), Duration.ofSeconds(6));
-        Stage stage = new Stage(all.stream().map(one -> one.climbing(ladder)).toList(), 42).vmOn(3);
+        Stage stage = powered ? PowerAttacks.powered(all, Duration.ofSeconds(1)) : new Stage(all, 42);
+        stage.vmOn(3);
         stage.cell.ssh.cut(stage.h(1), stage.h(3), true);
         stage.cell.ssh.cut(stage.h(2), stage.h(3), true);
         stage.cell.lock.hold(stage.h(1), stage.h(3).id);

@@ -59,7 +59,7 @@ final class OperatorAttacks {
                 instanceof ReplyCommand.ReplyConfirmed;
     }
 
-    private static Incarnation life(Stage stage, int host) {
+    static Incarnation life(Stage stage, int host) {
         return stage.record().host(stage.h(host).id).orElseThrow().incarnation();
     }
 

@@ -59,7 +59,7 @@ final class PowerAttacks {
         return powered(Schedule.configs(hosts, 1, 1, Profile.FAST.deadlines(), action, hosts, false), flight);
     }
 
-    private static Stage powered(List<CellConfig> plain, Duration flight) {
+    static Stage powered(List<CellConfig> plain, Duration flight) {
         FenceLadder.Rungs powered = new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS);
         Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
         plain.get(0).hosts().forEach(host -> rungs.put(host, powered));
