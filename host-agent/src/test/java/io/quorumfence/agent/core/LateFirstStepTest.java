@@ -1,0 +1,65 @@
+package io.quorumfence.agent.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.Incarnation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Whose lease counts from a first step that comes late, and whose has ended (I3, decision 0004). */
+class LateFirstStepTest {
+    private static final long START_NS = Duration.ofHours(1).toNanos();
+    private static final long LATE_NS = START_NS + Duration.ofMinutes(10).toNanos();
+
+    @Test
+    void whoPromisedNothingBeginsNowAndOnlyOnce() {
+        AgentState state = restarted(false);
+        assertThat(phaseAt(state, LATE_NS)).isEqualTo(HostPhase.JOINED);
+        assertThat(state.leaseEndNs()).isEqualTo(LATE_NS + state.timing.selfNs());
+        assertThat(phaseAt(state, state.leaseEndNs())).isEqualTo(HostPhase.LATCHED);
+    }
+
+    @Test
+    void anEndThatTheLastProcessPromisedStands() {
+        assertThat(phaseAt(restarted(true), LATE_NS)).isEqualTo(HostPhase.LATCHED);
+    }
+
+    @Test
+    void anEndThatThisProcessToldItsKeeperStands() {
+        AgentState state = restarted(false);
+        state.lease.toldExpiryNs = state.leaseEndNs() + state.timing.actNs();
+        assertThat(phaseAt(state, LATE_NS)).isEqualTo(HostPhase.LATCHED);
+    }
+
+    private static HostPhase phaseAt(AgentState state, long nowNs) {
+        Latch.check(state, nowNs, new Out());
+        return state.phase;
+    }
+
+    /** Behind a process that left with a longer lease, so this one's counts from its start, promised or not. */
+    private static AgentState restarted(boolean endPromised) {
+        UUID boot = new UUID(1, 1);
+        BootFacts facts = new BootFacts(
+                boot,
+                START_NS,
+                START_NS,
+                Optional.of(new Incarnation(4, boot)),
+                true,
+                0,
+                START_NS + Duration.ofMinutes(1).toNanos(),
+                endPromised,
+                List.of(),
+                true,
+                Set.of(),
+                Optional.empty());
+        AgentState state = new AgentState(EarlyWarningTest.config(), facts);
+        Resume.stored(state);
+        assertThat(state.phase).isEqualTo(HostPhase.JOINED);
+        return state;
+    }
+}
