@@ -103,7 +103,11 @@ final class Sightings {
     void left(int by) {
         for (int host = 0; host < hosts; host++) {
             heard[host][by] = NEVER;
-            last[host] = newest(host);
+            long newest = newest(host);
+            if (newest < last[host]) {
+                last[host] = newest;
+                visible[host] = newest; // nor does what it heard bridge a gap to the next sign
+            }
         }
     }
 
