@@ -54,11 +54,25 @@ final class Rest {
         List<SimHost> live =
                 cell.hosts().stream().filter(host -> host.agent.isResponsive()).toList();
         live.forEach(host -> lives(host, record));
-        long judges =
-                live.stream().filter(host -> !host.config.reaction().shadow()).count();
+        long judges = live.stream()
+                .filter(host -> !host.config.reaction().shadow() && !isStranded(host, record))
+                .count();
         if (judges >= Quorum.blocking(cell.size())) {
             cell.hosts().stream().filter(host -> !host.powered).forEach(host -> proven(host, record));
         }
+    }
+
+    /** The cost of decision 0004: no lease under a dead host's claim, and no action that would end this life. */
+    private boolean isStranded(SimHost host, CellRecord record) {
+        AgentState state = host.agent.state();
+        Incarnation life = host.tmpfs.life;
+        return state != null
+                && life != null
+                && !host.config.action().isEnforceable()
+                && !AgentFacts.leaseLives(state, host.nowNs())
+                && record.openClaimOn(host.id, life)
+                        .filter(claim -> !cell.host(claim.claimer()).powered)
+                        .isPresent();
     }
 
     private void lives(SimHost host, CellRecord record) {
