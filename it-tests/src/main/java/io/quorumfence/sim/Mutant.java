@@ -19,10 +19,11 @@ import java.util.stream.Stream;
 record Mutant(String name, String rule, String attack, long seeds, List<Edit> edits, String why, List<Edit> second) {
 
     /**
-     * @param file below the repository's root
+     * @param directory relative to the repository's root
+     * @param file the end of the path of exactly one file, at any depth below the directory
      * @param find occurs exactly once
      */
-    record Edit(String file, String find, String replace) {}
+    record Edit(String directory, String file, String find, String replace) {}
 
     private static final String CORE = "host-agent/src/main/java/io/quorumfence/agent/core/";
     private static final String SHARED = "shared-model/src/main/java/io/quorumfence/";
@@ -59,16 +60,16 @@ record Mutant(String name, String rule, String attack, long seeds, List<Edit> ed
     }
 
     Mutant core(String file, String find, String replace) {
-        return and(new Edit(CORE + file, find, replace));
+        return and(new Edit(CORE, file, find, replace));
     }
 
     Mutant shared(String file, String find, String replace) {
-        return and(new Edit(SHARED + file, find, replace));
+        return and(new Edit(SHARED, file, find, replace));
     }
 
     /** For what the simulator plays of the agent's own shell, keeper and target helper, outside of the core. */
     Mutant model(String file, String find, String replace) {
-        return and(new Edit(MODEL + file, find, replace));
+        return and(new Edit(MODEL, file, find, replace));
     }
 
     Mutant shownBy(String script) {

@@ -1,5 +1,6 @@
 package io.quorumfence.sim;
 
+import java.util.ArrayList;
 import io.quorumfence.agent.core.AgentCore;
 import io.quorumfence.record.CellRecord;
 import java.io.File;
@@ -102,32 +103,40 @@ final class MutantCore extends ClassLoader {
         }
     }
 
-    private static Map<String, String> changed(Mutant mutant, Path root) throws IOException {
-        Map<String, String> texts = new HashMap<>();
+    private static Path locate(Mutant mutant, Mutant.Edit edit, Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root.resolve(edit.directory()))) {
+            List<Path> found = files.filter(file -> file.endsWith(edit.file())).toList();
+            if (found.size() != 1) {
+                throw new IllegalStateException("mutant " + mutant.name() + " needs exactly one " + edit.file()
+                        + " below " + edit.directory() + ", found " + found);
+            }
+            return found.get(0);
+        }
+    }
+
+    private static Map<Path, String> changed(Mutant mutant, Path root) throws IOException {
+        Map<Path, String> texts = new HashMap<>();
         for (Mutant.Edit edit : mutant.all()) {
-            String before = texts.containsKey(edit.file())
-                    ? texts.get(edit.file())
-                    : Files.readString(root.resolve(edit.file()));
+            Path file = locate(mutant, edit, root);
+            String before = texts.containsKey(file) ? texts.get(file) : Files.readString(file);
             int at = before.indexOf(edit.find());
             if (at < 0 || before.indexOf(edit.find(), at + 1) >= 0) {
                 throw new IllegalStateException(
                         "mutant " + mutant.name() + " does not apply once to " + edit.file() + ": " + edit.find());
             }
-            texts.put(edit.file(), before.replace(edit.find(), edit.replace()));
+            texts.put(file, before.replace(edit.find(), edit.replace()));
         }
         return texts;
     }
 
     private static List<Path> sources(Mutant mutant, Path root, Path into) throws IOException {
-        Map<String, String> texts = changed(mutant, root);
-        Path sources = Files.createDirectory(into.resolve("src"));
-        for (Map.Entry<String, String> text : texts.entrySet()) {
-            Path file = sources.resolve(Path.of(text.getKey()).getFileName());
-            Files.writeString(file, text.getValue());
+        List<Path> sources = new ArrayList<>();
+        for (Map.Entry<Path, String> text : changed(mutant, root).entrySet()) {
+            Path file = into.resolve("src").resolve(root.relativize(text.getKey()));
+            Files.createDirectories(file.getParent());
+            sources.add(Files.writeString(file, text.getValue()));
         }
-        try (Stream<Path> files = Files.list(sources)) {
-            return files.toList();
-        }
+        return sources;
     }
 
     private static void compile(List<Path> sources, Path into) throws IOException {
