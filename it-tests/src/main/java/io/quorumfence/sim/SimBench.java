@@ -1,5 +1,9 @@
 package io.quorumfence.sim;
 
+import io.quorumfence.sim.campaign.Campaign;
+import io.quorumfence.sim.campaign.Summary;
+import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.world.BadInput;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -1,6 +1,11 @@
 package io.quorumfence.sim;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.sim.campaign.Campaign;
+import io.quorumfence.sim.campaign.Summary;
+import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.schedule.Story;
+import io.quorumfence.sim.world.BadInput;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -1,4 +1,4 @@
-/** A cell in virtual time: simulated clocks, disks, networks, hypervisors and watchdogs around the production cores. */
+/** The command line of the simulator, which runs the production cores of a cell in virtual time. */
 @NullMarked
 package io.quorumfence.sim;
 

@@ -3,6 +3,13 @@ package io.quorumfence.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.sim.campaign.Campaign;
+import io.quorumfence.sim.campaign.ReportReplay;
+import io.quorumfence.sim.campaign.Run;
+import io.quorumfence.sim.campaign.Summary;
+import io.quorumfence.sim.schedule.Fault;
+import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.schedule.Story;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,8 @@ package io.quorumfence.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.quorum.Quorum;
+import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.script.Stage;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;

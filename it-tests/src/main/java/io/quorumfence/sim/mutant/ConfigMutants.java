@@ -1,0 +1,56 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What keeps an agent that is restarted, reconfigured or cut off from standing in the way of others, or of itself. */
+final class ConfigMutants {
+    private ConfigMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("new-deadlines-at-once", "4")
+                        .model(
+                                "SimHost.java",
+                                "configured.under(promised.deadlines(),",
+                                "configured.under(configured.deadlines(),")
+                        .shownBy("H4b"),
+                Mutant.of("new-action-at-once", "4")
+                        .model(
+                                "SimHost.java",
+                                "promised.action(), promised.watchdog())",
+                                "configured.action(), promised.watchdog())")
+                        .coveredBecause("the next process finds an expiry, and lifts it only when both majorities know")
+                        .core("ArmingRules.java", "onStorages(s) && onNetwork(s) && !", "!")
+                        .shownBy("H4b"),
+                Mutant.of("cleared-needs-a-record", "latch")
+                        .core("Latch.java", "if (!mayStartUnseen(s) &&", "if (s.recordRead && !mayStartUnseen(s) &&")
+                        .coveredBecause(
+                                "a host whose watchdog owes it no reset waits for no start that it has not seen")
+                        .core(
+                                "Latch.java",
+                                "return (s.arming.bounded() ||",
+                                "return (s.canArm() || s.arming.bounded() ||")
+                        .shownBy("CLEAREDBLIND"),
+                Mutant.of("cleared-is-doubted-again", "latch")
+                        .core("Latch.java", "s.reacting.clearedCounter = s.requireLife().counter();", "")
+                        .shownBy("CLEAREDLATER"),
+                Mutant.of("shadow-keeps-its-claims", "8")
+                        .core(
+                                "Withdrawal.java",
+                                "if (seen || shadow || isUseless(s, claim, nowNs)) {",
+                                "if (seen || isUseless(s, claim, nowNs)) {")
+                        .shownBy("SHADOWCLAIM"),
+                Mutant.of("orphans-stay-claimed", "8")
+                        .core("Withdrawal.java", "seen && !shadow && isLeft(s, claim, record, nowNs)", "false")
+                        .shownBy("ORPHANED"),
+                Mutant.of("unfit-keeps-its-claim", "8")
+                        .core(
+                                "Declaration.java",
+                                "Withdrawal.isUseless(s, work, nowNs)",
+                                "s.config.members().isEmpty()")
+                        .shownBy("CLAIMERCUT"),
+                Mutant.of("useless-heir-keeps-its-claim", "I7")
+                        .core("Withdrawal.java", "|| isUseless(s, claim, nowNs)", "")
+                        .shownBy("CLAIMERHEIR"));
+    }
+}

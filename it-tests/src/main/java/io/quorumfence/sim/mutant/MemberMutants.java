@@ -1,0 +1,120 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What keeps the counts of a cell right while hosts come and go (decision 0120). */
+final class MemberMutants {
+    private MemberMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("joins-before-all-know-it", "14")
+                        .core("MemberDesk.java", "if (!record.isNewcomer(s.self())) {", "if (s.recordRead) {")
+                        .shownBy("H13"),
+                Mutant.of("counts-before-it-joins", "14")
+                        .shared(
+                                "record/CellRecord.java",
+                                "history = history.stream().map(set -> set.with(host)).toList();",
+                                "")
+                        .shownBy("NEWDEAD"),
+                Mutant.of("waits-for-who-never-came", "14")
+                        .core("TimeProof.java", "if (record.host(dead).isEmpty()) {", "if (record.version() < 0) {")
+                        .shownBy("LISTEDONLY"),
+                Mutant.of("renews-where-it-reads-no-mail", "14")
+                        .core("Rounds.java", " || s.member.isMisled) {", ") {")
+                        .shownBy("SHORTLIST"),
+                renewsElsewhere(),
+                nextRenewsElsewhere(),
+                Mutant.of("leaves-with-a-vm", "0120")
+                        .core("MemberDesk.java", "&& hasNoVm(s)", "")
+                        .coveredBecause("a host with a VM is armed, and who is armed does not leave")
+                        .core("MemberDesk.java", "&& !s.arming.bounded()", "")
+                        .shownBy("LEAVEVM"),
+                Mutant.of("leaves-while-it-may-have-power", "1")
+                        .shared(
+                                "record/MemberRules.java",
+                                "return proven && !over && !wish.off()",
+                                "return proven && over")
+                        .shownBy("LEAVEDEAD"),
+                Mutant.of("removed-hosts-join", "0120")
+                        .core("Joining.java", "if (MemberDesk.isToLeave(s, record)) {", "if (record.version() < 0) {")
+                        .coveredBecause("the record refuses the join, too")
+                        .shared(
+                                "record/JoinRules.java",
+                                "if (record.retired().contains(host)) {",
+                                "if (life == null) {")
+                        .shownBy("LEAVEDEAD"),
+                Mutant.of("leaves-beside-an-ignored-vm", "0120")
+                        .core("MemberDesk.java", "|| waits || !hasNoVm(s)) {", "|| waits) {")
+                        .shownBy("LEAVEIGNORED"),
+                Mutant.of("keeps-its-claims-as-it-leaves", "0120")
+                        .core("MemberDesk.java", "if (!Latch.mayStart(s, held) && ", "if (held.id() < 0 && ")
+                        .shownBy("LEAVECLAIM"),
+                Mutant.of("leaves-as-a-life-that-never-was", "0120")
+                        .core("MemberDesk.java", "reborn ? next : entry.incarnation();", "next;")
+                        .shownBy("LEAVETWICE"),
+                goesDownUnasked(),
+                suspectedWhileDown(),
+                startsAsItGoesDown(),
+                awaitedWhileDown(),
+                endsAStartThatHangs(),
+                redeemsAsItGoesDown(),
+                Mutant.of("shows-a-record-it-may-forget", "14")
+                        .core(
+                                "StorageDesk.java",
+                                "long version = s.storedVersion;",
+                                "long version = s.register.knownVersion();")
+                        .shownBy("SHORTUNKEPT"));
+    }
+
+    private static Mutant suspectedWhileDown() {
+        return Mutant.of("who-is-shut-down-is-suspected", "0202")
+                .core("Suspicion.java", " || hasSaidSo(record, entry)) {", ") {")
+                .shownBy("DOWN");
+    }
+
+    private static Mutant startsAsItGoesDown() {
+        return Mutant.of("starts-as-it-goes-down", "0202")
+                .core(
+                        "HookDesk.java",
+                        "if (s.phase == HostPhase.LATCHED || s.member.goesDown) {",
+                        "if (s.phase == HostPhase.LATCHED) {")
+                .shownBy("DOWNVM");
+    }
+
+    private static Mutant goesDownUnasked() {
+        return Mutant.of("goes-down-and-nobody-asks", "0202")
+                .core("LocalDesk.java", "s.member.goesDown = asksForEachStart(s);", "s.member.goesDown = true;")
+                .shownBy("DOWNRAW");
+    }
+
+    private static Mutant endsAStartThatHangs() {
+        return Mutant.of("ends-a-start-that-hangs", "0202")
+                .core("MemberDesk.java", "!Latch.mayStart(s, held) && ", "")
+                .shownBy("DOWNHUNG");
+    }
+
+    private static Mutant redeemsAsItGoesDown() {
+        return Mutant.of("redeems-as-it-goes-down", "0202")
+                .core("PermitDesk.java", "s.member.goesDown && !wait.deciding()", "s.life == null")
+                .shownBy("DOWNPERMIT");
+    }
+
+    private static Mutant awaitedWhileDown() {
+        return Mutant.of("who-is-shut-down-is-awaited", "0202")
+                .shared("record/EndedLives.java", "(claim.isOwnWord() || isPromisedEnd(claim))", "isPromisedEnd(claim)")
+                .shownBy("DOWN");
+    }
+
+    private static Mutant renewsElsewhere() {
+        return Mutant.of("renews-where-it-never-joined", "14")
+                .core("RecordDesk.java", "&& s.isKnownTo(s.record(), s.requireLife())", "")
+                .shownBy("OTHERSTORAGE");
+    }
+
+    private static Mutant nextRenewsElsewhere() {
+        return Mutant.of("next-process-renews-there", "14")
+                .core("AgentState.java", "register.known().isEmpty() || strange", "register.known().isEmpty()")
+                .shownBy("OTHERSTORAGE");
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorumfence.sim.mutant;
+
+import io.quorumfence.sim.world.BadInput;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The guards that the simulator shows to be needed. A mutant that no longer applies fails its test. */
+public final class Mutants {
+    private Mutants() {}
+
+    public static List<Mutant> all() {
+        return Stream.of(
+                        ProofMutants.all(),
+                        SurvivorMutants.all(),
+                        LeaseMutants.all(),
+                        RestartMutants.all(),
+                        ClaimMutants.all(),
+                        SiblingMutants.all(),
+                        RecordMutants.all(),
+                        PowerMutants.all(),
+                        PermitMutants.all(),
+                        HookMutants.all(),
+                        MoveMutants.all(),
+                        ReactionMutants.all(),
+                        OperatorMutants.all(),
+                        QuarantineMutants.all(),
+                        ConfigMutants.all(),
+                        ClassMutants.all(),
+                        StorageMutants.all(),
+                        StorageMutants.ofLastWrites(),
+                        MemberMutants.all())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    public static Mutant named(String name) {
+        return all().stream()
+                .filter(mutant -> mutant.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new BadInput("no mutant is called " + name));
+    }
+}

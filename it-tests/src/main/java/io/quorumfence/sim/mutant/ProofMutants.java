@@ -1,0 +1,196 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What stands between a silence and a proof. */
+final class ProofMutants {
+    private ProofMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                noMargin(),
+                driftIgnored(),
+                oneWatchdogPeriod(),
+                ageNotCapped(),
+                goneWithoutAnAge(),
+                silentBeforeItWasBorn(),
+                termsOfAnotherLife(),
+                weakestTermsIgnored(),
+                latchedTermsIgnored(),
+                latchedHeirPromisesNothing(),
+                unarmedIsProven(),
+                unfitStaysBlind(),
+                epochsIgnored(),
+                epochOnlyHeard(),
+                promiseWithoutAnAge(),
+                onePromiseIsEnough(),
+                stillAliveIgnored(),
+                stillAliveForgotten(),
+                heirAsksNoShellFirst(),
+                acknowledgesUnverified());
+    }
+
+    private static Mutant noMargin() {
+        return Mutant.of("no-margin", "T_takeover")
+                .shared(
+                        "config/TakeoverTime.java",
+                        "Math.addExact(Math.addExact(span, drift), terms.marginNs())",
+                        "Math.addExact(span, drift)")
+                .shownBy("FEED");
+    }
+
+    private static Mutant driftIgnored() {
+        return Mutant.of("drift-ignored", "T_takeover")
+                .shared(
+                        "config/TakeoverTime.java",
+                        "Math.addExact(Math.addExact(span, drift), terms.marginNs())",
+                        "Math.addExact(span, terms.marginNs())")
+                .shownBy("DRIFT");
+    }
+
+    private static Mutant oneWatchdogPeriod() {
+        return Mutant.of("one-watchdog-period", "T_takeover")
+                .shared("config/TakeoverTime.java", "Math.multiplyExact(2L, terms.watchdogNs())", "terms.watchdogNs()")
+                .shownBy("FEED");
+    }
+
+    private static Mutant ageNotCapped() {
+        return Mutant.of("age-not-capped", "2")
+                .core(
+                        "PromiseRules.java",
+                        "long last = Math.max(s.facts.processStartNs(), peer == null ? Timing.NEVER :"
+                                + " peer.ackSentNs);",
+                        "long last = peer == null ? Timing.NEVER / 2 : peer.ackSentNs;")
+                .shownBy("H2a");
+    }
+
+    private static Mutant goneWithoutAnAge() {
+        return Mutant.of("gone-without-an-age", "2")
+                .core(
+                        "TimeProof.java",
+                        "if (record.host(dead).isEmpty()) {",
+                        "if (record.host(dead).isEmpty() || record.gone().contains(dead)) {")
+                .shownBy("H2b");
+    }
+
+    private static Mutant silentBeforeItWasBorn() {
+        return Mutant.of("silent-before-it-was-born", "2")
+                .core(
+                        "AgentState.java",
+                        "return born == null ? facts.processStartNs() : Math.max(facts.processStartNs(),"
+                                + " born.sinceNs());",
+                        "return facts.processStartNs();")
+                .shownBy("BORN");
+    }
+
+    private static Mutant termsOfAnotherLife() {
+        return Mutant.of("terms-of-another-life", "4")
+                .core(
+                        "PromiseRules.java",
+                        "Optional<ShownTerms> terms = acked.map(",
+                        "Optional<ShownTerms> terms = Optional.ofNullable(peer).flatMap(p ->"
+                                + " Optional.ofNullable(p.lastAcked)).map(")
+                .coveredBecause(
+                        "who has heard nothing of a life knows no epoch of it, and without one nothing is blocked")
+                .core("TimeProof.java", "newestEpochOf(s, work) >= record.goneHistory().get(0).epoch() && ", "")
+                .shownBy("TERMS");
+    }
+
+    private static Mutant weakestTermsIgnored() {
+        return Mutant.of("weakest-terms-ignored", "4")
+                .core(
+                        "TimeProof.java",
+                        "shown = ShownTerms.of(shown, promise.terms());",
+                        "shown = promise.terms().isPresent() ? promise.terms() : shown;")
+                .shownBy("WEAKER");
+    }
+
+    private static Mutant latchedTermsIgnored() {
+        return Mutant.of("latched-terms-ignored", "0197")
+                .core("Suspicion.java", "beat.phase() == HostPhase.LATCHED", "false")
+                .shownBy("LATCHSEEN");
+    }
+
+    private static Mutant latchedHeirPromisesNothing() {
+        return Mutant.of("latched-heir-promises-nothing", "0197")
+                .core("PublishedTerms.java", " || (s.phase == HostPhase.LATCHED && s.reacting.owed)", "")
+                .shownBy("LATCHHEIR");
+    }
+
+    private static Mutant unfitStaysBlind() {
+        return Mutant.of("unfit-stays-blind", "15")
+                .core("Declaration.java", "RecordDesk.readAgain(s, nowNs);", "")
+                .shownBy("H16");
+    }
+
+    private static Mutant unarmedIsProven() {
+        return Mutant.of("unarmed-is-proven", "12")
+                .core(
+                        "TimeProof.java",
+                        "return t.armed() ? Optional.empty() : Optional.of(",
+                        "return true ? Optional.empty() : Optional.of(")
+                .shownBy("H11");
+    }
+
+    private static Mutant epochsIgnored() {
+        return Mutant.of("epochs-ignored", "15")
+                .core(
+                        "TimeProof.java",
+                        ".filter(set -> set.epoch() >= epoch)",
+                        ".filter(set -> set.epoch() == record.epoch())")
+                .shownBy("EPOCH");
+    }
+
+    private static Mutant epochOnlyHeard() {
+        return Mutant.of("epoch-only-heard", "15")
+                .core(
+                        "TimeProof.java",
+                        "newest = Math.max(newest, peer.lastAcked.epoch());",
+                        "newest = Math.max(newest, peer.request == null ? 0 : peer.request.epoch());")
+                .shownBy("HEARD");
+    }
+
+    private static Mutant promiseWithoutAnAge() {
+        return Mutant.of("promise-without-an-age", "step 5")
+                .core("TimeProof.java", "until.put(host, promise.lastSeenNs())", "until.put(host, Timing.NEVER)")
+                .shownBy("H2a");
+    }
+
+    private static Mutant onePromiseIsEnough() {
+        return Mutant.of("one-promise-is-enough", "step 5")
+                .core(
+                        "TimeProof.java",
+                        ".allMatch(counted -> Quorum.blocks(counted, promised, work.suspect));",
+                        ".allMatch(counted -> !counted.isEmpty());")
+                .coveredBecause("half of those that live have to agree before anybody acts")
+                .core("PromiseCollecting.java", "&& isAgreed(s, work, record)", "")
+                .shownBy("REFUSED");
+    }
+
+    private static Mutant stillAliveIgnored() {
+        return Mutant.of("still-alive-ignored", "ladder")
+                .core("Ladder.java", "if (open && !contradicted(s, work, time.opensNs(), nowNs)) {", "if (open) {")
+                .shownBy("DEVICE");
+    }
+
+    private static Mutant heirAsksNoShellFirst() {
+        return Mutant.of("heir-asks-no-shell-first", "ladder")
+                .core("Ladder.java", "if (opensNs < work.climbedNs && ", "if (opensNs > work.climbedNs && ")
+                .shownBy("DEVICE-HEIR");
+    }
+
+    private static Mutant stillAliveForgotten() {
+        return Mutant.of("still-alive-forgotten", "ladder")
+                .core("Ladder.java", "work.outlived || outlives(s, work, nowNs)", "outlives(s, work, nowNs)")
+                .shownBy("DEVICE");
+    }
+
+    private static Mutant acknowledgesUnverified() {
+        return Mutant.of("acknowledges-unverified", "10")
+                .core(
+                        "Pill.java",
+                        "return gone ? told(s).filter(token -> knows(s, token)) : Optional.empty();",
+                        "return s.phase == HostPhase.LATCHED ? told(s) : Optional.empty();")
+                .shownBy("PILL-D");
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What an agent that ends in order tells its siblings, and what its successor may make of it. */
+final class RestartMutants {
+    private RestartMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("owes-what-no-keeper-holds", "4")
+                        .core("Latch.java", "s.lease.floorNs = nowNs;", "")
+                        .shownBy("FIRSTSTEP"),
+                Mutant.of("a-late-first-step-revives", "I3")
+                        .core("Latch.java", "hasNotBegun(s)", "s.lease.toldExpiryNs == Timing.NEVER")
+                        .shownBy("FIRSTSTEP-ARMED"),
+                leavesUnannounced(),
+                usesMoreUnheard(),
+                usesMoreUntold(),
+                heirKeepsMore(),
+                keepsItsClaims(),
+                beginsItsClaimsAnew(),
+                unlistedIsEmpty(),
+                heirBeginsUnarmed());
+    }
+
+    private static Mutant leavesUnannounced() {
+        return Mutant.of("leaves-unannounced", "16")
+                .core("ArmingRules.java", "s.reacting.leaving = true;", "")
+                .core("ArmingRules.java", "s.arming.longerTold = s.isJoined() && isNeeded(s);", "")
+                .shownBy("UPGRADE");
+    }
+
+    private static Mutant usesMoreUnheard() {
+        return Mutant.of("longer-lease-unheard", "4")
+                .core("ArmingRules.java", "s.isJoined() && onStorages(s) && onNetwork(s);", "s.isJoined();")
+                .shownBy("UPGRADECUT");
+    }
+
+    private static Mutant usesMoreUntold() {
+        return Mutant.of("longer-lease-untold", "4")
+                .core(
+                        "PublishedTerms.java",
+                        "return s.arming.longerTold ? s.timing.restartNs() : s.timing.selfNs();",
+                        "return s.timing.selfNs();")
+                .shownBy("UPGRADEDIES");
+    }
+
+    private static Mutant heirKeepsMore() {
+        return Mutant.of("heir-keeps-the-longer-lease", "4")
+                .core(
+                        "Resume.java",
+                        "Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.timing.selfNs());",
+                        "s.facts.leaseEndNs() - s.timing.selfNs();")
+                .shownBy("UPGRADEHEIR");
+    }
+
+    private static Mutant keepsItsClaims() {
+        return Mutant.of("patience-with-a-claimer", "16")
+                .core(
+                        "Declaration.java",
+                        "Math.min(Suspicion.suspectNs(s, claim.claimer()), s.timing.selfNs());",
+                        "Suspicion.suspectNs(s, claim.claimer());")
+                .shownBy("UPGRADECLAIMER");
+    }
+
+    private static Mutant beginsItsClaimsAnew() {
+        return Mutant.of("begins-its-claims-anew", "0110")
+                .core(
+                        "Withdrawal.java",
+                        "s.facts.record().filter(left -> !shadow)",
+                        "s.facts.record().filter(left -> false)")
+                .shownBy("CLAIMERLOOPS");
+    }
+
+    private static Mutant unlistedIsEmpty() {
+        return Mutant.of("what-is-not-listed-is-not-there", "12")
+                .core(
+                        "ArmingRules.java",
+                        "boolean unknown = !s.vmsComplete && s.arming.bounded();",
+                        "boolean unknown = false;")
+                .shownBy("UNLISTED");
+    }
+
+    private static Mutant heirBeginsUnarmed() {
+        return Mutant.of("heir-begins-unarmed", "12")
+                .core("Resume.java", "armed ? Arming.State.ARMING : Arming.State.UNARMED;", "Arming.State.UNARMED;")
+                .shownBy("UNLISTED");
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorumfence.sim.script;
+
+import io.quorumfence.sim.world.BadInput;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A schedule that broke an earlier draft of the protocol, as a script. What it leaves open, how long messages take and
+ * when who beats, is rolled anew for each number.
+ *
+ * @param name as in the list of attacks
+ * @param what happens, in a line
+ * @param script gives the first broken promise, empty when all held
+ */
+public record Attack(String name, String what, Supplier<String> script) {
+    /** Every script holds in so many rolls, from 0; without its guard it breaks in one of them. */
+    public static final int ROLLS = 4;
+
+    /** The first broken promise, empty when all held. */
+    public String play(int roll) {
+        Stage.ROLL.set(roll);
+        try {
+            return script.get();
+        } finally {
+            Stage.ROLL.remove();
+        }
+    }
+
+    /** The same, with its timeline on standard output. */
+    public String show(int roll) {
+        Stage.PRINTS.set(true);
+        try {
+            return play(roll);
+        } finally {
+            Stage.PRINTS.remove();
+        }
+    }
+
+    static List<Attack> all() {
+        return Stream.of(
+                        LeaseAttacks.all(),
+                        RestartAttacks.all(),
+                        LatchAttacks.all(),
+                        ClaimAttacks.all(),
+                        HeardAttacks.all(),
+                        SiblingAttacks.all(),
+                        FlickerAttacks.all(),
+                        ProofAttacks.all(),
+                        SurvivorAttacks.all(),
+                        TimeAttacks.all(),
+                        RecordAttacks.all(),
+                        PermitAttacks.all(),
+                        LeftoverAttacks.all(),
+                        HookAttacks.all(),
+                        StartAttacks.all(),
+                        MoveAttacks.all(),
+                        AheadAttacks.all(),
+                        PowerAttacks.all(),
+                        FenceDeviceAttacks.all(),
+                        ReactionAttacks.all(),
+                        OperatorAttacks.all(),
+                        ConfigAttacks.all(),
+                        ClassAttacks.all(),
+                        StorageAttacks.all(),
+                        MemberAttacks.all(),
+                        ShutdownAttacks.all())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    public static Attack named(String name) {
+        return all().stream()
+                .filter(attack -> attack.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new BadInput("no attack is called " + name));
+    }
+}

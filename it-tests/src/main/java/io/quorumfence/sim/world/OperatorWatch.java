@@ -1,0 +1,81 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.config.Rejoin;
+import io.quorumfence.model.Claim;
+import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.record.CellRecord;
+import java.util.HashSet;
+import java.util.Set;
+
+/** What the oracle knows of operators: whom they have released, what they said, and where they were wrong. */
+public final class OperatorWatch {
+    private final SimCell cell;
+    private final Oracle oracle;
+    /** Lives of which an operator said that the storm guard shall not stand in the way. */
+    private final Set<Incarnation> overridden = new HashSet<>();
+    /** Lives that were called dead by somebody who had not looked. */
+    private final Set<Incarnation> mistaken = new HashSet<>();
+    /** Hosts that take no VM before their release. */
+    private final Set<SimHost> waiting = new HashSet<>();
+
+    /** A mistake of theirs has come true: what follows is no promise. */
+    public boolean excused;
+
+    OperatorWatch(SimCell cell, Oracle oracle) {
+        this.cell = cell;
+        this.oracle = oracle;
+    }
+
+    void event(SimHost by, JournalEvent event) {
+        if (event instanceof JournalEvent.DeathConfirmed e && e.overridesStorm()) {
+            overridden.add(e.life());
+        } else if (event instanceof JournalEvent.HostReleased) {
+            waiting.remove(by);
+        }
+    }
+
+    boolean passesStorm(Claim claim) {
+        return overridden.contains(claim.incarnation());
+    }
+
+    void errs(Incarnation life) {
+        mistaken.add(life);
+    }
+
+    /**
+     * Whether a proof rests on the word of somebody who was wrong: what follows is his (decision 0050). It may only
+     * speak of a host that no witness sees.
+     */
+    boolean isMistake(Claim claim, SimHost host) {
+        if (!mistaken.contains(claim.incarnation())) {
+            return false;
+        }
+        if (host.powered) {
+            oracle.judgeFence(cell.host(claim.claimer()), host, "an operator's word proves it absent");
+        }
+        excused = true;
+        cell.time.stop();
+        return true;
+    }
+
+    /** A new life is in the record: was the one before it fenced? */
+    void joined(SimHost host, HostEntry former, CellRecord now) {
+        boolean fenced = now.claims().stream()
+                .anyMatch(
+                        claim -> claim.isProven() && !claim.isOwnWord() && claim.binds(host.id, former.incarnation()));
+        if (fenced && host.config.rejoin() == Rejoin.OPERATOR) {
+            waiting.add(host);
+        } else {
+            waiting.remove(host);
+        }
+    }
+
+    void vmBegan(SimHost on, VmId vm) {
+        if (waiting.contains(on)) {
+            oracle.broken("QUARANTINE", vm + " starts on " + on.id + ", which was fenced and not released");
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.Beat;
+import io.quorumfence.model.Terms;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Ground truth of who is seen: which beats landed and which requests were heard. True time. */
+public final class Sightings {
+    public static final long NEVER = Long.MIN_VALUE / 4;
+
+    private final int hosts;
+    private final long suspectNs;
+    private final long[][] landed;
+    private final long[][] heard;
+    /** The newest request that reached a peer, whatever it was to it. */
+    private final long[][] request;
+    /** The last moment at which a witness had just seen it: a storage majority or a host majority. */
+    private final long[] last;
+
+    private final long[] since;
+    private final long[] visible;
+    private final long[] any;
+    /** The length of its lease, as the newest sign tells it. */
+    private final long[] selfNs;
+    /** The newest request that reached anybody; unlike the times it outlasts its host. */
+    private final @Nullable AckRequest[] lastWord;
+
+    Sightings(int hosts, int storages, long suspectNs) {
+        this.hosts = hosts;
+        this.suspectNs = suspectNs;
+        landed = new long[hosts][storages];
+        heard = new long[hosts][hosts];
+        request = new long[hosts][hosts];
+        last = new long[hosts];
+        since = new long[hosts];
+        visible = new long[hosts];
+        any = new long[hosts];
+        selfNs = new long[hosts];
+        lastWord = new AckRequest[hosts];
+        for (int i = 0; i < hosts; i++) {
+            forget(i);
+        }
+    }
+
+    /** Rule 18: a request carries back what that very host said a moment ago, by that host's own clock. */
+    static boolean echoes(SimHost by, AckRequest request) {
+        long age = by.nowNs() - request.echo();
+        long limit = Math.max(
+                by.config.deadlines().suspect().toNanos(), request.terms().suspectNs());
+        return request.echo() > 0 && age >= 0 && age <= limit;
+    }
+
+    void forget(int host) {
+        Arrays.fill(landed[host], NEVER);
+        Arrays.fill(heard[host], NEVER);
+        Arrays.fill(request[host], NEVER);
+        last[host] = NEVER;
+        since[host] = Long.MAX_VALUE;
+        visible[host] = NEVER;
+        any[host] = NEVER;
+        selfNs[host] = 0;
+    }
+
+    /** A beat landed; it is a sign of the moment at which it was sent. */
+    void landed(int host, int storage, long sentNs, long nowNs, Terms terms) {
+        sign(host, sentNs, terms);
+        note(host, landed[host], storage, sentNs, nowNs);
+    }
+
+    /** A peer heard a request; it is a sign of the moment at which it was sent. */
+    void heard(int host, int by, long sentNs, long nowNs, Terms terms, boolean byWitness) {
+        sign(host, sentNs, terms);
+        request[host][by] = Math.max(request[host][by], sentNs);
+        if (byWitness) {
+            note(host, heard[host], by, sentNs, nowNs);
+        }
+    }
+
+    void arrived(int host, AckRequest word) {
+        AckRequest before = lastWord[host];
+        if (before == null || !before.incarnation().equals(word.incarnation()) || before.sequence() < word.sequence()) {
+            lastWord[host] = word;
+        }
+    }
+
+    /** Whether that life told a peer, after this beat, that it promises no end. */
+    public boolean tookBack(int host, Beat beat) {
+        AckRequest word = lastWord[host];
+        return word != null
+                && word.incarnation().equals(beat.incarnation())
+                && word.sequence() > beat.sequence()
+                && !word.terms().isEndEnforced();
+    }
+
+    /** A peer acknowledged the newest request that it heard. */
+    void acknowledged(int host, int by, long nowNs) {
+        note(host, heard[host], by, request[host][by], nowNs);
+    }
+
+    /** A host that was taken out of the cell is no witness: nobody asks it what it has heard. */
+    void left(int by) {
+        for (int host = 0; host < hosts; host++) {
+            heard[host][by] = NEVER;
+            long newest = newest(host);
+            if (newest < last[host]) {
+                last[host] = newest;
+                visible[host] = newest; // nor does what it heard bridge a gap to the next sign
+            }
+        }
+    }
+
+    private void sign(int host, long sentNs, Terms terms) {
+        if (sentNs >= any[host]) {
+            // Of two that were sent at one moment, the one that arrives last may be the older.
+            selfNs[host] = sentNs > any[host] ? terms.selfNs() : Math.max(selfNs[host], terms.selfNs());
+            any[host] = sentNs;
+        }
+    }
+
+    private void note(int host, long[] signs, int where, long sentNs, long nowNs) {
+        if (sentNs <= signs[where]) {
+            return;
+        }
+        signs[where] = sentNs;
+        long newest = newest(host);
+        if (newest > last[host]) {
+            last[host] = newest;
+            if (nowNs - visible[host] > suspectNs) {
+                since[host] = nowNs;
+            }
+            visible[host] = nowNs;
+        }
+    }
+
+    /** The last sign of any kind. */
+    public long any(int host) {
+        return any[host];
+    }
+
+    /** The longest that its lease may last from there; 0 when it gave no sign. */
+    long selfNs(int host) {
+        return selfNs[host];
+    }
+
+    private long newest(int host) {
+        int storages = landed[host].length;
+        long byStorage = nth(landed[host], storages / 2 + 1);
+        long byHosts = hosts / 2 == 0 ? NEVER : nth(heard[host], hosts / 2);
+        return Math.max(byStorage, byHosts);
+    }
+
+    /** The n-th freshest. */
+    private static long nth(long[] times, int n) {
+        if (times.length == 1) {
+            return times[0];
+        }
+        long[] sorted = times.clone();
+        Arrays.sort(sorted);
+        return sorted[sorted.length - n];
+    }
+
+    /** Whether a witness has seen it without a gap of the suspicion time since then. */
+    boolean isSeenSince(int host, long sinceNs, long nowNs) {
+        return nowNs - last[host] <= suspectNs && since[host] <= sinceNs;
+    }
+}

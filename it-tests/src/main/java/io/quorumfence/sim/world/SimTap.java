@@ -1,0 +1,13 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.core.BootFacts;
+import io.quorumfence.model.observation.Observation;
+import io.quorumfence.step.Step;
+
+/** Looks on; changes nothing. */
+public interface SimTap {
+    default void started(SimHost host, BootFacts facts) {}
+
+    void stepped(SimHost host, Observation observation, long nowNs, Step<AgentState> step);
+}
