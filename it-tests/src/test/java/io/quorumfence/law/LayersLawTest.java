@@ -1,5 +1,8 @@
 package io.quorumfence.law;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import io.quorumfence.agent.app.AgentMain;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -91,7 +94,7 @@ class LayersLawTest {
     void hazelcastStaysInTheClusterPackageAndTheEntryPoint() {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages("io.quorumfence.agent.cluster..", "io.quorumfence.agent.app..")
+                .resideOutsideOfPackages("io.quorumfence.agent.cluster..", "io.quorumfence.agent.process..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("com.hazelcast..", "io.vertx.spi.cluster.hazelcast.."));
@@ -114,9 +117,11 @@ class LayersLawTest {
                 .resideInAnyPackage("io.vertx.core.internal..", "io.vertx.core.impl.."));
     }
 
+    /** The agent's main class is a layer of its own: its published name puts it beside the types that all use. */
     @Test
     void packagesHaveNoCycles() {
-        check(slices().matching("io.quorumfence.(**)").should().beFreeOfCycles());
+        check(slices().matching("io.quorumfence.(**)").should().beFreeOfCycles().ignoreDependency(belongToAnyOf(AgentMain.class), alwaysTrue()));
+        check(noClasses().that().doNotBelongToAnyOf(AgentMain.class).should().dependOnClassesThat().belongToAnyOf(AgentMain.class));
     }
 
     @Test

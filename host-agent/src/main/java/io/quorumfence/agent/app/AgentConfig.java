@@ -49,7 +49,7 @@ public record AgentConfig(
         private static final Duration SPREAD = Duration.ofMillis(2_100);
 
         /** From a decision to the end of all that it may have begun. */
-        Duration attempt() {
+        public Duration attempt() {
             return connectTimeout.multipliedBy(2).plus(SPREAD).plus(commandTimeout);
         }
     }

@@ -1,5 +1,19 @@
 package io.quorumfence.agent.app;
 
+import io.quorumfence.agent.cli.ReplayCommand;
+import io.quorumfence.agent.cli.StorageInit;
+import io.quorumfence.agent.cli.PowerCommand;
+import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.cli.KeysCommand;
+import io.quorumfence.agent.cli.record.RecordCommand;
+import io.quorumfence.agent.process.Reload;
+import io.quorumfence.agent.process.LastLines;
+import io.quorumfence.agent.cli.Rehearsal;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.Secrets;
+import io.quorumfence.agent.process.AgentProcess;
+import io.quorumfence.agent.process.PtraceScope;
+import io.quorumfence.agent.cli.ConfigCommand;
 import io.quorumfence.agent.effect.local.StartMark;
 import io.quorumfence.config.Meaning;
 import java.io.IOException;
@@ -35,7 +49,7 @@ import picocli.CommandLine.Spec;
         },
         description = "The host agent of Quorumfence.")
 public final class AgentMain implements Callable<Integer> {
-    static final int EXIT_USAGE = 64;
+    static final int EXIT_USAGE = StartException.USAGE;
     static final int EXIT_CONFIG = StartException.CONFIG;
     static final int EXIT_UNAVAILABLE = StartException.UNAVAILABLE;
 

@@ -6,6 +6,9 @@ import java.nio.file.NoSuchFileException;
 
 /** Why the agent cannot start: one clear line, what, where and what to do. */
 public final class StartException extends RuntimeException {
+    /** The command line is wrong. */
+    public static final int USAGE = 64;
+
     /** The configuration, or what it names, is wrong: somebody has to change it. */
     public static final int CONFIG = 78;
     /** The configuration is right, what it names is not to be had now. */
@@ -37,7 +40,7 @@ public final class StartException extends RuntimeException {
      * Of a file that cannot be read. One that is missing or not ours to read waits for somebody who changes that; a
      * disk that gives an error, or a host without a free descriptor, may do better in a moment.
      */
-    static StartException unreadable(String line, IOException cause) {
+    public static StartException unreadable(String line, IOException cause) {
         boolean lasts = cause instanceof NoSuchFileException || cause instanceof AccessDeniedException;
         return lasts ? new StartException(line, cause) : unavailable(line);
     }

@@ -1,4 +1,4 @@
-/** Entry point of the host agent: the sole place that builds its adapters. */
+/** The published types of the host agent: its main class, its configuration and its start failure. */
 @NullMarked
 package io.quorumfence.agent.app;
 

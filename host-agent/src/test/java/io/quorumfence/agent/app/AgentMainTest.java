@@ -1,5 +1,8 @@
 package io.quorumfence.agent.app;
 
+import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.process.Reload;
+import io.quorumfence.agent.config.AgentConfigFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.api.TestAuthority;

@@ -1,0 +1,170 @@
+package io.quorumfence.agent.cli;
+
+import io.quorumfence.agent.config.Secrets;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Date;
+import java.util.HexFormat;
+import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
+import org.bouncycastle.crypto.util.OpenSSHPrivateKeyUtil;
+import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
+
+/** Writes the keys of a cell: a folder for what makes them, one for each machine. Secrets are their owner's alone. */
+final class CellKeyFiles {
+    /** No host id has an underscore in front. */
+    private static final String CELL = "_cell";
+
+    private static final X500Principal ISSUER = new X500Principal("CN=Quorumfence cell");
+    /** A certificate of today must be good on a machine whose clock is behind. */
+    private static final Duration BEHIND = Duration.ofDays(1);
+
+    private final SecureRandom random = new SecureRandom();
+    private final Path directory;
+    private final Path cell;
+    private final int days;
+
+    private CellKeyFiles(Path directory, int days) {
+        this.directory = directory;
+        this.cell = directory.resolve(CELL);
+        this.days = days;
+    }
+
+    /** Makes what the whole cell shares, unless it is there. */
+    static CellKeyFiles in(Path directory, int days)
+            throws IOException, GeneralSecurityException, OperatorCreationException {
+        CellKeyFiles keys = new CellKeyFiles(directory, days);
+        if (!Files.exists(keys.cell)) {
+            // Closed are those that are made here. One that was there may be everybody's.
+            Files.createDirectories(
+                    keys.cell, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            keys.shared();
+        }
+        return keys;
+    }
+
+    private void shared() throws IOException, GeneralSecurityException, OperatorCreationException {
+        byte[] mac = new byte[32];
+        random.nextBytes(mac);
+        secret(cell.resolve("mac.key"), HexFormat.of().formatHex(mac) + "\n");
+        Ed25519PrivateKeyParameters ssh = new Ed25519PrivateKeyParameters(random);
+        secret(
+                cell.resolve("ssh.key"),
+                pem(new PemObject("OPENSSH PRIVATE KEY", OpenSSHPrivateKeyUtil.encodePrivateKey(ssh))));
+        String half = Base64.getEncoder().encodeToString(OpenSSHPublicKeyUtil.encodePublicKey(ssh.generatePublicKey()));
+        Files.writeString(cell.resolve("ssh.key.pub"), "ssh-ed25519 " + half + " quorumfence\n");
+        KeyPair authority = keyPair();
+        secret(cell.resolve("ca.key"), pem(authority.getPrivate()));
+        Files.writeString(cell.resolve("ca.pem"), pem(certificate(ISSUER, "", authority, authority.getPrivate())));
+    }
+
+    /** The folder of one machine, whole or not at all. */
+    void make(String name) throws IOException, GeneralSecurityException, OperatorCreationException {
+        boolean host = !name.startsWith("coordinator");
+        Path fresh = Files.createTempDirectory(directory, "." + name);
+        Path tls = Files.createDirectories(fresh.resolve("tls"));
+        KeyPair own = keyPair();
+        String file = host ? "host" : "coordinator";
+        secret(tls.resolve(file + ".key"), pem(own.getPrivate()));
+        open(tls.resolve(file + ".pem"), pem(certificate(new X500Principal("CN=" + name), name, own, authorityKey())));
+        open(tls.resolve("ca.pem"), Files.readString(cell.resolve("ca.pem")));
+        if (host) {
+            secret(fresh.resolve("mac.key"), Files.readString(cell.resolve("mac.key")));
+            secret(fresh.resolve("ssh.key"), Files.readString(cell.resolve("ssh.key")));
+            Path siblings = Files.createDirectories(fresh.resolve("fence/.ssh"));
+            open(
+                    siblings.resolve("authorized_keys"),
+                    "restrict,command=\"/usr/libexec/quorumfence/qf-fence-helper\" "
+                            + Files.readString(cell.resolve("ssh.key.pub")));
+        }
+        // It is laid over /etc/quorumfence, where others than root read what is theirs.
+        try (Stream<Path> all = Files.walk(fresh)) {
+            for (Path folder : all.filter(Files::isDirectory).toList()) {
+                Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+            }
+        }
+        Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private PrivateKey authorityKey() throws IOException, GeneralSecurityException {
+        String text = Files.readString(cell.resolve("ca.key")).replaceAll("-----[A-Z ]+-----|\\s", "");
+        return KeyFactory.getInstance("EC")
+                .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(text)));
+    }
+
+    /** For a machine with its name, or for the authority itself without one. */
+    private X509Certificate certificate(X500Principal subject, String name, KeyPair own, PrivateKey signer)
+            throws IOException, GeneralSecurityException, OperatorCreationException {
+        Instant now = Instant.now();
+        JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                ISSUER,
+                new BigInteger(63, random).add(BigInteger.ONE),
+                Date.from(now.minus(BEHIND)),
+                Date.from(now.plus(Duration.ofDays(days))),
+                subject,
+                own.getPublic());
+        builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(name.isEmpty()));
+        if (!name.isEmpty()) {
+            GeneralNames names = new GeneralNames(new GeneralName(GeneralName.dNSName, name));
+            builder.addExtension(Extension.subjectAlternativeName, false, names);
+        }
+        return new JcaX509CertificateConverter()
+                .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer)));
+    }
+
+    private KeyPair keyPair() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"), random);
+        return generator.generateKeyPair();
+    }
+
+    private static String pem(PrivateKey key) throws IOException {
+        return pem(new PemObject("PRIVATE KEY", key.getEncoded()));
+    }
+
+    private static String pem(Object what) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter out = new JcaPEMWriter(text)) {
+            out.writeObject(what);
+        }
+        return text.toString();
+    }
+
+    private static void open(Path file, String text) throws IOException {
+        Files.writeString(file, text);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    private static void secret(Path file, String text) throws IOException {
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(file, text);
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorumfence.agent.cli;
+
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.model.HostId;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.bouncycastle.operator.OperatorCreationException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code qf-agent keys}: the secrets and certificates of a cell. What is there already stays, so that the same command
+ * serves a host that is new.
+ */
+@Command(
+        name = "keys",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Makes the keys and certificates of a cell: below DIR a folder for each NAME, with what belongs into"
+                    + " /etc/quorumfence of that machine. What is there already is left as it is: call it again for a"
+                    + " host that is new.",
+            "DIR/_cell holds what makes them. Keep it where only you can read it, and on no host."
+        })
+public final class KeysCommand implements Callable<Integer> {
+    private static final int DAYS_MAX = 36_500;
+
+    @Parameters(index = "0", paramLabel = "DIR")
+    @SuppressWarnings("NullAway.Init")
+    private Path directory;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "NAME",
+            description = "a host as agent.yaml calls it, or coordinator, coordinator2, ...")
+    private List<String> names = new ArrayList<>();
+
+    @Option(names = "--days", paramLabel = "N", description = "how long the new certificates are good; default 3650")
+    private int days = 3650;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        PrintWriter err = spec.commandLine().getErr();
+        try {
+            names.forEach(HostId::new);
+        } catch (IllegalArgumentException e) {
+            err.println("qf-agent keys: " + e.getMessage());
+            return StartException.USAGE;
+        }
+        if (days < 1 || days > DAYS_MAX) {
+            err.println("qf-agent keys: --days " + days + " is not from 1 to " + DAYS_MAX);
+            return StartException.USAGE;
+        }
+        try {
+            CellKeyFiles keys = CellKeyFiles.in(directory, days);
+            for (String name : names) {
+                Path folder = directory.resolve(name);
+                boolean fresh = !Files.exists(folder);
+                if (fresh) {
+                    keys.make(name);
+                }
+                spec.commandLine().getOut().println(folder + (fresh ? "" : ": left as it is"));
+            }
+            return 0;
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+            err.println("qf-agent keys: " + e);
+            return StartException.UNAVAILABLE;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorumfence.agent.process;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.config.Secrets;
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.observation.EffectObservation.CertificatesRead;
+import io.quorumfence.model.observation.Observation;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Tells the core in time when this host's certificate ends: the VMs run on without one, but no host promises another
+ * one anything, so nothing of a dead host would start. On a thread of its own, for the files may be on a sick disk.
+ */
+public final class CertificateWatch {
+    private static final Duration EVERY = Duration.ofHours(1);
+
+    private CertificateWatch() {}
+
+    static void start(AgentConfig.Security security, HostId host, Consumer<Observation> inbox) {
+        Thread thread = new Thread(() -> watch(security, host, inbox), "certificates");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void watch(AgentConfig.Security security, HostId host, Consumer<Observation> inbox) {
+        try {
+            while (true) {
+                inbox.accept(new CertificatesRead(trouble(security, host)));
+                Thread.sleep(EVERY.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Empty when all is well. What an agent could not start with counts, too: this one may have to. */
+    public static String trouble(AgentConfig.Security security, HostId host) {
+        try {
+            return String.join("; ", Secrets.check(security, host));
+        } catch (StartException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.quorumfence.agent.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Whether this kernel lends the fence helper the open disks of a VM that it kills (decision 0193). */
+public final class PtraceScope {
+    public static final Path FILE = Path.of("/proc/sys/kernel/yama/ptrace_scope");
+
+    private PtraceScope() {}
+
+    /** What should be known of it. Most kernels have no such file, or a lower value. */
+    public static Optional<String> notice(Path file) {
+        try {
+            return Files.readString(file).strip().equals("3")
+                    ? Optional.of("kernel.yama.ptrace_scope: 3; a killed VM with disks on NFS that root may not read is"
+                            + " taken for alive until the next boot")
+                    : Optional.empty();
+        } catch (IOException none) {
+            return Optional.empty();
+        }
+    }
+}

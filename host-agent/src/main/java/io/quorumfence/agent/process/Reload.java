@@ -1,0 +1,108 @@
+package io.quorumfence.agent.process;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.Secrets;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.HostId;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.MacKeys;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sun.misc.Signal;
+
+/**
+ * SIGHUP: reads the configuration again. A wrong one is refused by name and the old stays in force; with a right one
+ * the process ends, and its supervisor starts the next one, which costs a renewal and no VM.
+ */
+public final class Reload {
+    private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
+
+    private Reload() {}
+
+    /**
+     * What this process knows of the cell.
+     *
+     * @param capacity how many hosts the storages have room for
+     */
+    public record Seen(Optional<CellRecord> record, int capacity) {}
+
+    public static void on(Supplier<AgentConfigFile.Explained> read, CellConfig inForce, MacKeys keys, Supplier<Seen> seen) {
+        Signal.handle(new Signal("HUP"), signal -> reload(read, inForce, keys, seen, () -> System.exit(0)));
+    }
+
+    /**
+     * @param inForce what this process runs with
+     * @param keys what it writes and reads with
+     * @param seen asked when a configuration could be read
+     * @param end ends the process; not called for a configuration that is wrong
+     */
+    public static void reload(
+            Supplier<AgentConfigFile.Explained> read,
+            CellConfig inForce,
+            MacKeys keys,
+            Supplier<Seen> seen,
+            Runnable end) {
+        try {
+            AgentConfig config = read.get().config();
+            Optional<String> misfit = misfit(config.cell(), inForce, seen.get());
+            if (misfit.isPresent()) {
+                LOG.error(
+                        "reload refused, the configuration of the start stays in force: {}; its successor could renew"
+                                + " nothing, and a host with VMs would be reset",
+                        misfit.get());
+                return;
+            }
+            Secrets.check(config.security(), config.cell().host());
+            if (!Secrets.macKeys(config.security()).knows(keys.writing())) {
+                LOG.error(
+                        "reload refused, the configuration of the start stays in force: security names MAC key {}"
+                                + " nowhere, with which this cell's blocks are sealed; name its file in"
+                                + " security.acceptedMacKeyFiles until `qf record rekey` has been run",
+                        keys.writing().name());
+                return;
+            }
+        } catch (RuntimeException e) {
+            LOG.error("reload refused, the configuration of the start stays in force: {}", e.getMessage());
+            return;
+        }
+        LOG.info("reload: the configuration is right; this process ends for its successor");
+        end.run();
+    }
+
+    /**
+     * The record names members and storages, and a host that names others counts nowhere (rule 14). Hosts that are to
+     * come may stand behind its members: that is how one is added (decision 0120).
+     */
+    public static Optional<String> misfit(CellConfig next, CellConfig inForce, Seen seen) {
+        if (!next.cell().equals(inForce.cell())
+                || !next.host().equals(inForce.host())
+                || !next.storageIds().equals(inForce.storageIds())) {
+            return Optional.of("cell, host or storages are others than this agent's");
+        }
+        List<HostId> hosts = next.hosts();
+        CellRecord record =
+                seen.record().orElseGet(() -> CellRecord.first(inForce.cell(), inForce.hosts(), inForce.storageIds()));
+        if (!record.leads(hosts)) {
+            return Optional.of("members are " + hosts + " and must begin with those of the cell record, "
+                    + record.members() + ", where one that was taken out keeps its place, with 'removed: true'");
+        }
+        if (hosts.size() > seen.capacity()) {
+            return Optional.of("members has " + hosts.size() + " hosts, and the storages room for " + seen.capacity());
+        }
+        return next.members().stream()
+                .filter(member -> member.removed() && !isOut(member.host(), seen.record()))
+                .findFirst()
+                .map(member -> "members says that " + member.host() + " is removed, the cell record does not; first"
+                        + " qf cell remove-host " + member.host());
+    }
+
+    private static boolean isOut(HostId host, Optional<CellRecord> record) {
+        return record.filter(
+                        known -> known.retired().contains(host) && known.gone().contains(host))
+                .isPresent();
+    }
+}

@@ -1,0 +1,77 @@
+package io.quorumfence.agent.telemetry;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.journal.Journal;
+import io.quorumfence.agent.journal.JournalAlarm;
+import io.quorumfence.agent.journal.JournalSpec;
+import io.quorumfence.agent.journal.JournalStart;
+import io.quorumfence.agent.journal.SpareJournal;
+import io.quorumfence.agent.shell.EventLog;
+import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.observation.Observation;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The journal as the shell sees it; stamps each entry with the wall clock, for people. */
+public final class JournalLog implements EventLog {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalLog.class);
+
+    private final Journal journal;
+    private final SpareJournal spare;
+    private final ReasonLines lines;
+
+    public JournalLog(AgentConfig config, UUID boot, ReasonLines lines) {
+        this.lines = lines;
+        Map<String, String> about = Map.of(
+                "cell", config.cell().cell().value(),
+                "host", config.cell().host().value(),
+                "boot", boot.toString());
+        journal = Journal.start(JournalSpec.in(config.journal(), about), new Told("journal"));
+        spare = new SpareJournal(config.run().resolve("journal"), about, new Told("spare journal"));
+    }
+
+    /** Troubles go to the agent's log. */
+    private record Told(String which) implements JournalAlarm {
+        @Override
+        public void raised(String code, String text) {
+            LOG.error("{}: {}: {}", which, code, text);
+        }
+
+        @Override
+        public void cleared(String code) {
+            LOG.info("{}: {} is over", which, code);
+        }
+    }
+
+    /** Before the first step. */
+    public void started(JournalStart start, long nowNs) {
+        journal.started(start, nowNs, System.currentTimeMillis());
+    }
+
+    /** Writes what waits, for two seconds at most. */
+    public void close() {
+        journal.close();
+        spare.close();
+    }
+
+    @Override
+    public void ticked(long nowNs) {
+        journal.tick(nowNs, System.currentTimeMillis());
+    }
+
+    @Override
+    public CompletionStage<Void> append(List<JournalEvent> events, long nowNs) {
+        lines.say(events); // a datagram, at once: it is out whatever the journal's disk does
+        long wallMs = System.currentTimeMillis();
+        return spare.keep(events, nowNs, wallMs, journal.append(events, nowNs, wallMs));
+    }
+
+    @Override
+    public void observed(Observation observation, long nowNs) {
+        journal.observe(observation, nowNs, System.currentTimeMillis());
+    }
+}

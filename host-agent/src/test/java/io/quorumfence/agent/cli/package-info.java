@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorumfence.agent.cli;
+
+import org.jspecify.annotations.NullMarked;

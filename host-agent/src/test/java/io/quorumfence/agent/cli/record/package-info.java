@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorumfence.agent.cli.record;
+
+import org.jspecify.annotations.NullMarked;

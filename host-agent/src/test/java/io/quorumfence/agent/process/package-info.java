@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorumfence.agent.process;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorumfence.agent.telemetry;
+
+import org.jspecify.annotations.NullMarked;
