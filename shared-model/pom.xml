@@ -11,5 +11,12 @@
 
   <artifactId>shared-model</artifactId>
   <name>Quorumfence shared-model</name>
-  <description>Ids, observations, commands, events, wire layouts and configuration records: the JDK and jspecify only.</description>
+  <description>Ids, observations, commands, events, wire layouts and configuration records, and the configuration reader.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -1,11 +1,10 @@
 package io.quorumfence.law;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
-import io.quorumfence.agent.app.AgentMain;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
@@ -18,6 +17,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.quorumfence.agent.app.AgentMain;
 import io.vertx.core.shareddata.SharedData;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -120,8 +120,16 @@ class LayersLawTest {
     /** The agent's main class is a layer of its own: its published name puts it beside the types that all use. */
     @Test
     void packagesHaveNoCycles() {
-        check(slices().matching("io.quorumfence.(**)").should().beFreeOfCycles().ignoreDependency(belongToAnyOf(AgentMain.class), alwaysTrue()));
-        check(noClasses().that().doNotBelongToAnyOf(AgentMain.class).should().dependOnClassesThat().belongToAnyOf(AgentMain.class));
+        check(slices().matching("io.quorumfence.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(belongToAnyOf(AgentMain.class), alwaysTrue()));
+        check(noClasses()
+                .that()
+                .doNotBelongToAnyOf(AgentMain.class)
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(AgentMain.class));
     }
 
     @Test

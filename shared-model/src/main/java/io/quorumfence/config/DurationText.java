@@ -1,31 +1,59 @@
 package io.quorumfence.config;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as an operator writes and reads them: a whole number and a unit. Pure; any thread. */
+/** Durations as an operator writes and reads them: a number and a unit. Pure; any thread. */
 public final class DurationText {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
-    private static final Pattern NUMBER = Pattern.compile("\\d+");
+    private static final Pattern PART =
+            Pattern.compile("\\G\\h*(\\d{1,9}(?:\\.\\d{1,9})?|\\.\\d{1,9})\\h*([a-z]+)\\h*");
+    private static final Pattern NUMBER = Pattern.compile("[\\d.]+");
+    private static final BigDecimal MAX_MS = BigDecimal.valueOf(Long.MAX_VALUE / 1_000_000);
 
     private DurationText() {}
 
     /** @throws ConfigException that names the key */
     public static Duration parse(String key, String text) {
-        Matcher form = FORM.matcher(text);
-        if (form.matches()) {
-            long amount = Long.parseLong(form.group(1));
-            return switch (form.group(2)) {
-                case "ms" -> Duration.ofMillis(amount);
-                case "s" -> Duration.ofSeconds(amount);
-                case "m" -> Duration.ofMinutes(amount);
-                default -> Duration.ofHours(amount);
-            };
-        }
         String why = NUMBER.matcher(text).matches() ? "has no unit" : "is no duration";
-        throw new ConfigException(
-                key + ": '" + text + "' " + why + "; write a whole number and ms, s, m or h, such as 500ms or 2s");
+        return read(text)
+                .orElseThrow(() -> new ConfigException(key + ": '" + text + "' " + why
+                        + "; write a whole number and ms, s, m or h, such as 500ms or 2s"));
+    }
+
+    /** Reads {@code 1.5s}, {@code 20 s}, {@code 10min} or {@code 1m30s}, to the nearest millisecond. */
+    public static Optional<Duration> read(String text) {
+        Matcher part = PART.matcher(text.toLowerCase(Locale.ROOT));
+        BigDecimal ms = BigDecimal.ZERO;
+        long previousMs = Long.MAX_VALUE;
+        while (part.find()) {
+            long unitMs = unitMs(part.group(2));
+            ms = ms.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unitMs)));
+            if (unitMs == 0 || unitMs >= previousMs || ms.compareTo(MAX_MS) > 0) {
+                break;
+            }
+            if (part.end() == text.length()) {
+                return Optional.of(
+                        Duration.ofMillis(ms.setScale(0, RoundingMode.HALF_UP).longValue()));
+            }
+            previousMs = unitMs;
+        }
+        return Optional.empty();
+    }
+
+    private static long unitMs(String unit) {
+        return switch (unit) {
+            case "ms", "msec", "millisecond", "milliseconds" -> 1;
+            case "s", "sec", "secs", "second", "seconds" -> 1_000;
+            case "m", "min", "mins", "minute", "minutes" -> 60_000;
+            case "h", "hr", "hrs", "hour", "hours" -> 3_600_000;
+            case "d", "day", "days" -> 86_400_000;
+            default -> 0;
+        };
     }
 
     /** The shortest exact text, or milliseconds rounded up. */

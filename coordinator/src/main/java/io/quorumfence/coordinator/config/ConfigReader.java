@@ -1,9 +1,5 @@
 package io.quorumfence.coordinator.config;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
@@ -12,95 +8,96 @@ import io.quorumfence.coordinator.config.CoordinatorConfig.Polling;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Throttle;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.yaml.Dialect;
+import io.quorumfence.yaml.TextFile;
+import io.quorumfence.yaml.YamlSection;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.TreeMap;
 
 /** Reads {@code coordinator.yaml}. Any fault is one line: file, key, what is wrong, what would be right. */
 public final class ConfigReader {
     private static final int DEFAULT_AGENT_PORT = 7443;
+    private static final Dialect DIALECT = new Dialect(Map.of(), true);
+    private static final Map<String, Boolean> SIBLINGS = new TreeMap<>(Map.of("optional", false, "required", true));
 
     private ConfigReader() {}
 
     public static CoordinatorConfig read(Path path) {
         String file = String.valueOf(path.getFileName());
-        YAMLMapper mapper = YAMLMapper.builder()
-                .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-                .build();
         try {
-            JsonNode tree = mapper.readTree(Files.readString(path));
-            ConfigSection top = ConfigSection.of(file, tree);
-            CoordinatorConfig config = all(top);
-            top.close();
-            return config;
-        } catch (JsonProcessingException e) {
-            String why =
-                    String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("");
-            throw new ConfigFault(file + ": is not YAML as expected: " + why);
+            return YamlSection.read(file, TextFile.read(path), DIALECT, ConfigReader::all);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigFault(file + ": " + e.getMessage());
         } catch (IOException e) {
             throw new ConfigFault(
                     "cannot read " + path + ": " + (Files.exists(path) ? e.getMessage() : "there is no such file"));
         }
     }
 
-    private static CoordinatorConfig all(ConfigSection top) {
+    private static CoordinatorConfig all(YamlSection top) {
         Set<CellId> siblingsRequired = new LinkedHashSet<>();
         return new CoordinatorConfig(
-                listen(top.section("listen")),
+                top.in("listen", ConfigReader::listen),
                 cells(top, siblingsRequired),
                 siblingsRequired,
-                tls(top.section("security")),
-                history(top.section("history")),
-                permitTtl(top.section("permit")),
-                throttle(top.section("throttle")),
-                polling(top.section("polling")),
-                limits(top.section("timeouts")));
+                top.in("security", ConfigReader::tls),
+                top.in("history", ConfigReader::history),
+                top.in("permit", ConfigReader::permitTtl),
+                top.in("throttle", ConfigReader::throttle),
+                top.in("polling", ConfigReader::polling),
+                top.in("timeouts", ConfigReader::limits));
     }
 
-    private static Listen listen(ConfigSection section) {
-        Listen listen =
-                new Listen(section.text("address").orElse("127.0.0.1"), section.number("port", 8080, 0, 65_535));
-        section.close();
-        return listen;
+    private static Listen listen(YamlSection section) {
+        return new Listen(section.text("address").orElse("127.0.0.1"), section.number("port", 8080, 0, 65_535));
     }
 
-    private static Map<CellId, List<AgentAddress>> cells(ConfigSection top, Set<CellId> siblingsRequired) {
+    private static Map<CellId, List<AgentAddress>> cells(YamlSection top, Set<CellId> siblingsRequired) {
         Map<CellId, List<AgentAddress>> cells = new LinkedHashMap<>();
-        for (ConfigSection section : top.list("cells")) {
-            CellId cell = id(section, "cell", CellId::new);
-            List<AgentAddress> agents = new ArrayList<>();
-            for (ConfigSection agent : section.list("agents")) {
-                AgentAddress address = agent(cell, agent);
-                if (agents.stream().anyMatch(known -> known.host().equals(address.host()))) {
-                    throw agent.fault("host", "'" + address.host() + "' is listed twice in cell " + cell);
-                }
-                agents.add(address);
+        top.list("cells", section -> {
+            CellId cell = section.need("cell", CellId::new);
+            if (cells.put(cell, agents(cell, section)) != null) {
+                throw section.wrong("cell", "'" + cell + "' is listed twice");
             }
-            if (siblingsRequired(section)) {
+            if (section.choice("siblings", false, SIBLINGS)) {
                 siblingsRequired.add(cell);
             }
-            section.close();
-            if (cells.put(cell, List.copyOf(agents)) != null) {
-                throw section.fault("cell", "'" + cell + "' is listed twice");
-            }
+            return cell;
+        });
+        if (cells.isEmpty()) {
+            throw top.wrong("cells", "must be a list with at least one item");
         }
         return cells;
     }
 
-    private static AgentAddress agent(CellId cell, ConfigSection section) {
-        HostId host = id(section, "host", HostId::new);
+    private static List<AgentAddress> agents(CellId cell, YamlSection section) {
+        Set<HostId> hosts = new LinkedHashSet<>();
+        List<AgentAddress> agents = section.list("agents", agent -> {
+            AgentAddress address = agent(cell, agent);
+            if (!hosts.add(address.host())) {
+                throw agent.wrong("host", "'" + address.host() + "' is listed twice in cell " + cell);
+            }
+            return address;
+        });
+        if (agents.isEmpty()) {
+            throw section.wrong("agents", "must be a list with at least one item");
+        }
+        return List.copyOf(agents);
+    }
+
+    private static AgentAddress agent(CellId cell, YamlSection section) {
+        HostId host = section.need("host", HostId::new);
         String url = section.needText("url");
-        section.close();
         try {
             URI uri = new URI(url);
             boolean plain = (uri.getRawPath() == null || uri.getRawPath().length() <= 1)
@@ -113,90 +110,61 @@ public final class ConfigReader {
         } catch (URISyntaxException e) {
             // Falls through: the line below says what would be right.
         }
-        throw section.fault("url", "must be https://ADDRESS:PORT and nothing more, not '" + url + "'");
+        throw section.wrong("url", "must be https://ADDRESS:PORT and nothing more, not '" + url + "'");
     }
 
-    private static <T> T id(ConfigSection section, String key, Function<String, T> type) {
-        try {
-            return type.apply(section.needText(key));
-        } catch (IllegalArgumentException e) {
-            throw section.fault(key, "is wrong: " + e.getMessage());
-        }
-    }
-
-    private static TlsFiles tls(ConfigSection security) {
-        ConfigSection section = security.section("tls");
-        TlsFiles files =
-                new TlsFiles(readable(section, "ca"), readable(section, "certificate"), readable(section, "key"));
-        section.close();
-        security.close();
+    private static TlsFiles tls(YamlSection security) {
+        TlsFiles files = security.in(
+                "tls", tls -> new TlsFiles(readable(tls, "ca"), readable(tls, "certificate"), readable(tls, "key")));
         TlsCheck.of(files);
         return files;
     }
 
-    private static Path readable(ConfigSection section, String key) {
+    private static Path readable(YamlSection section, String key) {
         Path path = Path.of(section.needText(key));
         if (!Files.isReadable(path) || Files.isDirectory(path)) {
-            throw section.fault(key, "names " + path + ", which is not a readable file");
+            throw section.wrong(key, "names " + path + ", which is not a readable file");
         }
         return path;
     }
 
-    private static Path history(ConfigSection section) {
-        Path path = Path.of(section.text("path").orElse("/var/lib/quorumfence/coordinator/history.db"));
-        section.close();
-        return path;
+    private static Path history(YamlSection section) {
+        return Path.of(section.text("path").orElse("/var/lib/quorumfence/coordinator/history.db"));
     }
 
-    private static Duration permitTtl(ConfigSection section) {
-        Duration ttl = section.span("ttl", Duration.ofMinutes(2), Duration.ofSeconds(5), Duration.ofMinutes(60));
-        section.close();
-        return ttl;
+    private static Duration permitTtl(YamlSection section) {
+        return section.duration("ttl", Duration.ofMinutes(2), Duration.ofSeconds(5), Duration.ofMinutes(60));
     }
 
-    private static boolean siblingsRequired(ConfigSection section) {
-        String word = section.text("siblings").orElse("optional");
-        if (!Set.of("optional", "required").contains(word)) {
-            throw section.fault("siblings", "must be optional or required, not '" + word + "'");
-        }
-        return word.equals("required");
-    }
-
-    private static Throttle throttle(ConfigSection section) {
+    private static Throttle throttle(YamlSection section) {
         Throttle standard = Throttle.standard();
-        Throttle throttle = new Throttle(
+        return new Throttle(
                 section.number("perDestination", standard.perDestination(), 0, 10_000),
                 section.number("perCell", standard.perCell(), 0, 10_000),
-                section.span("wait", standard.waitMax(), Duration.ofSeconds(10), Duration.ofMinutes(720)));
-        section.close();
-        return throttle;
+                section.duration("wait", standard.waitMax(), Duration.ofSeconds(10), Duration.ofMinutes(720)));
     }
 
-    private static Polling polling(ConfigSection section) {
-        Duration rest = section.span("rest", Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(30));
-        Duration busy = section.span("busy", Duration.ofMillis(100), Duration.ofMillis(20), Duration.ofSeconds(1));
+    private static Polling polling(YamlSection section) {
+        Duration rest = section.duration("rest", Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(30));
+        Duration busy = section.duration("busy", Duration.ofMillis(100), Duration.ofMillis(20), Duration.ofSeconds(1));
         if (busy.compareTo(rest) > 0) {
-            throw section.fault(
-                    "busy",
-                    "(" + Spans.show(busy) + ") must not be longer than polling.rest (" + Spans.show(rest) + ")");
+            throw section.wrong(
+                    "busy", Spans.show(busy) + " must not be longer than polling.rest (" + Spans.show(rest) + ")");
         }
-        section.close();
         return new Polling(rest, busy);
     }
 
-    private static AgentLimits limits(ConfigSection section) {
+    private static AgentLimits limits(YamlSection section) {
         AgentLimits standard = AgentLimits.standard();
         Duration min = Duration.ofMillis(100);
         Duration max = Duration.ofSeconds(10);
-        AgentLimits limits = new AgentLimits(
-                section.span("status", Duration.ofMillis(standard.statusMs()), min, Duration.ofSeconds(2))
+        return new AgentLimits(
+                section.duration("status", Duration.ofMillis(standard.statusMs()), min, Duration.ofSeconds(2))
                         .toMillis(),
-                section.span("absence", Duration.ofMillis(standard.absenceMs()), min, max)
+                section.duration("absence", Duration.ofMillis(standard.absenceMs()), min, max)
                         .toMillis(),
-                section.span("permit", Duration.ofMillis(standard.permitMs()), min, max)
+                section.duration("permit", Duration.ofMillis(standard.permitMs()), min, max)
                         .toMillis(),
                 standard.callsMax());
-        section.close();
-        return limits;
     }
 }

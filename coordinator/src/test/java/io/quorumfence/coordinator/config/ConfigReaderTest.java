@@ -69,26 +69,26 @@ class ConfigReaderTest {
 
     @ParameterizedTest(name = "{1} -> {2}")
     @CsvSource(delimiter = '|', textBlock = """
-            port: 8080          | prot: 8080              | unknown key 'listen.prot'; known here: address, port
+            port: 8080          | prot: 8080              | unknown key 'prot' in listen; did you mean 'port'?
             listen:             | listne:                 | unknown key 'listne'
-            port: 8080          | port: eighty            | listen.port must be a whole number from 0 to 65535
-            port: 8080          | port: 70000             | listen.port must be a whole number from 0 to 65535
-            port: 8080          | port: '8080'            | listen.port must be a whole number
-            - cell: lab1        | - sell: lab1            | cells[0].cell is missing
-            - cell: lab1        | - cell: 'a b'           | cells[0].cell is wrong: cell id 'a b'
-            {host: h2,          | {host: h1,              | cells[0].agents[1].host 'h1' is listed twice in cell lab1
-            {host: h2,          | {host: '',              | cells[0].agents[1].host must be a text
-            {host: h2,          | {host: h_2,             | cells[0].agents[1].host is wrong: host id 'h_2' must be
-            https://10.77.1.2   | http://10.77.1.2        | cells[0].agents[1].url must be https://ADDRESS:PORT
-            10.77.1.2:7443      | 10.77.1.2:7443/v1       | cells[0].agents[1].url must be https://ADDRESS:PORT
-            10.77.1.2:7443      | u:p@10.77.1.2           | cells[0].agents[1].url must be https://ADDRESS:PORT
-            ttl: 2m             | ttl: 2h                 | permit.ttl must be a span such as 500ms, 2s or 10m, not '2h'
-            ttl: 2m             | ttl: 1s                 | permit.ttl must be from 5s to 60m, not 1s
-            rest: 1s            | rest: 50ms              | polling.rest must be from 100ms to 30s, not 50ms
-            busy: 100ms         | busy: 1s, rest: 200ms   | is not YAML as expected
-            status: 1s          | status: 5s              | timeouts.status must be from 100ms to 2s, not 5s
-            permit: 3s          | permits: 3s             | unknown key 'timeouts.permits'
-            port: 8080          | 'port: 1\\n  port: 2'   | is not YAML as expected
+            port: 8080          | port: eighty            | listen.port: 'eighty' must be a whole number, 0 to 65535
+            port: 8080          | port: 70000             | listen.port: '70000' must be a whole number, 0 to 65535
+            port: 8080          | port: '80 80'           | listen.port: '80 80' must be a whole number
+            - cell: lab1        | - sell: lab1            | unknown key 'sell' in cells[0]; did you mean 'cell'?
+            - cell: lab1        | - cell: 'a b'           | cells[0].cell: cell id 'a b'
+            {host: h2,          | {host: h1,              | cells[0].agents[1].host: 'h1' is listed twice in cell lab1
+            {host: h2,          | {host: '',              | cells[0].agents[1].host: must be a single value
+            {host: h2,          | {host: h_2,             | cells[0].agents[1].host: host id 'h_2' must be
+            https://10.77.1.2   | http://10.77.1.2        | cells[0].agents[1].url: must be https://ADDRESS:PORT
+            10.77.1.2:7443      | 10.77.1.2:7443/v1       | cells[0].agents[1].url: must be https://ADDRESS:PORT
+            10.77.1.2:7443      | u:p@10.77.1.2           | cells[0].agents[1].url: must be https://ADDRESS:PORT
+            ttl: 2m             | ttl: 2h                 | permit.ttl: 120m is out of range, 5s to 60m
+            ttl: 2m             | ttl: 1s                 | permit.ttl: 1s is out of range, 5s to 60m
+            rest: 1s            | rest: 50ms              | polling.rest: 50ms is out of range, 100ms to 30s
+            busy: 100ms         | busy: 1s, rest: 200ms   | is not YAML
+            status: 1s          | status: 5s              | timeouts.status: 5s is out of range, 100ms to 2s
+            permit: 3s          | permits: 3s             | unknown key 'permits' in timeouts
+            port: 8080          | 'port: 1\\n  port: 2'   | is not YAML
             """)
     void aFaultIsOneLineThatNamesTheKey(String wrongAt, String instead, String line) {
         assertThat(shipped).contains(wrongAt);
@@ -105,7 +105,7 @@ class ConfigReaderTest {
     void busyMustNotBeLongerThanRestAndBothAreShown() {
         String text = shipped.replace("rest: 1s", "rest: 200ms").replace("busy: 100ms", "busy: 300ms");
         assertThatThrownBy(() -> read(text))
-                .hasMessageContaining("polling.busy (300ms) must not be longer than polling.rest (200ms)");
+                .hasMessageContaining("polling.busy: 300ms must not be longer than polling.rest (200ms)");
     }
 
     @Test
@@ -129,7 +129,7 @@ class ConfigReaderTest {
     void tlsFilesThatAreMissingOrOfAnotherKindAreNamed() throws IOException {
         TlsFiles files = new TestAuthority(directory).files("coordinator");
         assertThatThrownBy(() -> read(shipped.replaceFirst("certificate: .*", "certificate: /nowhere.pem")))
-                .hasMessageContaining("security.tls.certificate names /nowhere.pem, which is not a readable file");
+                .hasMessageContaining("security.tls.certificate: names /nowhere.pem, which is not a readable file");
         assertThatThrownBy(() -> read(shipped.replaceFirst("certificate: .*", "certificate: " + files.key())))
                 .hasMessageContaining("holds no certificate in PEM form");
         assertThatThrownBy(() -> read(shipped.replaceFirst("key: .*", "key: " + files.certificate())))

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.cli;
 
-import io.quorumfence.agent.config.Secrets;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;

@@ -1,15 +1,15 @@
 package io.quorumfence.agent.cli;
 
-import io.quorumfence.agent.config.AgentProperties;
-import io.quorumfence.agent.config.Ledger;
-import io.quorumfence.agent.config.AgentConfigFile;
-import io.quorumfence.agent.config.KeyTexts;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.config.KeyTexts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.config.Meaning;
 import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.yaml.Ledger;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;

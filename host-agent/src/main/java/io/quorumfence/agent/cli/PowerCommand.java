@@ -1,13 +1,13 @@
 package io.quorumfence.agent.cli;
 
 import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.config.Natives;
-import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.app.StartException;
-import io.quorumfence.agent.process.LocalEffects;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.effect.power.PowerFencer;
 import io.quorumfence.agent.effect.power.PowerSpec;
 import io.quorumfence.agent.probe.clock.RawClock;
+import io.quorumfence.agent.process.LocalEffects;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.EffectObservation.PowerChecked;
 import java.io.PrintWriter;

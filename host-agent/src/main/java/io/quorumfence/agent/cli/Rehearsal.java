@@ -1,9 +1,9 @@
 package io.quorumfence.agent.cli;
 
-import io.quorumfence.agent.config.AgentProperties;
-import io.quorumfence.agent.config.AgentConfigFile;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.config.CellConfig;
 import io.vertx.core.Vertx;

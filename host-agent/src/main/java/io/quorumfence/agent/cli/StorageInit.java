@@ -1,10 +1,10 @@
 package io.quorumfence.agent.cli;
 
 import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.config.Natives;
-import io.quorumfence.agent.config.AgentConfigFile;
-import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.Natives;
+import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.effect.storage.InitPlan;
 import io.quorumfence.agent.effect.storage.StorageFormatter;
 import io.quorumfence.agent.effect.storage.StorageInitException;

@@ -2,10 +2,6 @@ package io.quorumfence.agent.config;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.CellRules;
 import io.quorumfence.config.DeadlineRules;
@@ -26,25 +22,24 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.WatchdogKind;
+import io.quorumfence.yaml.Ledger;
+import io.quorumfence.yaml.TextFile;
+import io.quorumfence.yaml.YamlSection;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads {@code agent.yaml} (the keys are described in {@code conf/agent.yaml}). Any fault is one line: file, key, what
  * is wrong, what would be right. What it returns has passed every rule.
  */
 public final class AgentConfigFile {
-    private static final YAMLMapper YAML = YAMLMapper.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
-
     private static final Map<String, WatchdogKind> WATCHDOGS = new TreeMap<>(Map.of(
             "device", WatchdogKind.DEVICE,
             "fifo-lab", WatchdogKind.FIFO_LAB,
@@ -67,42 +62,55 @@ public final class AgentConfigFile {
         return explained(path, AgentProperties.none()).config();
     }
 
-    /** What was read, and where each value came from. */
-    public record Explained(AgentConfig config, Profile profile, TimeBudget budget, List<Ledger.Setting> settings) {}
-
-    public static Explained explained(Path path, AgentProperties properties) {
-        String file = String.valueOf(path.getFileName());
-        try {
-            String text = Files.readString(path);
-            Ledger ledger = new Ledger(file, KeyLines.of(YAML.getFactory(), text));
-            YamlSection top = new YamlSection("", YAML.readTree(text), ledger);
-            Explained read = all(top, properties);
-            top.end();
-            return read;
-        } catch (JsonProcessingException e) {
-            throw new StartException(file + ": is not YAML: " + where(e), e);
-        } catch (IOException e) {
-            throw StartException.unreadable("cannot read " + path + ": " + e, e);
-        } catch (IllegalArgumentException e) {
-            String why = String.valueOf(e.getMessage());
-            throw new StartException(why.contains(": kvm.") || why.contains(": reboot.") ? why : file + ": " + why, e);
+    /**
+     * What was read, and where each value came from.
+     *
+     * @param text of agent.yaml
+     * @param properties those that were read with it
+     */
+    public record Explained(
+            AgentConfig config,
+            Profile profile,
+            TimeBudget budget,
+            List<Ledger.Setting> settings,
+            String text,
+            AgentProperties properties) {
+        /** Without the text, which may hold a webhook's secret. */
+        @Override
+        public String toString() {
+            return settings.toString();
         }
     }
 
-    /** Where and why, in one line and without the text around it. */
-    private static String where(JsonProcessingException e) {
-        String why = e.getOriginalMessage().lines().findFirst().orElse("");
-        return why + (e.getLocation() == null ? "" : " (line " + e.getLocation().getLineNr() + ")");
+    /** Reads the file. Properties from the command line override the file that agent.yaml names. */
+    public static Explained explained(Path path, AgentProperties properties) {
+        try {
+            return parse(String.valueOf(path.getFileName()), TextFile.read(path), properties::or);
+        } catch (IOException e) {
+            throw StartException.unreadable("cannot read " + path + ": " + e, e);
+        }
+    }
+
+    /** Reads a text; {@code properties} is given the path of agent.properties, if the text names one. */
+    public static Explained parse(String file, String text, Function<Optional<Path>, AgentProperties> properties) {
+        try {
+            return YamlSection.read(
+                    file,
+                    text,
+                    AgentDialect.DIALECT,
+                    top -> all(top, text, properties.apply(top.absolute("agentProperties"))));
+        } catch (IllegalArgumentException e) {
+            throw new StartException(file + ": " + e.getMessage(), e);
+        }
     }
 
     private record Watchdog(WatchdogKind kind, Optional<Path> device) {}
 
-    private static Explained all(YamlSection top, AgentProperties properties) {
+    private static Explained all(YamlSection top, String text, AgentProperties properties) {
         Profile profile = top.choice("profile", Profile.NORMAL, YamlSection.words(Profile.values()));
         top.ledger().profile(profile.name().toLowerCase(java.util.Locale.ROOT));
         boolean shadow = top.choice("mode", false, MODES);
-        AgentProperties old = properties.or(top.absolute("agentProperties"));
-        SelfFenceSection fence = top.in("selfFence", s -> SelfFenceSection.read(s, old));
+        SelfFenceSection fence = top.in("selfFence", s -> SelfFenceSection.read(s, properties));
         Watchdog watchdog = top.in("watchdog", AgentConfigFile::watchdog);
         HookSection hook = top.in("hook", AgentConfigFile::hook);
         CellConfig plain = cell(top, profile, watchdog.kind, fence, shadow).hooked(hook.hook);
@@ -127,8 +135,11 @@ public final class AgentConfigFile {
                 top.in("alerts", SelfFenceSection::alerting),
                 power.power(),
                 hook.file,
-                Notices.of(cell, budget, profile, loopback));
-        return new Explained(config, profile, budget, top.ledger().settings());
+                Stream.concat(
+                                Notices.of(cell, budget, profile, loopback).stream(),
+                                properties.warnings(top.ledger().isExplicit("selfFence.reaction")).stream())
+                        .toList());
+        return new Explained(config, profile, budget, top.ledger().settings(), text, properties);
     }
 
     private static Watchdog watchdog(YamlSection s) {

@@ -1,25 +1,24 @@
 package io.quorumfence.agent.config;
 
 import io.quorumfence.agent.app.StartException;
-import io.quorumfence.config.ConfigException;
 import io.quorumfence.config.DeadlineRules;
 import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.yaml.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Properties;
 
 /**
- * The keys of CloudStack's {@code agent.properties} that speak of the self-fence, as they are. The file holds many
- * others, which are none of our business; of ours an unknown value is refused by name. As in any properties file the
- * last of two lines with one key holds.
+ * The keys of CloudStack's {@code agent.properties} that concern self-fencing, read as CloudStack reads them: in the
+ * syntax of {@link Properties}, with a blank value for the default. An unknown value of these keys is refused by name.
  */
 public final class AgentProperties {
     static final String ACTION = "kvm.heartbeat.fence.action";
@@ -27,7 +26,7 @@ public final class AgentProperties {
     static final String COOLDOWN = "kvm.heartbeat.fence.cooldown.seconds";
     static final String REACTION = "reboot.host.and.alert.management.on.heartbeat.timeout";
 
-    private static final Pattern LINE = Pattern.compile("\\s*([^\\s=:#!][^\\s=:]*)\\s*[=:\\s]\\s*(.*?)\\s*");
+    private static final List<String> KEYS = List.of(ACTION, FAILURES, COOLDOWN, REACTION);
     private static final List<SelfFenceAction> ACTIONS = List.of(
             SelfFenceAction.REBOOT,
             SelfFenceAction.GRACEFUL_REBOOT,
@@ -40,53 +39,107 @@ public final class AgentProperties {
 
     private record Raw(String text, String source) {}
 
+    private final Optional<String> file;
     private final Map<String, Raw> found;
 
-    private AgentProperties(Map<String, Raw> found) {
+    private AgentProperties(Optional<String> file, Map<String, Raw> found) {
+        this.file = file;
         this.found = found;
     }
 
     public static AgentProperties none() {
-        return new AgentProperties(Map.of());
+        return new AgentProperties(Optional.empty(), Map.of());
     }
 
     /** @throws StartException when it cannot be read */
     public static AgentProperties read(Path path) {
         try {
-            return of(String.valueOf(path.getFileName()), Files.readString(path, StandardCharsets.ISO_8859_1));
+            return of(String.valueOf(path.getFileName()), TextFile.read(path));
         } catch (IOException e) {
             throw StartException.unreadable("cannot read " + path + ": " + e, e);
         }
     }
 
     /** Those of the file that agent.yaml names, where the command line gave none. */
-    AgentProperties or(Optional<Path> file) {
-        return found.isEmpty() ? file.map(AgentProperties::read).orElse(this) : this;
+    AgentProperties or(Optional<Path> named) {
+        return found.isEmpty() ? named.map(AgentProperties::read).orElse(this) : this;
     }
 
     public static AgentProperties of(String file, String text) {
         Map<String, Raw> found = new LinkedHashMap<>();
         List<String> lines = text.lines().toList();
-        for (int i = 0; i < lines.size(); i++) {
-            Matcher line = LINE.matcher(lines.get(i));
-            if (line.matches() && List.of(ACTION, FAILURES, COOLDOWN, REACTION).contains(line.group(1))) {
-                found.put(line.group(1), new Raw(line.group(2), file + ":" + (i + 1)));
-            }
+        for (int first = 0, next; first < lines.size(); first = next) {
+            next = endOfEntry(lines, first);
+            String source = file + ":" + (first + 1);
+            Properties entry = entry(String.join("\n", lines.subList(first, next)), source);
+            KEYS.stream()
+                    .filter(entry::containsKey)
+                    .forEach(
+                            key -> found.put(key, new Raw(entry.getProperty(key).strip(), source)));
         }
-        return new AgentProperties(found);
+        found.values().removeIf(raw -> raw.text.isEmpty());
+        return new AgentProperties(Optional.of(file), found);
     }
 
-    public Optional<Given<SelfFenceAction>> action() {
+    /** An odd number of backslashes at the end of a line continues it, except in a comment. */
+    private static int endOfEntry(List<String> lines, int first) {
+        int last = first;
+        boolean comment = lines.get(first).matches("(?s)\\s*[#!].*");
+        while (!comment
+                && last + 1 < lines.size()
+                && lines.get(last).replace("\\\\", "").endsWith("\\")) {
+            last++;
+        }
+        return last + 1;
+    }
+
+    /** One entry at a time, because {@link Properties} keeps no line numbers. */
+    private static Properties entry(String text, String source) {
+        Properties entry = new Properties();
+        try {
+            if (KEYS.stream().anyMatch(text::contains)) {
+                entry.load(new StringReader(text));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StartException(source + ": " + e.getMessage(), e);
+        }
+        if (entry.stringPropertyNames().stream().anyMatch(key -> key.contains("\u00A0"))) {
+            throw new StartException(source + ": a no-break space stands in place of a space; type the line again");
+        }
+        return entry;
+    }
+
+    /** Whether CloudStack resets this host itself when a storage is slow, which is its default. */
+    public boolean cloudStackResets() {
+        return file.isPresent() && reaction().map(Given::value).orElse(true);
+    }
+
+    /** @param ownReaction whether agent.yaml sets {@code selfFence.reaction} */
+    List<String> warnings(boolean ownReaction) {
+        List<String> warnings = new ArrayList<>();
+        if (cloudStackResets()) {
+            warnings.add(file.orElseThrow() + ": CloudStack's own heartbeat script still resets this host when one"
+                    + " storage is slow. Set " + REACTION + "=false there and selfFence.reaction: on in agent.yaml,"
+                    + " together with the fencer settings of docs/integrations/cloudstack.md");
+        } else if (file.isPresent() && !ownReaction) {
+            warnings.add(file.get() + ": " + REACTION + "=false also switches self-fencing off, so this host is never"
+                    + " proven gone by time or by power. Set selfFence.reaction: on in agent.yaml (or off)");
+        }
+        action().filter(action -> action.value == SelfFenceAction.STOP_VMS)
+                .ifPresent(action -> warnings.add(action.source + ": CloudStack does not know stop-vms and may take it"
+                        + " for a hard reboot. Remove the line and set selfFence.action in agent.yaml"));
+        return warnings;
+    }
+
+    Optional<Given<SelfFenceAction>> action() {
         return given(
                 ACTION,
-                "must be one of " + String.join(", ", words()),
-                text -> ACTIONS.stream()
-                        .filter(action -> action.word().equals(text))
-                        .findFirst());
-    }
-
-    private static List<String> words() {
-        return ACTIONS.stream().map(SelfFenceAction::word).toList();
+                "must be one of reboot, hard-reboot, graceful-reboot, restart-agent, log-only",
+                text -> text.equals("hard-reboot")
+                        ? Optional.of(SelfFenceAction.REBOOT)
+                        : ACTIONS.stream()
+                                .filter(action -> action.word().equals(text))
+                                .findFirst());
     }
 
     Optional<Given<Integer>> failures() {
@@ -107,8 +160,8 @@ public final class AgentProperties {
     /** False is CloudStack's bypass: the reaction is off. */
     Optional<Given<Boolean>> reaction() {
         return given(REACTION, "must be true or false", text -> switch (text) {
-            case "true" -> Optional.of(true);
-            case "false" -> Optional.of(false);
+            case "true", "yes", "y", "on", "1" -> Optional.of(true);
+            case "false", "no", "n", "off", "0" -> Optional.of(false);
             default -> Optional.empty();
         });
     }
@@ -130,8 +183,8 @@ public final class AgentProperties {
         if (raw == null) {
             return Optional.empty();
         }
-        T value = reading.of(raw.text)
-                .orElseThrow(() -> new ConfigException(raw.source + ": " + key + ": '" + raw.text + "' " + rule));
+        T value = reading.of(raw.text.toLowerCase(Locale.ROOT))
+                .orElseThrow(() -> new StartException(raw.source + ": " + key + ": '" + raw.text + "' " + rule));
         return Optional.of(new Given<>(value, raw.source + " (" + key + ")"));
     }
 }

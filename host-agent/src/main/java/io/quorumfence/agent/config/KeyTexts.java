@@ -26,7 +26,8 @@ public final class KeyTexts {
     }
 
     public static KeyTexts shipped() {
-        try (InputStream in = Objects.requireNonNull(KeyTexts.class.getResourceAsStream("/io/quorumfence/agent/app/agent.yaml"))) {
+        try (InputStream in =
+                Objects.requireNonNull(KeyTexts.class.getResourceAsStream("/io/quorumfence/agent/app/agent.yaml"))) {
             return of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

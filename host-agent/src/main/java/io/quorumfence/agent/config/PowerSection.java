@@ -4,6 +4,7 @@ import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.effect.power.PowerDevice;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.model.HostId;
+import io.quorumfence.yaml.YamlSection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

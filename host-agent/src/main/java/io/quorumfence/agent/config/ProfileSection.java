@@ -3,6 +3,7 @@ package io.quorumfence.agent.config;
 import io.quorumfence.config.DeadlineRules;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.config.Profile;
+import io.quorumfence.yaml.YamlSection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;

@@ -7,6 +7,7 @@ import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.config.Reaction;
 import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.yaml.YamlSection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

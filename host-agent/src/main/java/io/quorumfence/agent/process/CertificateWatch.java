@@ -1,8 +1,8 @@
 package io.quorumfence.agent.process;
 
 import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.EffectObservation.CertificatesRead;
 import io.quorumfence.model.observation.Observation;

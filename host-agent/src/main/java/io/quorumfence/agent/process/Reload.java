@@ -30,7 +30,8 @@ public final class Reload {
      */
     public record Seen(Optional<CellRecord> record, int capacity) {}
 
-    public static void on(Supplier<AgentConfigFile.Explained> read, CellConfig inForce, MacKeys keys, Supplier<Seen> seen) {
+    public static void on(
+            Supplier<AgentConfigFile.Explained> read, CellConfig inForce, MacKeys keys, Supplier<Seen> seen) {
         Signal.handle(new Signal("HUP"), signal -> reload(read, inForce, keys, seen, () -> System.exit(0)));
     }
 

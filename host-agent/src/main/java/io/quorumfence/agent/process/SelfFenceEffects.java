@@ -1,7 +1,7 @@
 package io.quorumfence.agent.process;
 
-import io.quorumfence.agent.app.AgentConfig;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.effect.alert.AlertDelivery;
 import io.quorumfence.agent.effect.alert.AlertSpec;
 import io.quorumfence.agent.effect.alert.StandingAlerts;

@@ -1,11 +1,11 @@
 package io.quorumfence.agent.cli;
 
-import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.config.Secrets;
-import io.quorumfence.agent.app.AgentMain;
-import io.quorumfence.agent.process.CertificateWatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.app.AgentMain;
+import io.quorumfence.agent.config.Secrets;
+import io.quorumfence.agent.process.CertificateWatch;
 import io.quorumfence.model.HostId;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package io.quorumfence.agent.cli;
 
-import io.quorumfence.agent.app.StartException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumfence.agent.app.StartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,10 +1,10 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.app.StartException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.app.StartException;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Rejoin;
 import io.quorumfence.model.HostId;

@@ -1,15 +1,16 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.agent.process.Reload;
-import io.quorumfence.agent.app.StartException;
-import io.quorumfence.agent.app.AgentMain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorumfence.agent.app.AgentMain;
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.process.Reload;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Reaction;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.wire.MacKeys;
+import io.quorumfence.yaml.Ledger;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -120,7 +121,7 @@ class AgentPropertiesTest {
         "kvm.heartbeat.fence.action=none, one of reboot",
         "kvm.heartbeat.fence.consecutive.failures=0, 1 to 600",
         "kvm.heartbeat.fence.cooldown.seconds=-5, 0 to 86400",
-        "reboot.host.and.alert.management.on.heartbeat.timeout=no, true or false"
+        "reboot.host.and.alert.management.on.heartbeat.timeout=flase, true or false"
     })
     void anUnknownValueIsRefusedByNameWithFileAndLine(String line, String rule) {
         assertThatThrownBy(() -> read(YAML, "\n" + line + "\n"))

@@ -3,13 +3,12 @@ package io.quorumfence.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.HostId;
+import io.quorumfence.yaml.YamlSection;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,11 +20,12 @@ class PowerSectionTest {
     private static final String LEVEL = "[{devices: [" + DEVICE + "]}]";
 
     private static PowerSection read(String yaml, Profile profile) throws Exception {
-        YamlSection top = new YamlSection("", new YAMLMapper().readTree(yaml), new Ledger("file", Map.of()));
-        ProfileSection own = ProfileSection.read(top, profile);
-        PowerSection read = PowerSection.read(top, List.of(H1, new HostId("h2")), Duration.ofSeconds(1), own);
-        top.end();
-        return read;
+        return YamlSection.read(
+                "file",
+                yaml,
+                AgentDialect.DIALECT,
+                top -> PowerSection.read(
+                        top, List.of(H1, new HostId("h2")), Duration.ofSeconds(1), ProfileSection.read(top, profile)));
     }
 
     @ParameterizedTest

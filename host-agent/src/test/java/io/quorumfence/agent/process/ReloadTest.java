@@ -1,8 +1,8 @@
 package io.quorumfence.agent.process;
 
-import io.quorumfence.agent.config.AgentConfigFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;

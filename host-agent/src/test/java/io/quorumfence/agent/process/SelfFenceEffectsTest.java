@@ -1,12 +1,12 @@
 package io.quorumfence.agent.process;
 
-import io.quorumfence.agent.config.AgentConfigFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.effect.alert.StandingAlerts;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;

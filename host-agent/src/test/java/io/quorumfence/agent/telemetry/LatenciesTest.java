@@ -1,10 +1,10 @@
 package io.quorumfence.agent.telemetry;
 
-import io.quorumfence.agent.config.AgentConfigFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;

@@ -1,30 +1,26 @@
 package io.quorumfence.lab.scenario;
 
 import io.quorumfence.lab.ground.Durations;
+import io.quorumfence.yaml.TextFile;
+import io.quorumfence.yaml.YamlSyntaxException;
+import io.quorumfence.yaml.YamlValue;
+import io.quorumfence.yaml.YamlValue.Mapping;
+import io.quorumfence.yaml.YamlValue.Scalar;
+import io.quorumfence.yaml.YamlValue.Sequence;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.nodes.Tag;
+import java.util.Objects;
 
 /** One value of a YAML file that remembers where it stands, so that every complaint can name file and line. */
 final class Yaml {
     private final String file;
-    private final Node node;
+    private final YamlValue node;
 
-    private Yaml(String file, Node node) {
+    private Yaml(String file, YamlValue node) {
         this.file = file;
         this.node = node;
     }
@@ -33,29 +29,26 @@ final class Yaml {
         String name =
                 path.getParent() == null ? path.toString() : path.getParent().getFileName() + "/" + path.getFileName();
         try {
-            return parse(name, Files.readString(path));
+            return parse(name, TextFile.read(path));
         } catch (IOException e) {
             throw new ScenarioException(path + ": cannot be read (" + e.getMessage() + ")");
         }
     }
 
     static Yaml parse(String name, String text) {
-        LoaderOptions options = new LoaderOptions();
-        options.setAllowDuplicateKeys(false);
         try {
-            Node root = new org.yaml.snakeyaml.Yaml(options).compose(new StringReader(text));
-            if (root == null) {
+            YamlValue root = YamlValue.parse(text);
+            if (root.isEmpty()) {
                 throw new ScenarioException(name + ": is empty");
             }
             return new Yaml(name, root);
-        } catch (MarkedYAMLException e) {
-            int line = e.getProblemMark() == null ? 1 : e.getProblemMark().getLine() + 1;
-            throw new ScenarioException(name + ":" + line + ": " + e.getProblem());
+        } catch (YamlSyntaxException e) {
+            throw new ScenarioException(name + ":" + e.line() + ": " + e.problem());
         }
     }
 
     int line() {
-        return node.getStartMark().getLine() + 1;
+        return node.line();
     }
 
     ScenarioException wrong(String message) {
@@ -63,24 +56,20 @@ final class Yaml {
     }
 
     boolean isMap() {
-        return node instanceof MappingNode;
+        return node instanceof Mapping;
     }
 
     boolean isList() {
-        return node instanceof SequenceNode;
+        return node instanceof Sequence;
     }
 
     /** A mapping; unknown keys are refused when the reader is done with it. */
     Keys keys(String what) {
-        if (!(node instanceof MappingNode mapping)) {
-            throw wrong(what + " is a mapping (key: value)");
-        }
         Map<String, Yaml> values = new LinkedHashMap<>();
-        for (NodeTuple tuple : mapping.getValue()) {
-            Yaml key = new Yaml(file, tuple.getKeyNode());
-            if (values.put(key.text(), new Yaml(file, tuple.getValueNode())) != null) {
-                throw key.wrong("'" + key.text() + "' stands twice in " + what);
-            }
+        if (node instanceof Mapping mapping) {
+            mapping.entries().forEach((key, value) -> values.put(key, new Yaml(file, value)));
+        } else if (!node.isEmpty()) {
+            throw wrong(what + " is a mapping (key: value)");
         }
         return new Keys(this, what, values);
     }
@@ -91,10 +80,14 @@ final class Yaml {
     }
 
     String text() {
-        if (!(node instanceof ScalarNode scalar)) {
+        return scalar().written();
+    }
+
+    private Scalar scalar() {
+        if (!(node instanceof Scalar scalar)) {
             throw wrong("a single value is wanted here");
         }
-        return scalar.getValue();
+        return scalar;
     }
 
     /** A list of texts; a single one stands for a list of one. */
@@ -103,18 +96,17 @@ final class Yaml {
     }
 
     List<Yaml> items() {
-        if (!(node instanceof SequenceNode sequence)) {
+        if (node.isEmpty()) {
+            return List.of();
+        }
+        if (!(node instanceof Sequence sequence)) {
             throw wrong("a list is wanted here");
         }
-        return sequence.getValue().stream().map(item -> new Yaml(file, item)).toList();
+        return sequence.items().stream().map(item -> new Yaml(file, item)).toList();
     }
 
     int number() {
-        try {
-            return Integer.parseInt(text());
-        } catch (NumberFormatException e) {
-            throw wrong("'" + text() + "' is no whole number");
-        }
+        return scalar().number().orElseThrow(() -> wrong("'" + text() + "' is no whole number"));
     }
 
     double decimal() {
@@ -126,11 +118,9 @@ final class Yaml {
     }
 
     boolean flag() {
-        return switch (text()) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw wrong("'" + text() + "' is neither true nor false");
-        };
+        return scalar().among(List.of("true", "false"))
+                .map(Boolean::valueOf)
+                .orElseThrow(() -> wrong("'" + text() + "' is neither true nor false"));
     }
 
     Duration duration() {
@@ -143,29 +133,11 @@ final class Yaml {
 
     /** One of an enumeration's names, in lower case with hyphens. */
     String oneOf(List<String> allowed) {
-        if (!allowed.contains(text())) {
-            throw wrong("'" + text() + "' is none of " + allowed);
-        }
-        return text();
+        return scalar().among(allowed).orElseThrow(() -> wrong("'" + text() + "' is none of " + allowed));
     }
 
     /** The value as plain Java: for settings that are handed on to the product unread. */
     Object plain() {
-        if (node instanceof MappingNode) {
-            Map<String, Object> map = new LinkedHashMap<>();
-            keys("settings").all().forEach((key, value) -> map.put(key, value.plain()));
-            return map;
-        }
-        if (isList()) {
-            return new ArrayList<>(items().stream().map(Yaml::plain).toList());
-        }
-        String text = text();
-        if (node.getTag().equals(Tag.INT)) {
-            return Long.valueOf(text);
-        }
-        if (node.getTag().equals(Tag.BOOL)) {
-            return Boolean.valueOf(text);
-        }
-        return node.getTag().equals(Tag.FLOAT) ? Double.valueOf(text) : text;
+        return Objects.requireNonNullElseGet(node.plain(), LinkedHashMap::new);
     }
 }

@@ -1,8 +1,8 @@
 package io.quorumfence.agent.cli.record;
 
 import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.effect.storage.StorageInitException;
 import io.quorumfence.agent.effect.storage.StorageRekey;

@@ -1,8 +1,8 @@
 package io.quorumfence.agent.cli.record;
 
-import io.quorumfence.agent.cli.StorageInit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.cli.StorageInit;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;

@@ -1,4 +1,4 @@
-package io.quorumfence.agent.config;
+package io.quorumfence.yaml;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,14 +14,16 @@ public final class Ledger {
     public record Setting(String key, String value, String source) {}
 
     private final String file;
-    private final Map<String, Integer> lines;
+    private final Map<String, Integer> lines = new LinkedHashMap<>();
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private String profile = "";
 
-    /** @param lines line of each key's path */
-    Ledger(String file, Map<String, Integer> lines) {
+    Ledger(String file) {
         this.file = file;
-        this.lines = Map.copyOf(lines);
+    }
+
+    void written(String key, int line) {
+        lines.put(key, line);
     }
 
     /** A value of the file. */
@@ -31,13 +33,13 @@ public final class Ledger {
     }
 
     /** A value that nobody gave. */
-    void preset(String key, String value) {
+    public void preset(String key, String value) {
         boolean ofProfile = key.startsWith("deadlines.") && !profile.isEmpty();
         settings.put(key, new Setting(key, value, ofProfile ? "profile " + profile : "default"));
     }
 
     /** A value that follows from another source or from other values. */
-    void derived(String key, String value, String source) {
+    public void derived(String key, String value, String source) {
         settings.put(key, new Setting(key, value, source));
     }
 
@@ -45,7 +47,7 @@ public final class Ledger {
         profile = name;
     }
 
-    boolean isExplicit(String key) {
+    public boolean isExplicit(String key) {
         return lines.containsKey(key);
     }
 

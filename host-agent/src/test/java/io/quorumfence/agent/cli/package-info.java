@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorumfence.agent.cli;
-
-import org.jspecify.annotations.NullMarked;

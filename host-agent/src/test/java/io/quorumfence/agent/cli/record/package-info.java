@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorumfence.agent.cli.record;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorumfence.agent.config;
-
-import org.jspecify.annotations.NullMarked;

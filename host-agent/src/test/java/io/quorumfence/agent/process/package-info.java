@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorumfence.agent.process;
-
-import org.jspecify.annotations.NullMarked;

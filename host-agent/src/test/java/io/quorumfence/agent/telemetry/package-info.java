@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorumfence.agent.telemetry;
-
-import org.jspecify.annotations.NullMarked;

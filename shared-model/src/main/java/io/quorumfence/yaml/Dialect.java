@@ -1,0 +1,17 @@
+package io.quorumfence.yaml;
+
+import java.util.Map;
+
+/**
+ * What differs between kinds of configuration file.
+ *
+ * @param retired paths of keys that people expect, each with the key to use instead
+ * @param emptyIsDefault whether a single value that is left empty means its default, or is refused
+ */
+public record Dialect(Map<String, String> retired, boolean emptyIsDefault) {
+    public static final Dialect STRICT = new Dialect(Map.of(), false);
+
+    public Dialect {
+        retired = Map.copyOf(retired);
+    }
+}
