@@ -4,26 +4,27 @@
  * one and not the agent: the agent can die and start again at once, and the new lane of the hanging storage stays
  * shut (exit 3) until the old lane has left the kernel.
  *
- * One thread, one op at a time: an op is never overtaken by the next. */
+ * One op at a time: an op is never overtaken by the next. */
 #include <errno.h>
 #include <getopt.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "descriptors.h"
 #include "exits.h"
+#include "lane_file.h"
 #include "lane_frames.h"
 #include "lane_lock.h"
 #include "lane_look.h"
 #include "lane_probe.h"
-#include "lane_steps.h"
 #include "words.h"
 
 static const char usage[] =
-    "usage: qf-lane --storage ID --path FILE_OR_DEVICE [--mount DIR] --lock FILE | --probe | --look";
+    "usage: qf-lane --storage ID --path FILE_OR_DEVICE [--mount DIR] [--keep-open MS] --lock FILE | --probe | --look";
 
 struct lane_options {
     const char *storage;
@@ -33,11 +34,21 @@ struct lane_options {
     struct lane_target target;
 };
 
+static bool parse_keep_open(const char *millis, struct lane_target *target) {
+    size_t digits = strspn(millis, "0123456789");
+    if (digits == 0 || digits > 6 || millis[digits] != '\0')
+        return false;
+    target->keep_open = true;
+    target->slow_open_ns = strtol(millis, NULL, 10) * INT64_C(1000000);
+    return true;
+}
+
 static bool parse(int argc, char **argv, struct lane_options *options) {
     static const struct option known[] = {
         {"storage", required_argument, NULL, 's'}, {"path", required_argument, NULL, 'p'},
         {"mount", required_argument, NULL, 'm'},   {"lock", required_argument, NULL, 'l'},
         {"probe", no_argument, NULL, 'r'},         {"look", no_argument, NULL, 'k'},
+        {"keep-open", required_argument, NULL, 'o'},
         {NULL, 0, NULL, 0},
     };
     int option;
@@ -50,6 +61,10 @@ static bool parse(int argc, char **argv, struct lane_options *options) {
         case 'l': options->lock = optarg; break;
         case 'r': options->probe = true; break;
         case 'k': options->look = true; break;
+        case 'o':
+            if (!parse_keep_open(optarg, &options->target))
+                return false;
+            break;
         default: return false;
         }
     }
@@ -85,7 +100,7 @@ static int serve(const char *lane, const struct lane_options *options) {
             say(lane, "bad request: %s", why);
             return EXIT_BAD_INPUT;
         }
-        lane_run(&options->target, &request, STDOUT_FILENO, &outcome);
+        lane_file_run(&options->target, &request, STDOUT_FILENO, &outcome);
         if (!lane_write_response(STDOUT_FILENO, &request, &outcome))
             return EXIT_OK;
     }

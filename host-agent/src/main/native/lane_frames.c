@@ -1,11 +1,25 @@
 #include "lane_frames.h"
 
 #include <endian.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "descriptors.h"
 
 static _Alignas(LANE_BLOCK) unsigned char buffer[LANE_MAX_BYTES];
+
+bool lane_step_reads(const struct lane_step *step) {
+    return step->kind == LANE_STEP_READ || step->kind == LANE_STEP_READ_BESIDE;
+}
+
+void lane_fail(struct lane_outcome *outcome, int32_t code, uint32_t step, const char *what) {
+    outcome->error = code;
+    outcome->failed_step = step;
+    if (code < LANE_NOT_MOUNTED)
+        (void)snprintf(outcome->text, sizeof outcome->text, "%s: %s", what, strerror(code));
+    else
+        (void)snprintf(outcome->text, sizeof outcome->text, "%s", what);
+}
 
 static uint32_t get32(const unsigned char *from) {
     uint32_t value;
@@ -40,7 +54,11 @@ static enum lane_frame read_step(int fd, struct lane_step *step, size_t *used, c
     step->kind = head[0];
     step->offset = get64(head + 1);
     step->length = get32(head + 9);
-    if (step->kind != LANE_STEP_WRITE && step->kind != LANE_STEP_READ) {
+    if (step->kind == LANE_STEP_EXPECT && (step->offset != 0 || step->length != LANE_HEAD)) {
+        *why = "a step that expects something other than the first 8192 bytes";
+        return LANE_FRAME_BAD;
+    }
+    if (step->kind != LANE_STEP_WRITE && step->kind != LANE_STEP_EXPECT && !lane_step_reads(step)) {
         *why = "a step that is neither a write nor a read";
         return LANE_FRAME_BAD;
     }
@@ -52,7 +70,7 @@ static enum lane_frame read_step(int fd, struct lane_step *step, size_t *used, c
     }
     step->data = buffer + *used;
     *used += (size_t)room;
-    if (step->kind == LANE_STEP_WRITE && !fill(fd, step->data, step->length))
+    if (!lane_step_reads(step) && !fill(fd, step->data, step->length))
         return LANE_FRAME_END;
     return LANE_FRAME_OK;
 }
@@ -84,7 +102,7 @@ static bool write_reads(int fd, const struct lane_request *request) {
     unsigned char length[4];
     for (uint32_t i = 0; i < request->count; i++) {
         const struct lane_step *step = &request->steps[i];
-        if (step->kind != LANE_STEP_READ)
+        if (!lane_step_reads(step))
             continue;
         (void)put32(length, step->length);
         if (!write_whole(fd, length, sizeof length) || !write_whole(fd, step->data, step->length))
@@ -97,7 +115,7 @@ bool lane_write_response(int fd, const struct lane_request *request, const struc
     /* A failed op answers no data at all: half a round must not look like a round. */
     uint32_t reads = 0;
     for (uint32_t i = 0; outcome->error == 0 && i < request->count; i++)
-        reads += request->steps[i].kind == LANE_STEP_READ ? 1 : 0;
+        reads += lane_step_reads(&request->steps[i]) ? 1 : 0;
 
     unsigned char head[40];
     unsigned char *at = put32(head, LANE_RESPONSE_MAGIC);

@@ -1,6 +1,6 @@
 /* The lane's protocol on stdin and stdout, little endian.
  *
- * request:  u32 "QFLQ", u64 opId, u32 steps, per step: u8 kind, u64 offset, u32 len, [len bytes if a write]
+ * request:  u32 "QFLQ", u64 opId, u32 steps, per step: u8 kind, u64 offset, u32 len, [len bytes unless a read]
  * response: u32 "QFLR", u64 opId, i32 error, u32 failedStep, i64 startNs, i64 endNs,
  *           u32 reads, per read: u32 len, bytes; u16 textLen, text */
 #ifndef QF_LANE_FRAMES_H
@@ -18,11 +18,16 @@
 
 #define LANE_STEP_WRITE 1
 #define LANE_STEP_READ 2
+#define LANE_STEP_READ_BESIDE 4 /* a read that need not wait for the reads just before it */
+#define LANE_STEP_EXPECT 5      /* ends the op unless the first LANE_HEAD bytes of the storage are these */
+
+#define LANE_HEAD (2U * LANE_BLOCK)
 
 /* Own codes; what is below 1000 is the kernel's errno. */
 #define LANE_NOT_MOUNTED 1001
 #define LANE_SHORT 1002
 #define LANE_CANNOT_OPEN 1003
+#define LANE_DIFFERS 1004
 
 struct lane_step {
     uint8_t kind;
@@ -44,6 +49,11 @@ struct lane_outcome {
     int64_t end_ns;
     char text[160];
 };
+
+bool lane_step_reads(const struct lane_step *step);
+
+/* Records the failure of a step; an errno is spelled out after `what`. */
+void lane_fail(struct lane_outcome *outcome, int32_t code, uint32_t step, const char *what);
 
 enum lane_frame { LANE_FRAME_OK, LANE_FRAME_END, LANE_FRAME_BAD };
 

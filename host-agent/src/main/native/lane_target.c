@@ -7,6 +7,8 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #ifndef STATX_MNT_ID
@@ -18,6 +20,8 @@
 
 /* struct statx of an older libc lacks stx_mnt_id; the kernel's layout has it as this 64-bit word. */
 #define STATX_MNT_ID_OFFSET 144
+
+#define FUSE_MAGIC 0x65735546
 
 static int32_t refuse(struct lane_outcome *outcome, int32_t code, const char *what, int error) {
     if (error == 0)
@@ -68,13 +72,38 @@ static int open_path(const char *path, bool *direct) {
     return fd;
 }
 
+static uint64_t device_of(const struct statx *st) { return makedev(st->stx_dev_major, st->stx_dev_minor); }
+
+/* Asks once for each file system, since the question is a request to the storage. */
+static bool on_fuse(int fd) {
+    static uint64_t known_device;
+    static bool fuse;
+    struct statx st;
+    struct statfs fs;
+    if (statx(fd, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_TYPE, &st) != 0)
+        return false;
+    if (device_of(&st) != known_device) {
+        fuse = fstatfs(fd, &fs) == 0 && fs.f_type == FUSE_MAGIC;
+        known_device = device_of(&st);
+    }
+    return fuse;
+}
+
+/* A FUSE server has just sent the attributes with its answer to the lookup. */
+static bool attributes(int fd, bool fuse, struct statx *st) {
+    return statx(fd, "", AT_EMPTY_PATH | (fuse ? AT_STATX_DONT_SYNC : 0), STATX_TYPE | STATX_INO | STATX_SIZE, st) == 0;
+}
+
 static int32_t measure(struct lane_open *open, struct lane_outcome *outcome) {
-    struct stat st;
-    if (fstat(open->fd, &st) != 0)
+    struct statx st;
+    open->fuse = on_fuse(open->fd);
+    if (!attributes(open->fd, open->fuse, &st))
         return refuse(outcome, LANE_CANNOT_OPEN, "the size cannot be read", errno);
-    open->block_device = S_ISBLK(st.st_mode);
-    if (S_ISREG(st.st_mode)) {
-        open->size = (uint64_t)st.st_size;
+    open->block_device = S_ISBLK(st.stx_mode);
+    open->device = device_of(&st);
+    open->inode = st.stx_ino;
+    if (S_ISREG(st.stx_mode)) {
+        open->size = st.stx_size;
         return 0;
     }
     if (!open->block_device)
@@ -120,9 +149,32 @@ int32_t lane_target_open(const struct lane_target *target, struct lane_open *ope
     open->fd = -1;
     if (target->mount != NULL)
         error = pin_mount(target->mount, &pin, &id, outcome);
+    open->mount_id = id;
     if (error == 0)
         error = open_pinned(target, target->mount == NULL ? NULL : &id, open, outcome);
     if (pin >= 0)
         (void)close(pin); /* O_PATH: holds no data */
     return error;
+}
+
+bool lane_target_same_mount(const struct lane_target *target, const struct lane_open *kept) {
+    struct lane_outcome unused;
+    int pin = -1;
+    uint64_t id = 0;
+    bool same = target->mount == NULL || (pin_mount(target->mount, &pin, &id, &unused) == 0 && id == kept->mount_id);
+    if (pin >= 0)
+        (void)close(pin); /* O_PATH: holds no data */
+    return same;
+}
+
+/* NFS and SMB clients revalidate a cached name only for a real open. FUSE and /dev resolve it alike without one. */
+bool lane_target_same_file(const struct lane_target *target, const struct lane_open *kept) {
+    struct statx st;
+    int fd = open(target->path, (kept->fuse || kept->block_device ? O_PATH : O_RDONLY | O_NONBLOCK) | O_CLOEXEC);
+    if (fd < 0)
+        return false;
+    bool same = attributes(fd, kept->fuse, &st) && device_of(&st) == kept->device && st.stx_ino == kept->inode &&
+                (kept->block_device || st.stx_size == kept->size);
+    (void)close(fd); /* nothing was written */
+    return same;
 }

@@ -75,6 +75,7 @@ static struct held *hold_any(uint64_t unique) {
         exit(1);
     memset(h, 0, sizeof *h);
     h->unique = unique;
+    printf("held\n");
     return h;
 }
 
@@ -88,7 +89,6 @@ static void hold(uint64_t unique, const struct fuse_write_in *in, const char *da
             exit(1);
         memcpy(h->data, data, in->size);
     }
-    printf("held\n");
 }
 
 static void do_read(uint64_t unique, const struct fuse_read_in *in) {

@@ -16,6 +16,8 @@ public final class BenchMain {
             description = "Measurements, on real hosts and of the simulator; one JSON object a line.",
             subcommands = {
                 FailoverBench.class,
+                LatencyBench.class,
+                RequestsBench.class,
                 RestBench.class,
                 HangBench.class,
                 PermitsBench.class,

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
                 "Operations, bytes and time of one decision of the cell record; files and plain processes, no root.",
         mixinStandardHelpOptions = true)
 final class RecordBench implements Callable<Integer> {
-    private static final MacKeys KEY = MacKeys.ofHex("5a".repeat(32));
+    static final MacKeys KEY = MacKeys.ofHex("5a".repeat(32));
     private static final int KIB = 1024;
 
     @Option(names = "--hosts", split = ",", defaultValue = "3,64,256", description = "Default ${DEFAULT-VALUE}")
@@ -68,7 +68,7 @@ final class RecordBench implements Callable<Integer> {
         for (int count : hosts) {
             Path directory = Files.createTempDirectory(Files.createDirectories(disk), "qf-bench");
             try {
-                measure(config(count, directory), directory);
+                measure(config(count, storages, directory), directory);
             } finally {
                 remove(directory);
             }
@@ -119,7 +119,7 @@ final class RecordBench implements Callable<Integer> {
         return costs.stream().mapToLong(part).sum();
     }
 
-    private CellConfig config(int count, Path directory) {
+    static CellConfig config(int count, int storages, Path directory) {
         List<Member> members = IntStream.range(100, 100 + count)
                 .mapToObj(i -> new Member(new HostId("kvm-" + i), Map.of(), Optional.empty()))
                 .toList();
@@ -144,7 +144,7 @@ final class RecordBench implements Callable<Integer> {
                 Duration.ofMinutes(10));
     }
 
-    private static void remove(Path directory) throws IOException {
+    static void remove(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);

@@ -19,15 +19,23 @@ final class LaneClient {
     private final DataInputStream responses;
 
     /** data == null: a read of length bytes. */
-    record Step(long offset, int length, byte @org.jspecify.annotations.Nullable [] data) {
+    record Step(int kind, long offset, int length, byte @org.jspecify.annotations.Nullable [] data) {
         static Step write(long offset, char fill, int length) {
             byte[] data = new byte[length];
             Arrays.fill(data, (byte) fill);
-            return new Step(offset, length, data);
+            return new Step(1, offset, length, data);
         }
 
         static Step read(long offset, int length) {
-            return new Step(offset, length, null);
+            return new Step(2, offset, length, null);
+        }
+
+        static Step beside(long offset, int length) {
+            return new Step(4, offset, length, null);
+        }
+
+        static Step expect(byte[] header) {
+            return new Step(5, 0, header.length, header);
         }
     }
 
@@ -56,7 +64,7 @@ final class LaneClient {
         frame.put((byte) 'Q').put((byte) 'F').put((byte) 'L').put((byte) 'Q');
         frame.putLong(op).putInt(steps.length);
         for (Step step : steps) {
-            frame.put((byte) (step.data == null ? 2 : 1)).putLong(step.offset).putInt(step.length);
+            frame.put((byte) step.kind).putLong(step.offset).putInt(step.length);
             if (step.data != null) {
                 frame.put(step.data);
             }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.storage;
 
 import io.quorumfence.wire.HeaderCodec;
 import io.quorumfence.wire.HeaderRead;
+import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.StorageHeader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -19,6 +20,13 @@ final class LaneHeaders {
         this.codec = codec;
         this.scope = scope;
         this.opened = opened;
+    }
+
+    /** Both copies of the opened header, as they lie on the storage under the current MAC key. */
+    ByteBuffer sealed() {
+        ByteBuffer pair = ByteBuffer.allocate(Layout.PAIR);
+        codec.seal(opened).forEach(copy -> pair.put((int) copy.offset(), copy.bytes()));
+        return pair;
     }
 
     /**

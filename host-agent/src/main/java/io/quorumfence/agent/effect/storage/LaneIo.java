@@ -4,7 +4,6 @@ import io.quorumfence.model.IoResult;
 import io.quorumfence.wire.BlockWrite;
 import io.quorumfence.wire.Layout;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,10 +11,13 @@ import java.util.Optional;
 final class LaneIo {
     private final LaneProcess process;
     private final LaneHeaders headers;
+    /** Both copies of the header as they were last found fit. */
+    private final ByteBuffer fitHeader;
 
     LaneIo(LaneProcess process, LaneHeaders headers) {
         this.process = process;
         this.headers = headers;
+        fitHeader = headers.sealed();
     }
 
     /** A sealed block of an own entry on its way into one of its copies. */
@@ -30,8 +32,16 @@ final class LaneIo {
         BlockWrite seal(int copy, long number);
     }
 
-    /** How a sequence of writes and reads ended; no reads unless it went well. */
-    record Done(IoResult io, List<ByteBuffer> reads) {}
+    /** How a sequence of writes and reads ended; no reads and no beats unless it went well. */
+    record Done(IoResult io, List<ByteBuffer> reads, ByteBuffer beats) {
+        static Done failed(LaneReply reply, String why) {
+            return new Done(IoResult.failure(reply.startNs(), reply.endNs(), why), List.of(), ByteBuffer.allocate(0));
+        }
+
+        ByteBuffer beat(int host) {
+            return beats.slice(host * Layout.PAIR, Layout.PAIR);
+        }
+    }
 
     /** One write, into the copy whose loss costs nothing. */
     static List<OwnWrite> alternating(OwnSlot slot, Seal seal) {
@@ -49,41 +59,79 @@ final class LaneIo {
                 new OwnWrite(slot, second, seal.seal(second, number)));
     }
 
-    /** The header before any write, then the writes, then the header again and the reads, strictly in this order. */
-    Done perform(List<OwnWrite> writes, List<Layout.Range> reads) throws LaneGoneException, LaneShutException {
-        if (!writes.isEmpty()) {
-            Done before = verified(process.run(LaneOp.read(Layout.header())));
+    /**
+     * Checks the header, writes, reads, and ends with one read of the header and the beats behind it.
+     *
+     * @param beats how many hosts' beats to read
+     */
+    Done perform(List<OwnWrite> writes, List<Layout.Range> reads, int beats)
+            throws LaneGoneException, LaneShutException {
+        Layout.Range front = new Layout.Range(0, (1 + beats) * Layout.PAIR);
+        if (writes.isEmpty()) {
+            return verified(process.run(new LaneOp(Optional.empty(), List.of(), reads, List.of(front))));
+        }
+        LaneReply reply = write(writes, reads, front);
+        if (reply.error() == LaneReply.DIFFERS && reply.failedStep() == 0) {
+            // Nothing was written. Other bytes may still be a fit header, as after a change of the MAC key.
+            Done before = perform(List.of(), List.of(), 0);
             if (!before.io().ok()) {
                 return before;
             }
+            reply = write(writes, reads, front);
         }
-        List<Layout.Range> ranges = new ArrayList<>(reads);
-        ranges.add(0, Layout.header());
-        writes.forEach(write -> write.slot().tried(write.copy(), write.block().stamp()));
-        LaneReply reply =
-                process.run(new LaneOp(writes.stream().map(OwnWrite::block).toList(), ranges));
-        int landed = reply.ok() ? writes.size() : Math.min(reply.failedStep(), writes.size());
-        writes.subList(0, landed)
-                .forEach(
-                        write -> write.slot().landed(write.copy(), write.block().stamp()));
-        writes.stream().skip(landed + 1L).forEach(write -> write.slot().spared(write.copy()));
         Done done = verified(reply);
-        if (done.io().ok() && !writes.isEmpty()) {
+        if (done.io().ok()) {
             writes.get(0).slot().acknowledge(writes.get(0).block().stamp());
         }
         return done;
     }
 
-    /** Takes the header off the front of what was read. */
+    private LaneReply write(List<OwnWrite> writes, List<Layout.Range> reads, Layout.Range front)
+            throws LaneGoneException {
+        List<BlockWrite> blocks = writes.stream().map(OwnWrite::block).toList();
+        LaneOp op = readsBack(blocks.get(0), reads)
+                ? new LaneOp(Optional.of(fitHeader), blocks, List.of(reads.get(0), front), List.of())
+                : new LaneOp(Optional.of(fitHeader), blocks, reads, List.of(front));
+        writes.forEach(write -> write.slot().tried(write.copy(), write.block().stamp()));
+        LaneReply reply = process.run(op);
+        int failed = reply.ok() ? writes.size() : reply.failedStep() - op.firstWrite();
+        for (int i = 0; i < writes.size(); i++) {
+            OwnWrite write = writes.get(i);
+            if (i < failed) {
+                write.slot().landed(write.copy(), write.block().stamp());
+            } else if (i > failed) {
+                write.slot().spared(write.copy());
+            }
+        }
+        return reply;
+    }
+
+    /**
+     * The own beat reveals a rollback, so it is normally read after the data. One request that returns the block just
+     * written reveals a rollback since that write by itself, and the beat may be read beside it.
+     */
+    private static boolean readsBack(BlockWrite written, List<Layout.Range> reads) {
+        return reads.size() == 1
+                && reads.get(0).length() <= LaneOp.READ_BYTES
+                && reads.get(0).offset() <= written.offset()
+                && written.offset() < reads.get(0).end();
+    }
+
+    /** Judges the header at the start of the last read. */
     private Done verified(LaneReply reply) throws LaneShutException {
         if (!reply.ok()) {
-            return new Done(IoResult.failure(reply.startNs(), reply.endNs(), reply.text()), List.of());
+            return Done.failed(reply, reply.text());
         }
-        Optional<String> unfit = headers.whyUnfit(reply.reads().get(0));
-        return unfit.isPresent()
-                ? new Done(IoResult.failure(reply.startNs(), reply.endNs(), unfit.get()), List.of())
-                : new Done(
-                        IoResult.success(reply.startNs(), reply.endNs()),
-                        reply.reads().subList(1, reply.reads().size()));
+        int last = reply.reads().size() - 1;
+        ByteBuffer front = reply.reads().get(last);
+        Optional<String> unfit = headers.whyUnfit(front.slice(0, Layout.PAIR));
+        if (unfit.isPresent()) {
+            return Done.failed(reply, unfit.get());
+        }
+        fitHeader.put(0, front, 0, Layout.PAIR);
+        return new Done(
+                IoResult.success(reply.startNs(), reply.endNs()),
+                reply.reads().subList(0, last),
+                front.slice(Layout.PAIR, front.limit() - Layout.PAIR));
     }
 }

@@ -9,22 +9,50 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * One operation of a lane: writes in their order, then reads in theirs; the first failure ends it. An operation above
- * the lane's limit is carried out in parts, each of them after the one before.
+ * One operation of a lane, in the order of its components; the first failure ends it. An operation above the lane's
+ * limit is carried out in parts, each of them after the one before.
+ *
+ * @param header when present, nothing is done unless both copies of the storage's header hold these bytes
+ * @param writes one after the other
+ * @param reads at the same time
+ * @param lastReads at the same time, once {@code reads} have ended
  */
-record LaneOp(List<BlockWrite> writes, List<Layout.Range> reads) {
+record LaneOp(
+        Optional<ByteBuffer> header, List<BlockWrite> writes, List<Layout.Range> reads, List<Layout.Range> lastReads) {
+    /** The longest read that NFS and FUSE send as one request. */
+    static final int READ_BYTES = 1024 * 1024;
+
     /** Bytes written and read by one request; the lane's own limit is twice that. */
     static final int PART_BYTES = 8 * 1024 * 1024;
 
     private static final int MAGIC = 0x514C4651;
     private static final byte WRITE = 1;
     private static final byte READ = 2;
+    private static final byte READ_BESIDE = 4;
+    private static final byte EXPECT = 5;
 
     LaneOp {
         writes = List.copyOf(writes);
         reads = List.copyOf(reads);
+        lastReads = List.copyOf(lastReads);
+    }
+
+    LaneOp(List<BlockWrite> writes, List<Layout.Range> reads) {
+        this(Optional.empty(), writes, reads, List.of());
+    }
+
+    /** The step number of the first write. */
+    int firstWrite() {
+        return header.isPresent() ? 1 : 0;
+    }
+
+    /** The ranges in the order of the answer. */
+    List<Layout.Range> allReads() {
+        return Stream.concat(reads.stream(), lastReads.stream()).toList();
     }
 
     static LaneOp read(Layout.Range... ranges) {
@@ -53,11 +81,19 @@ record LaneOp(List<BlockWrite> writes, List<Layout.Range> reads) {
 
     private List<Step> steps() {
         List<Step> steps = new ArrayList<>();
+        header.ifPresent(pair -> steps.add(new Step(EXPECT, 0, Layout.PAIR, pair.array())));
         writes.forEach(write -> steps.add(new Step(WRITE, write.offset(), write.bytes().length, write.bytes())));
-        for (Layout.Range range : reads) {
-            for (long offset = range.offset(); offset < range.end(); offset += PART_BYTES) {
-                int length = (int) Math.min(PART_BYTES, range.end() - offset);
-                steps.add(new Step(READ, offset, length, new byte[0]));
+        steps.addAll(together(reads));
+        steps.addAll(together(lastReads));
+        return steps;
+    }
+
+    private static List<Step> together(List<Layout.Range> ranges) {
+        List<Step> steps = new ArrayList<>();
+        for (Layout.Range range : ranges) {
+            for (long offset = range.offset(); offset < range.end(); offset += READ_BYTES) {
+                int length = (int) Math.min(READ_BYTES, range.end() - offset);
+                steps.add(new Step(steps.isEmpty() ? READ : READ_BESIDE, offset, length, new byte[0]));
             }
         }
         return steps;
@@ -87,7 +123,7 @@ record LaneOp(List<BlockWrite> writes, List<Layout.Range> reads) {
 
     /** Where it puts what it reads. */
     Room room() {
-        return new Room(reads);
+        return new Room(allReads());
     }
 
     /** One buffer per range, filled in their order. Nothing is held twice: ballots may take much of the heap. */

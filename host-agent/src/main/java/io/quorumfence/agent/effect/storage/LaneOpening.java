@@ -42,9 +42,10 @@ final class LaneOpening {
     LaneSession open(LaneProcess process) throws LaneGoneException, LaneShutException, InterruptedException {
         StorageHeader header = readHeader(process);
         StorageBlocks blocks = new StorageBlocks(scope.keys(), header);
-        read(process, List.of(header.layout().last()));
         LaneMemory memory = remembered(header);
+        long readFromNs = System.nanoTime();
         OwnEntries own = readOwn(process, blocks);
+        Duration oneRead = Duration.ofNanos(System.nanoTime() - readFromNs);
         checkNotOlder("beat", own.beat, memory.beat(), header.initEpoch());
         checkNotOlder("ballot block", own.ballot, memory.ballot(), header.initEpoch());
         OldMark mark = new OldMark(scope, headers);
@@ -55,7 +56,7 @@ final class LaneOpening {
             mark.refuse(process, blocks);
         }
         if (mayBeAlive(own.beat, memory.beat())) {
-            pause.await(scope.watch());
+            pause.await(scope.watch(oneRead));
             OwnEntries later = readOwn(process, blocks);
             if (!later.beat.copies().equals(own.beat.copies())) {
                 throw LaneShutException.forNow(secondAgent(scope, boot(later.beat)));
@@ -121,6 +122,7 @@ final class LaneOpening {
         for (int suspect = 0; suspect < scope.members().size(); suspect++) {
             ranges.add(layout.mail(suspect, self));
         }
+        ranges.add(layout.last());
         List<ByteBuffer> pairs = read(process, ranges);
         List<Entry<MailEntry>> mails = new ArrayList<>();
         for (int suspect = 0; suspect < scope.members().size(); suspect++) {

@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 final class LaneProcess implements AutoCloseable {
     private static final int ERROR_TEXT_MAX = 300;
     private static final long EXIT_MS = 2_000;
+    /** A storage that opens faster is closed after each operation, so that it can be unmounted. */
+    private static final long SLOW_OPEN_MS = 10;
 
     private final StorageSpec storage;
     private final Process process;
@@ -41,6 +43,8 @@ final class LaneProcess implements AutoCloseable {
                 storage.id().value(),
                 "--path",
                 storage.path(),
+                "--keep-open",
+                Long.toString(SLOW_OPEN_MS),
                 "--lock",
                 lock.toString()));
         storage.mount().ifPresent(mount -> command.addAll(List.of("--mount", mount)));
@@ -74,7 +78,9 @@ final class LaneProcess implements AutoCloseable {
             startNs = first ? reply.startNs() : startNs;
             if (!reply.ok()) {
                 // A later part fails after all writes were done: no step of them is the one that failed.
-                int step = first ? reply.failedStep() : op.writes().size();
+                int step = first
+                        ? reply.failedStep()
+                        : op.firstWrite() + op.writes().size();
                 return new LaneReply(opId, reply.error(), step, startNs, reply.endNs(), List.of(), reply.text());
             }
         }

@@ -18,6 +18,9 @@ import java.util.List;
  * @param text one line for people
  */
 record LaneReply(long opId, int error, int failedStep, long startNs, long endNs, List<ByteBuffer> reads, String text) {
+    /** The storage's header is not the one that the operation expected. */
+    static final int DIFFERS = 1004;
+
     private static final int MAGIC = 0x524C4651;
 
     boolean ok() {

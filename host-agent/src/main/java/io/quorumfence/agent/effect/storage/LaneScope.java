@@ -27,6 +27,10 @@ record LaneScope(
         Path run,
         Duration watch) {
     private static final int WATCHED_BEATS = 3;
+    /** A beat round and one other operation lie between two beats of a busy lane. */
+    private static final int REQUESTS_BETWEEN_BEATS = 8;
+    /** One read that hung says little about the next, and must not keep the lane shut for minutes. */
+    private static final int WATCH_STRETCH_MAX = 10;
 
     LaneScope {
         members = List.copyOf(members);
@@ -43,6 +47,12 @@ record LaneScope(
                 natives.resolve("qf-lane"),
                 run,
                 config.deadlines().beat().multipliedBy(WATCHED_BEATS));
+    }
+
+    /** The watch on a storage where one read took this long: a living agent beats less often on a slow one. */
+    Duration watch(Duration oneRead) {
+        long needed = oneRead.toNanos() * REQUESTS_BETWEEN_BEATS;
+        return Duration.ofNanos(Math.max(watch.toNanos(), Math.min(needed, watch.toNanos() * WATCH_STRETCH_MAX)));
     }
 
     Duration beat() {

@@ -112,7 +112,7 @@ final class LaneSession {
     }
 
     private void again(List<OwnWrite> writes) throws LaneGoneException, LaneShutException {
-        IoResult written = io.perform(writes, List.of()).io();
+        IoResult written = io.perform(writes, List.of(), 0).io();
         if (!written.ok()) {
             throw LaneShutException.forNow("own blocks cannot be written with the new MAC key: " + written.detail());
         }
@@ -124,7 +124,7 @@ final class LaneSession {
         long number = write.get(0).number();
         memory.beat(memory.beat().trying(number));
         int hosts = scope.members().size();
-        Done done = io.perform(write, List.of(layout.mailRow(scope.selfIndex(), hosts), layout.beats(hosts)));
+        Done done = io.perform(write, List.of(layout.mailRow(scope.selfIndex(), hosts)), hosts);
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
@@ -132,7 +132,7 @@ final class LaneSession {
         List<Slot<MailEntry>> mail = ownMail(done.reads().get(0), notes);
         Map<HostId, Slot<Beat>> beats;
         try {
-            beats = allBeats(done.reads().get(1), notes);
+            beats = allBeats(done.beats(), notes);
         } catch (LaneShutException e) {
             // Not on a storage that came back old: an agent killed here would leave a successor that misses nothing.
             if (!e.isWentBack()) {
@@ -145,12 +145,12 @@ final class LaneSession {
     }
 
     private StorageObservation scanBeats(StorageCommand.ScanBeats c) throws LaneGoneException, LaneShutException {
-        Done done = io.perform(List.of(), List.of(layout.beats(scope.members().size())));
+        Done done = io.perform(List.of(), List.of(), scope.members().size());
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
         List<String> notes = new ArrayList<>();
-        Map<HostId, Slot<Beat>> beats = allBeats(done.reads().get(0), notes);
+        Map<HostId, Slot<Beat>> beats = allBeats(done.beats(), notes);
         return new StorageObservation.BeatsScanned(c.storage(), c.op(), noted(done.io(), notes), beats);
     }
 
@@ -164,12 +164,12 @@ final class LaneSession {
         List<OwnWrite> writes = LaneIo.both(
                 own.mails.get(suspect),
                 (copy, number) -> blocks.sealMail(suspect, scope.selfIndex(), copy, number, c.entry()));
-        Done done = io.perform(writes, List.of(layout.beat(suspect), layout.beat(scope.selfIndex())));
+        Done done = io.perform(writes, List.of(), Math.max(suspect, scope.selfIndex()) + 1);
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
-        judgeOwnBeat(done.reads().get(1));
-        Entry<Beat> entry = blocks.openBeat(suspect, c.suspect(), done.reads().get(0));
+        judgeOwnBeat(done.beat(scope.selfIndex()));
+        Entry<Beat> entry = blocks.openBeat(suspect, c.suspect(), done.beat(suspect));
         List<String> notes = new ArrayList<>();
         note(notes, "beat of " + c.suspect(), entry);
         return new StorageObservation.MailRoundDone(c.storage(), c.op(), noted(done.io(), notes), entry.slot());
@@ -184,11 +184,11 @@ final class LaneSession {
 
     private StorageObservation ballots(StorageCommand c, List<OwnWrite> writes)
             throws LaneGoneException, LaneShutException {
-        Done done = io.perform(writes, List.of(layout.ballots(scope.members().size()), layout.beat(scope.selfIndex())));
+        Done done = io.perform(writes, List.of(layout.ballots(scope.members().size())), scope.selfIndex() + 1);
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
-        judgeOwnBeat(done.reads().get(1));
+        judgeOwnBeat(done.beat(scope.selfIndex()));
         if (!writes.isEmpty()) {
             memory.ballot(memory.ballot().acknowledge(writes.get(0).number()));
         }
@@ -210,11 +210,11 @@ final class LaneSession {
 
     private StorageObservation ballot(StorageCommand.ReadBallot c) throws LaneGoneException, LaneShutException {
         int host = scope.members().indexOf(c.of());
-        Done done = io.perform(List.of(), List.of(layout.ballot(host), layout.beat(scope.selfIndex())));
+        Done done = io.perform(List.of(), List.of(layout.ballot(host)), scope.selfIndex() + 1);
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
-        judgeOwnBeat(done.reads().get(1));
+        judgeOwnBeat(done.beat(scope.selfIndex()));
         Entry<BallotBlock> entry = blocks.openBallot(host, done.reads().get(0));
         List<String> notes = new ArrayList<>();
         note(notes, "ballot block of " + c.of(), entry);

@@ -88,7 +88,8 @@ final class OldMark {
                             LaneIo.both(
                                     new OwnSlot(word, 0),
                                     (copy, number) -> blocks.sealOldMark(self, scope.self(), copy, number)),
-                            List.of());
+                            List.of(),
+                            0);
         }
         return true;
     }
