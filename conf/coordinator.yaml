@@ -1,8 +1,7 @@
 # The coordinator: asks the agents of its cells, answers clouds and people. Every key that is not named here is refused.
 # Spans are a whole number and ms, s or m. The values shown are the defaults unless a comment says otherwise.
 
-# Where the REST API is served. It has no authentication: whoever reaches it may ask for permits and cancel requests.
-# Leave it on loopback, or put a proxy that knows its callers in front.
+# Where the API and the live page are served.
 listen:
   address: 127.0.0.1
   port: 8080            # 0 takes a free port
@@ -32,6 +31,20 @@ security:
 # cell record, and an ALLOW that the history lost is found again there. Without it a restart forgets cancelled requests.
 history:
   path: /var/lib/quorumfence/coordinator/history.db
+
+# Who may call the API; see docs/security.md. No default: without this section the API is plain HTTP and open to anyone
+# who reaches it.
+access:
+  tls:                  # the certificate must list the names or addresses that callers use
+    certificate: /etc/quorumfence/tls/coordinator.pem
+    key: /etc/quorumfence/tls/coordinator.key
+  tokens: /etc/quorumfence/tokens   # make it with: qf token create admin --role operate
+  # Client certificates, by common name. Roles: read, gate, operate.
+  # clientCa: /etc/quorumfence/tls/clients-ca.pem
+  # clients:
+  #   - {name: cloudstack, role: gate}
+  # For each caller, with bursts of ten times as many; 1 to 100000. Too low: a cloud gets 429 during a failover.
+  requestsPerSecond: 500
 
 # How long a permit is worth redeeming; 5s to 60m. A hint on the destination's clock: what ends a permit is the record.
 # Too short: slow clouds come too late and have to ask anew. Too long: an unused permit holds its VM for that long.

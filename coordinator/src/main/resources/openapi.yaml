@@ -8,15 +8,23 @@ info:
     code, or PENDING with a deadline; each carries the observations behind it. Redeem the permit on the destination's
     agent right before the start. Nothing but an ALLOW is ever answered with 200 or 201 here; many requests in one call
     are answered with 207 and a status each.
+
+    If access is configured, each operation needs the role in its x-role, or a higher one: read, gate, operate. Any
+    operation may then answer 401 unauthenticated, 403 forbidden or 429 rate-limited, and the authenticated name
+    replaces the field by. A change that a browser sends for another site always gets 403 foreign-origin.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
 servers:
   - url: /
+security:
+  - token: []
+  - certificate: []
 paths:
   /v1/start-requests:
     post:
       operationId: askStart
+      x-role: gate
       summary: Ask whether a VM may start
       description: |
         The request id is the idempotency key. ALLOW and an explicit cancel are sticky: the same id gets the same answer,
@@ -46,6 +54,7 @@ paths:
   /v1/start-requests/batch:
     post:
       operationId: askStarts
+      x-role: gate
       summary: Ask for many VMs at once
       description: |
         Each is a request of its own, with its own id, answer and priority; post the same list again to see how they go
@@ -68,6 +77,7 @@ paths:
       - {$ref: "#/components/parameters/RequestId"}
     get:
       operationId: lookAtRequest
+      x-role: read
       summary: The answer of a request as it stands; evaluates nothing anew
       parameters:
         - name: wait
@@ -88,6 +98,7 @@ paths:
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Refuse"}}}
     delete:
       operationId: cancelRequest
+      x-role: gate
       summary: Take a request back; ends its permit, unless that is redeemed
       responses:
         "200":
@@ -101,6 +112,7 @@ paths:
       - {$ref: "#/components/parameters/RequestId"}
     get:
       operationId: followRequest
+      x-role: read
       summary: The answers of a request as server-sent events, until the final one
       responses:
         "200":
@@ -110,6 +122,7 @@ paths:
   /v1/hosts:
     get:
       operationId: listHosts
+      x-role: read
       summary: All cells and hosts, with a verdict first
       responses:
         "200":
@@ -123,6 +136,7 @@ paths:
         schema: {$ref: "#/components/schemas/HostId"}
     get:
       operationId: showHost
+      x-role: read
       summary: One host with all evidence
       parameters:
         - name: cell
@@ -143,6 +157,7 @@ paths:
         schema: {$ref: "#/components/schemas/HostId"}
     post:
       operationId: releaseHost
+      x-role: operate
       summary: Lets a fenced host that waits for an operator (rejoin is operator) take VMs again
       parameters:
         - name: cell
@@ -168,6 +183,7 @@ paths:
         schema: {$ref: "#/components/schemas/HostId"}
     post:
       operationId: evacuateHost
+      x-role: gate
       summary: Ask for all VMs of a lost host
       description: |
         The VMs are those in the newest beats of the host's newest life, and those whose permit for it stands in the
@@ -197,6 +213,7 @@ paths:
         schema: {$ref: "#/components/schemas/HostId"}
     post:
       operationId: confirmDead
+      x-role: operate
       summary: An operator says that one life of a host is dead
       description: |
         Told to every agent that answers. Suspicion, second opinions, claim, mailbox and promises are as ever; the word
@@ -226,6 +243,7 @@ paths:
         schema: {$ref: "#/components/schemas/HostId"}
     post:
       operationId: changeMember
+      x-role: operate
       summary: Let a host join a running cell, or take one out of it
       description: |
         A new host counts once it has joined. One that is removed gets no VM from then on, and is out once its agent says
@@ -248,6 +266,7 @@ paths:
   /v1/vms/classes:
     get:
       operationId: listClasses
+      x-role: read
       summary: The VMs of another class than protected
       responses:
         "200":
@@ -261,6 +280,7 @@ paths:
         schema: {type: string, format: uuid}
     post:
       operationId: changeClass
+      x-role: operate
       summary: Take a VM out of protection, or put it back
       description: |
         An ignored VM is not stopped when its host ends, and gets no permit. Protection comes back once every host that
@@ -288,6 +308,7 @@ paths:
         schema: {type: integer, minimum: 1}
     post:
       operationId: endPermit
+      x-role: gate
       summary: End a permit whose VM did not start
       description: |
         Asks the agent of its destination. A redeemed permit ends only for a caller who vouches with idle that nobody
@@ -311,9 +332,69 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/permits/{permit}/redeem:
+    post:
+      operationId: redeemPermit
+      x-role: gate
+      summary: Redeem a permit at its destination's agent, right before the start
+      description: Start the VM only after 200. Repeating the call is safe; repeat it after 503.
+      parameters:
+        - {name: permit, in: path, required: true, schema: {type: integer, minimum: 1}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [vm]
+              properties: {vm: {$ref: "#/components/schemas/VmId"}}
+      responses:
+        "200":
+          description: The permit, in stage REDEEMED
+          content: {application/json: {schema: {type: object, required: [permit]}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/whoami:
+    get:
+      operationId: whoami
+      x-role: read
+      summary: The caller's name and role
+      responses:
+        "200":
+          description: Without authentication the name is null and the role is operate
+          content: {application/json: {schema: {type: object, required: [name, role]}}}
+  /v1/audit:
+    get:
+      operationId: listCalls
+      x-role: read
+      summary: Who asked for each change, newest first
+      parameters:
+        - {$ref: "#/components/parameters/Limit"}
+        - name: role
+          in: query
+          description: Only calls to operations with this x-role
+          schema: {type: string, enum: [read, gate, operate]}
+      responses:
+        "200":
+          description: A call's status is 0 if the caller hung up before the answer
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [calls]
+                properties:
+                  calls:
+                    type: array
+                    items: {type: object, required: [seq, at, by, authenticated, address, call, status, why]}
+        "400": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
   /v1/hook:
     get:
       operationId: showHook
+      x-role: read
       summary: Whether libvirt starts VMs under claims only, host by host
       description: Asked of every agent anew. The promise is in force in a cell once every host enforces.
       parameters:
@@ -327,6 +408,7 @@ paths:
   /v1/power:
     get:
       operationId: showPower
+      x-role: read
       summary: What the fence devices of the hosts said last
       description: Every agent's newest look at the devices of all hosts (power.check). Nothing is switched or asked anew.
       parameters:
@@ -340,6 +422,7 @@ paths:
   /v1/decisions:
     get:
       operationId: listDecisions
+      x-role: read
       summary: The newest answers of the history, newest first
       parameters:
         - name: limit
@@ -354,6 +437,8 @@ paths:
   /health:
     get:
       operationId: health
+      x-role: public
+      security: []
       summary: Whether the coordinator works; says nothing about any host
       responses:
         "200":
@@ -365,6 +450,7 @@ paths:
   /metrics:
     get:
       operationId: metrics
+      x-role: read
       summary: Metrics for Prometheus
       responses:
         "200":
@@ -373,6 +459,8 @@ paths:
   /openapi.yaml:
     get:
       operationId: contractYaml
+      x-role: public
+      security: []
       summary: This contract
       responses:
         "200":
@@ -381,13 +469,22 @@ paths:
   /openapi.json:
     get:
       operationId: contractJson
+      x-role: public
+      security: []
       summary: This contract as JSON
       responses:
         "200":
           description: The contract
           content: {application/json: {schema: {type: object}}}
 components:
+  securitySchemes:
+    token: {type: http, scheme: bearer, description: Made by qf token create}
+    certificate: {type: mutualTLS, description: Signed by access.clientCa and listed in access.clients}
   parameters:
+    Limit:
+      name: limit
+      in: query
+      schema: {type: integer, minimum: 1, maximum: 1000, default: 50}
     RequestId:
       name: id
       in: path
@@ -772,6 +869,7 @@ components:
       type: object
       required: [verdict, cells]
       properties:
+        warnings: {type: array, items: {type: string}, description: What is unsafe about access to this coordinator}
         verdict: {enum: [healthy, degraded, critical]}
         cells:
           type: array

@@ -47,6 +47,9 @@ class ConfFilesLawTest {
         keys.certify("coordinator", directory, "coordinator");
         coordinator = Files.readString(CONF.resolve("coordinator.yaml"))
                 .replace(
+                        "/etc/quorumfence/tokens",
+                        Files.writeString(directory.resolve("tokens"), "").toString())
+                .replace(
                         "/etc/quorumfence/tls/ca.pem",
                         keys.authorityCertificate().toString())
                 .replace("/etc/quorumfence/tls/", directory + "/");

@@ -49,7 +49,7 @@ final class ConfirmDead {
     void tell(RoutingContext request, OneHost one, byte[] bytes) {
         OperatorSays word;
         try {
-            word = word(one.host(), new JsonObject(Buffer.buffer(bytes)));
+            word = word(request, one.host(), new JsonObject(Buffer.buffer(bytes)));
         } catch (BadBody e) {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);
             return;
@@ -98,7 +98,7 @@ final class ConfirmDead {
         return "[confirm-dead suspect=" + word.host() + " by=\"" + word.by() + "\"]";
     }
 
-    private static OperatorSays word(HostId host, JsonObject body) throws BadBody {
+    private static OperatorSays word(RoutingContext request, HostId host, JsonObject body) throws BadBody {
         if (!KNOWN.containsAll(body.fieldNames())) {
             throw new BadBody("known fields are "
                     + String.join(", ", KNOWN.stream().sorted().toList()));
@@ -106,7 +106,7 @@ final class ConfirmDead {
         if (!OneHost.text(body, "host").equals(host.value())) {
             throw new BadBody("field 'host' must repeat the host's name, " + host);
         }
-        String by = OneHost.text(body, "by");
+        String by = Callers.by(request, body);
         String why = OneHost.text(body, "why");
         if (by.length() > BY_MAX || why.length() > WHY_MAX) {
             throw new BadBody(

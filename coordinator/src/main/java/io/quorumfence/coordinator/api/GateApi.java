@@ -216,6 +216,7 @@ public final class GateApi {
                         200,
                         new JsonObject()
                                 .put("verdict", worst.name().toLowerCase(Locale.ROOT))
+                                .put("warnings", new JsonArray(Callers.warnings(request)))
                                 .put("cells", cells))
                 .send(request);
     }

@@ -104,7 +104,7 @@ final class Members {
                 new HostId(request.pathParam("host")),
                 wish.equals("add"),
                 off,
-                OneHost.text(body, "by"),
+                Callers.by(request, body),
                 OneHost.text(body, "why"));
     }
 

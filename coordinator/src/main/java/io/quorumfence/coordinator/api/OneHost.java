@@ -46,7 +46,7 @@ record OneHost(HostId host, CellView view) {
             if (body == null || !Set.of("by", "why").containsAll(body.fieldNames())) {
                 throw new BadBody("the body must be {\"by\": who releases it, \"why\": the reason}");
             }
-            by = text(body, "by");
+            by = Callers.by(request, body);
             why = text(body, "why");
         } catch (BadBody e) {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);

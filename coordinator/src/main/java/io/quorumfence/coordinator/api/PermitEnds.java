@@ -60,7 +60,7 @@ final class PermitEnds {
         if (!permit.matches("[1-9][0-9]{0,17}")) {
             throw new BadBody("the permit in the path must be a positive whole number");
         }
-        return new Wish(Long.parseLong(permit), OneHost.text(body, "by"), body.getBoolean("idle", false));
+        return new Wish(Long.parseLong(permit), Callers.by(request, body), body.getBoolean("idle", false));
     }
 
     private static Reply form(long permit, PermitAnswer answer) {

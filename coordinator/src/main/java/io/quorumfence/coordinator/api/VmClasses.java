@@ -88,7 +88,7 @@ final class VmClasses {
 
     private static Wish wish(RoutingContext request, JsonObject body) throws BadBody {
         String vmClass = OneHost.text(body, "class");
-        String by = OneHost.text(body, "by");
+        String by = Callers.by(request, body);
         String why = OneHost.text(body, "why");
         if (!CLASSES.contains(vmClass)) {
             throw new BadBody("class must be ignore or protected, not '" + vmClass + "'");

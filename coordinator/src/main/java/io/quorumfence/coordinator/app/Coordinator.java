@@ -4,8 +4,10 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
+import io.quorumfence.coordinator.api.AccessControl;
 import io.quorumfence.coordinator.api.ApiDocument;
 import io.quorumfence.coordinator.api.GateApi;
+import io.quorumfence.coordinator.api.PermitRedemption;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.config.TlsCheck;
@@ -25,6 +27,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.ext.web.Router;
 import io.vertx.micrometer.MicrometerMetricsFactory;
 import io.vertx.micrometer.MicrometerMetricsOptions;
 import java.time.Clock;
@@ -53,6 +56,7 @@ public final class Coordinator implements AutoCloseable {
     private final PrometheusMeterRegistry registry;
     private final CoordinatorConfig config;
     private final ApiDocument document = ApiDocument.load();
+    private final AccessControl access;
     private volatile int port;
 
     private Coordinator(CoordinatorConfig config, SqliteHistory history) {
@@ -64,11 +68,15 @@ public final class Coordinator implements AutoCloseable {
                 .withMetrics(new MicrometerMetricsFactory(registry))
                 .build();
         // What it began with: a new file counts from the next start.
-        Instant end = TlsCheck.certificate(config.tls()).end();
+        Instant end = TlsCheck.firstExpiry(config);
         Gauge.builder(
                         "quorumfence_certificate_remaining_seconds",
                         () -> Duration.between(Instant.now(), end).toSeconds())
                 .description("Until the coordinator's certificate or its authority ends, and no agent answers")
+                .register(registry);
+        access = new AccessControl(config.access(), config.listen().isLoopback(), document, history);
+        Gauge.builder("quorumfence_access_warnings", () -> access.warnings().size())
+                .description("Missing TLS or authentication beyond loopback, and errors in the token file")
                 .register(registry);
     }
 
@@ -132,18 +140,22 @@ public final class Coordinator implements AutoCloseable {
             gate.listen(new DecisionLog());
             gate.listen(new GateMetrics(registry, history, gate::state));
             GateApi api = new GateApi(vertx, gate, history, registry::scrape, document);
+            Router router = api.router();
+            new PermitRedemption(gate, calls).mount(router);
             HttpServerOptions options = new HttpServerOptions()
                     .setHost(config.listen().address())
                     .setPort(config.listen().port())
                     .setMaxHeaderSize(HEADER_MAX)
                     // A caller that asks to go over to HTTP/2 in clear text once waited for an answer's body for ever.
                     .setHttp2ClearTextEnabled(false);
+            config.access().applyTo(options);
             gate.start(
                     config.cells(),
                     config.polling().rest().toMillis(),
                     config.polling().busy().toMillis());
             return vertx.createHttpServer(options)
-                    .requestHandler(api.router())
+                    .requestHandler(access.protect(vertx, router))
+                    .exceptionHandler(e -> LOG.debug("a connection failed: {}", e.getMessage()))
                     .listen()
                     .onSuccess(server -> port = server.actualPort());
         }
@@ -184,7 +196,8 @@ public final class Coordinator implements AutoCloseable {
 
     private void announce() {
         LOG.info(
-                "serving http://{}:{} for cells {}, history {} with {} sticky answers, polls every {} ({} when busy)",
+                "serving {}://{}:{} for cells {}, history {} with {} sticky answers, polls every {} ({} when busy)",
+                config.access().tls() == null ? "http" : "https",
                 config.listen().address(),
                 port,
                 config.cells().keySet(),
@@ -192,12 +205,7 @@ public final class Coordinator implements AutoCloseable {
                 history.sticky().size(),
                 Spans.show(config.polling().rest()),
                 Spans.show(config.polling().busy()));
-        if (!config.listen().isLoopback()) {
-            LOG.warn(
-                    "listen.address {} is not loopback: the API has no authentication; whoever reaches it may ask"
-                            + " for permits, cancel requests and release fenced hosts",
-                    config.listen().address());
-        }
+        access.warnings().forEach(LOG::warn);
     }
 
     @Override

@@ -12,19 +12,21 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
 
 /** The coordinator's REST for the command line. Blocks; every failure is one line. */
 final class CoordinatorClient {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
+    /** A change waits for the cell record, which slow storage delays; the coordinator bounds that wait. */
+    private static final Duration CHANGE_LIMIT = Duration.ofMinutes(10);
 
     private final URI base;
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_LIMIT)
-            .build();
+    private final HttpClient http;
+    private final Optional<String> token;
 
-    CoordinatorClient(String url) {
+    CoordinatorClient(String url, Credentials credentials) {
         try {
             base = URI.create(url.endsWith("/") ? url.substring(0, url.length() - 1) : url);
         } catch (IllegalArgumentException e) {
@@ -34,6 +36,10 @@ final class CoordinatorClient {
         if (!fits) {
             throw new CliFault(Exit.USAGE, "--coordinator '" + url + "' must be like http://127.0.0.1:8080");
         }
+        token = credentials.token(url);
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+        http = ("https".equals(base.getScheme()) ? builder.sslContext(credentials.tls()) : builder).build();
     }
 
     /** An answer, whatever its status. */
@@ -53,14 +59,14 @@ final class CoordinatorClient {
     }
 
     Answer post(String path, JsonObject body, Duration wait) {
-        return send(request(path, wait.plus(ANSWER_LIMIT))
+        return send(request(path, wait.plus(CHANGE_LIMIT))
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofString(body.encode()))
                 .build());
     }
 
     Answer delete(String path) {
-        return send(request(path, ANSWER_LIMIT).DELETE().build());
+        return send(request(path, CHANGE_LIMIT).DELETE().build());
     }
 
     /** What an answer that is no verdict means for the caller. */
@@ -69,16 +75,19 @@ final class CoordinatorClient {
         String line = code.isEmpty()
                 ? "the coordinator answered HTTP " + answer.status()
                 : code + ": " + answer.text("detail");
-        if (answer.status() == 503) {
+        if (answer.status() == 401 || answer.status() == 403) {
+            return new CliFault(Exit.NOT_PERMITTED, line + "; give a token with --token-file or QF_TOKEN_FILE");
+        }
+        if (answer.status() == 503 || answer.status() == 429) {
             return new CliFault(Exit.UNAVAILABLE, line);
         }
         return new CliFault(answer.status() >= 500 || code.isEmpty() ? Exit.SOFTWARE : Exit.USAGE, line);
     }
 
     private HttpRequest.Builder request(String path, Duration limit) {
-        return HttpRequest.newBuilder(URI.create(base + path))
-                .timeout(limit)
-                .header("Accept", "application/json, application/problem+json");
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path));
+        token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
+        return request.timeout(limit).header("Accept", "application/json, application/problem+json");
     }
 
     private Answer send(HttpRequest request) {
@@ -92,6 +101,11 @@ final class CoordinatorClient {
         } catch (ConnectException e) {
             throw new CliFault(
                     Exit.UNAVAILABLE, "no coordinator at " + base + "; name it with --coordinator or QF_COORDINATOR");
+        } catch (SSLException e) {
+            throw new CliFault(
+                    Exit.UNAVAILABLE,
+                    "TLS with " + base + " failed; name its authority with --coordinator-ca or QF_CA, and use a name"
+                            + " that its certificate lists: " + e.getMessage());
         } catch (IOException e) {
             throw new CliFault(Exit.UNAVAILABLE, "the coordinator at " + base + " broke off: " + e.getMessage());
         } catch (InterruptedException e) {

@@ -10,6 +10,7 @@ final class Exit {
     static final int USAGE = 64;
     static final int UNAVAILABLE = 69;
     static final int SOFTWARE = 70;
+    static final int NOT_PERMITTED = 77;
 
     private Exit() {}
 }

@@ -2,6 +2,8 @@ package io.quorumfence.coordinator.cli;
 
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,12 +33,14 @@ import picocli.CommandLine.Spec;
             RedeemCommand.class,
             PermitCommand.class,
             DecisionsCommand.class,
+            TokenCommand.class,
             AutoComplete.GenerateCompletion.class
         },
         footer = {
             "",
             "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;",
-            "64 the command line or the request is wrong; 69 nobody answers; 70 a fault in qf or the coordinator."
+            "64 the command line or the request is wrong; 69 nobody answers; 70 a fault in qf or the coordinator;",
+            "77 no valid credentials, or their role does not allow it."
         })
 public final class Qf implements Runnable {
     private static final String COORDINATOR = "QF_COORDINATOR";
@@ -45,8 +49,12 @@ public final class Qf implements Runnable {
             names = "--coordinator",
             paramLabel = "URL",
             scope = ScopeType.INHERIT,
-            description = "where the coordinator listens; default $QF_COORDINATOR, else http://127.0.0.1:8080")
-    private String coordinator;
+            description = "where the coordinator listens; default $QF_COORDINATOR, ~/.config/quorumfence/coordinator,"
+                    + " else http://127.0.0.1:8080")
+    private @Nullable String coordinator;
+
+    @CommandLine.Mixin
+    private final Credentials credentials;
 
     @Option(
             names = {"-o", "--output"},
@@ -66,7 +74,8 @@ public final class Qf implements Runnable {
     }
 
     private Qf(Map<String, String> environment) {
-        coordinator = environment.getOrDefault(COORDINATOR, "http://127.0.0.1:8080");
+        coordinator = environment.get(COORDINATOR);
+        credentials = new Credentials(environment);
     }
 
     public static void main(String[] args) {
@@ -105,7 +114,10 @@ public final class Qf implements Runnable {
     }
 
     CoordinatorClient client() {
-        return new CoordinatorClient(coordinator);
+        String url = Optional.ofNullable(coordinator)
+                .or(credentials::savedCoordinator)
+                .orElse("http://127.0.0.1:8080");
+        return new CoordinatorClient(url, credentials);
     }
 
     boolean wantsJson() {

@@ -18,18 +18,21 @@ import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code qf redeem}: the one command that talks to an agent and not to the coordinator. */
+/** {@code qf redeem}: through the coordinator, or directly at the agent with a certificate of the cell. */
 @Command(
         name = "redeem",
         description = "Redeems a permit on its destination's agent, right before the VM is started. Exit code 0"
@@ -42,11 +45,13 @@ final class RedeemCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
-    @Parameters(paramLabel = "URL", description = "redeemUrl of the ALLOW")
+    @Parameters(
+            paramLabel = "PERMIT",
+            description = "the permit's number; or its redeemUrl, with --host, --ca, --certificate and --key")
     @SuppressWarnings("NullAway.Init")
     private URI url;
 
-    @Option(names = "--host", required = true, paramLabel = "HOST", description = "the host the certificate must name")
+    @Option(names = "--host", paramLabel = "HOST", description = "the host the certificate must name")
     @SuppressWarnings("NullAway.Init")
     private String host;
 
@@ -54,32 +59,57 @@ final class RedeemCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private String vm;
 
-    @Option(names = "--ca", required = true, paramLabel = "FILE", description = "the cell's authority, PEM")
+    @Option(names = "--ca", paramLabel = "FILE", description = "the cell's authority, PEM")
     @SuppressWarnings("NullAway.Init")
     private Path ca;
 
-    @Option(names = "--certificate", required = true, paramLabel = "FILE", description = "the caller's, PEM")
+    @Option(names = "--certificate", paramLabel = "FILE", description = "the caller's, PEM")
     @SuppressWarnings("NullAway.Init")
     private Path certificate;
 
-    @Option(names = "--key", required = true, paramLabel = "FILE", description = "the caller's, PKCS8 PEM")
+    @Option(names = "--key", paramLabel = "FILE", description = "the caller's, PKCS8 PEM")
     @SuppressWarnings("NullAway.Init")
     private Path key;
 
     @Override
     public Integer call() {
+        boolean byNumber = url.toString().matches("[0-9]+");
+        long agentOptions =
+                Stream.of(host, ca, certificate, key).filter(Objects::nonNull).count();
+        if (agentOptions != (byNumber ? 0 : 4)) {
+            throw new CliFault(
+                    Exit.USAGE,
+                    "a redeemUrl needs --host, --ca, --certificate and --key; a permit's number takes none of them");
+        }
+        JsonObject permit = byNumber ? throughCoordinator() : atAgent();
+        qf.out()
+                .println(
+                        qf.wantsJson()
+                                ? permit.encodePrettily()
+                                : "REDEEMED permit " + permit.getLong("id") + ": start VM " + vm + " on host "
+                                        + permit.getString("destination") + " now");
+        qf.out().flush();
+        return Exit.OK;
+    }
+
+    private JsonObject throughCoordinator() {
+        CoordinatorClient.Answer answer =
+                qf.client().post("/v1/permits/" + url + "/redeem", JsonObject.of("vm", vm), Duration.ZERO);
+        if (answer.status() == 200) {
+            return answer.body().getJsonObject("permit");
+        }
+        CliFault fault = CoordinatorClient.fault(answer);
+        throw new CliFault(
+                answer.status() == 409 ? Exit.REFUSED : fault.exit(),
+                "NOT redeemed, do not start the VM: " + fault.getMessage());
+    }
+
+    private JsonObject atAgent() {
         AgentAddress agent = agent();
         long permit = permit();
         PermitAnswer answer = redeem(agent, permit, vmId(), files());
         if (answer instanceof Decided decided && decided.permit().stage() == PermitStage.REDEEMED) {
-            JsonObject shown = VerdictJson.permit(decided.permit());
-            qf.out()
-                    .println(
-                            qf.wantsJson()
-                                    ? shown.encodePrettily()
-                                    : "REDEEMED permit " + permit + ": start VM " + vm + " on host " + host + " now");
-            qf.out().flush();
-            return Exit.OK;
+            return VerdictJson.permit(decided.permit());
         }
         throw refusal(answer);
     }

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,6 +22,8 @@ final class StatusCommand implements Callable<Integer> {
             qf.out().println(hosts.encodePrettily());
         } else {
             Screens.status(hosts).forEach(qf.out()::println);
+            hosts.getJsonArray("warnings", new JsonArray())
+                    .forEach(warning -> qf.out().println("warning: " + warning));
         }
         qf.out().flush();
         return switch (hosts.getString("verdict")) {

@@ -55,7 +55,8 @@ public final class ConfigReader {
                 top.in("permit", ConfigReader::permitTtl),
                 top.in("throttle", ConfigReader::throttle),
                 top.in("polling", ConfigReader::polling),
-                top.in("timeouts", ConfigReader::limits));
+                top.in("timeouts", ConfigReader::limits),
+                top.in("access", AccessSection::read));
     }
 
     private static Listen listen(YamlSection section) {
@@ -120,7 +121,7 @@ public final class ConfigReader {
         return files;
     }
 
-    private static Path readable(YamlSection section, String key) {
+    static Path readable(YamlSection section, String key) {
         Path path = Path.of(section.needText(key));
         if (!Files.isReadable(path) || Files.isDirectory(path)) {
             throw section.wrong(key, "names " + path + ", which is not a readable file");

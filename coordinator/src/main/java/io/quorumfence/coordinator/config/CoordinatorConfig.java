@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.config;
 
+import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
@@ -27,9 +28,29 @@ public record CoordinatorConfig(
         Duration permitTtl,
         Throttle throttle,
         Polling polling,
-        AgentLimits limits) {
+        AgentLimits limits,
+        AccessConfig access) {
     public CoordinatorConfig {
         siblingsRequired = Set.copyOf(siblingsRequired);
+    }
+
+    /** A coordinator without TLS and authentication. */
+    public CoordinatorConfig(
+            Listen listen,
+            Map<CellId, List<AgentAddress>> cells,
+            Set<CellId> siblingsRequired,
+            TlsFiles tls,
+            Path history,
+            Duration permitTtl,
+            Throttle throttle,
+            Polling polling,
+            AgentLimits limits) {
+        this(listen, cells, siblingsRequired, tls, history, permitTtl, throttle, polling, limits, AccessConfig.OPEN);
+    }
+
+    public CoordinatorConfig with(AccessConfig changed) {
+        return new CoordinatorConfig(
+                listen, cells, siblingsRequired, tls, history, permitTtl, throttle, polling, limits, changed);
     }
 
     /** Where the API listens. */

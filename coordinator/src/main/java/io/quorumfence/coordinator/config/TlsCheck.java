@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.config;
 
+import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.wire.CellCertificate;
 import java.io.IOException;
@@ -8,6 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +50,20 @@ public final class TlsCheck {
                 read("security.tls.certificate", files.certificate()), read("security.tls.ca", files.ca()));
     }
 
-    private static List<X509Certificate> read(String key, Path path) {
+    /** When the first of the certificates that the coordinator presents, to agents or to callers, expires. */
+    public static Instant firstExpiry(CoordinatorConfig config) {
+        List<Instant> ends = new ArrayList<>(List.of(certificate(config.tls()).end()));
+        AccessConfig.ServerTls server = config.access().tls();
+        if (server != null) {
+            ends.add(read("access.tls.certificate", server.certificate())
+                    .get(0)
+                    .getNotAfter()
+                    .toInstant());
+        }
+        return Collections.min(ends);
+    }
+
+    static List<X509Certificate> read(String key, Path path) {
         try {
             return CellCertificate.read(Files.readAllBytes(path));
         } catch (CertificateException | IOException e) {

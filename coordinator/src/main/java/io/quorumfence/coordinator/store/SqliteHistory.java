@@ -20,6 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * The history in an SQLite file (WAL, synchronous=FULL) on a thread of its own. A disk that hangs holds that thread and
  * nothing else; what waits meanwhile is bounded, and what does not fit is counted as lost.
  */
-public final class SqliteHistory implements History {
+public final class SqliteHistory implements History, AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteHistory.class);
     private static final int QUEUE_MAX = 10_000;
     private static final int BATCH_MAX = 256;
@@ -112,6 +113,7 @@ public final class SqliteHistory implements History {
             }
             HistoryTables.create(db);
             OperatorTable.create(db);
+            AuditTable.create(db);
             return new SqliteHistory(path, db, HistoryTables.sticky(db, stickyMax));
         } catch (IOException e) {
             throw new HistoryFault("history " + path + ": its directory cannot be made: " + e.getMessage());
@@ -137,6 +139,16 @@ public final class SqliteHistory implements History {
     @Override
     public void add(OperatorEntry entry, long wallMs) {
         write(db -> OperatorTable.write(db, entry, wallMs));
+    }
+
+    @Override
+    public void add(AuditLog.Call call) {
+        write(db -> AuditTable.write(db, call));
+    }
+
+    @Override
+    public Future<List<JsonObject>> calls(@Nullable String role, int limit) {
+        return read(db -> AuditTable.latest(db, role, limit));
     }
 
     private void write(Row row) {
@@ -218,6 +230,7 @@ public final class SqliteHistory implements History {
             if (written >= FORGET_EVERY) {
                 written = 0;
                 HistoryTables.forget(db);
+                AuditTable.forget(db);
             }
             db.commit();
             db.setAutoCommit(true);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.AgentCalls;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
@@ -12,9 +13,9 @@ import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.Reason;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.shell.GateLoop;
-import io.quorumfence.coordinator.store.History;
 import io.quorumfence.coordinator.store.SqliteHistory;
 import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Router;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -158,9 +159,13 @@ class StrictApiTest {
         AgentCalls calls = new HttpAgentCalls(
                 rig.vertx, rig.authority.files("coordinator"), AgentLimits.standard(), System::nanoTime);
         GateLoop gate = new GateLoop(rig.vertx, calls, System::nanoTime, nothing);
-        History history = SqliteHistory.open(directory.resolve("unused.db"), 1, 60_000);
+        SqliteHistory history = SqliteHistory.open(directory.resolve("unused.db"), 1, 60_000);
         try {
-            return GateApi.routes(new GateApi(rig.vertx, gate, history, () -> "", ApiDocument.load()).router());
+            ApiDocument document = ApiDocument.load();
+            Router router = new GateApi(rig.vertx, gate, history, () -> "", document).router();
+            new PermitRedemption(gate, calls).mount(router);
+            AccessControl access = new AccessControl(AccessConfig.OPEN, true, document, history);
+            return GateApi.routes(access.protect(rig.vertx, router));
         } finally {
             history.close();
         }

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.fake.TestAuthority;
@@ -32,6 +33,9 @@ class ConfigReaderTest {
     void shippedFileWithFilesThatExist() throws IOException {
         TlsFiles files = new TestAuthority(directory).files("coordinator");
         shipped = Files.readString(root().resolve("conf/coordinator.yaml"))
+                .replace(
+                        "/etc/quorumfence/tokens",
+                        Files.createFile(directory.resolve("tokens")).toString())
                 .replace("/etc/quorumfence/tls/ca.pem", files.ca().toString())
                 .replace(
                         "/etc/quorumfence/tls/coordinator.pem",
@@ -62,7 +66,8 @@ class ConfigReaderTest {
         int to = shipped.indexOf("# The cells");
         String least = shipped.substring(0, from) + shipped.substring(to, shipped.indexOf("# The history"));
         CoordinatorConfig defaults = read(least);
-        assertThat(defaults).isEqualTo(full);
+        assertThat(full.access().networkWarnings()).isEmpty();
+        assertThat(defaults).isEqualTo(full.with(AccessConfig.OPEN));
         assertThat(defaults.limits()).isEqualTo(AgentLimits.standard());
         assertThat(defaults.permitTtl()).isEqualTo(Duration.ofMinutes(2));
     }

@@ -39,8 +39,12 @@ public final class Rig implements AutoCloseable {
 
     /** A further coordinator of the same cell. */
     public Coordinator another(String history) {
+        return Coordinator.start(config(history));
+    }
+
+    public CoordinatorConfig config(String history) {
         List<AgentAddress> agents = List.of(cell.address("h1"), cell.address("h2"), cell.address("h3"));
-        return Coordinator.start(new CoordinatorConfig(
+        return new CoordinatorConfig(
                 new Listen("127.0.0.1", 0),
                 Map.of(FakeCell.CELL, agents),
                 Set.of(),
@@ -50,7 +54,7 @@ public final class Rig implements AutoCloseable {
                 CoordinatorConfig.Throttle.standard(),
                 new Polling(Duration.ofMillis(500), Duration.ofMillis(30)),
                 // Generous: a closed port is refused at once, and a busy machine must not look like a lost host.
-                new AgentLimits(10_000, 10_000, 10_000, 16)));
+                new AgentLimits(10_000, 10_000, 10_000, 16));
     }
 
     /** The same coordinator after a restart: same history, nothing else. */

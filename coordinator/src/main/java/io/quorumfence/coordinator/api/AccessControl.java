@@ -1,0 +1,172 @@
+package io.quorumfence.coordinator.api;
+
+import io.quorumfence.coordinator.access.AccessConfig;
+import io.quorumfence.coordinator.access.Authenticator;
+import io.quorumfence.coordinator.access.BrowserOrigin;
+import io.quorumfence.coordinator.access.RateLimit;
+import io.quorumfence.coordinator.access.Role;
+import io.quorumfence.coordinator.access.RouteRoles;
+import io.quorumfence.coordinator.store.AuditLog;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.auth.User;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
+import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks every request before its body is read: the browser origin, the caller, the caller's rate, and the role that
+ * the route needs. Constructed on any thread that may block; afterwards it belongs to the gate's loop.
+ */
+public final class AccessControl {
+    private static final int FAILURES_PER_SECOND = 10;
+    private static final String CONTENT_POLICY =
+            "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private final AccessConfig config;
+    private final List<String> networkWarnings;
+    private final RouteRoles roles;
+    private final Authenticator authenticator;
+    private final AuditTrail audit;
+    private final RateLimit callers;
+    private final RateLimit failures = new RateLimit(FAILURES_PER_SECOND);
+    private final SimpleAuthenticationHandler authentication;
+
+    public AccessControl(AccessConfig config, boolean onLoopback, ApiDocument document, AuditLog log) {
+        this.config = config;
+        networkWarnings = onLoopback ? List.of() : config.networkWarnings();
+        roles = new RouteRoles(new JsonObject(document.json()));
+        authenticator = new Authenticator(config);
+        audit = new AuditTrail(log);
+        callers = new RateLimit(config.requestsPerSecond());
+        authentication = SimpleAuthenticationHandler.create()
+                .authenticate(request -> authenticator
+                        .identify(request.request())
+                        .map(Future::succeededFuture)
+                        .orElseGet(() -> Future.failedFuture(new HttpException(401))));
+    }
+
+    /** Puts the checks in front of all routes of the router, and adds the routes that concern access. */
+    public Router protect(Vertx vertx, Router router) {
+        authenticator.watch(vertx);
+        router.route().order(-2).handler(this::authenticate);
+        router.route().order(-1).handler(this::authorize);
+        router.errorHandler(401, this::refuseUnknown);
+        router.get("/v1/whoami").handler(this::whoami);
+        router.get("/v1/audit").handler(audit::list);
+        return router;
+    }
+
+    /** What the operator should correct about access. Any thread. */
+    public List<String> warnings() {
+        return Stream.concat(networkWarnings.stream(), authenticator.errors().stream())
+                .toList();
+    }
+
+    /** Whether the credentials of a long-running request are still valid. */
+    boolean stillAdmits(RoutingContext request) {
+        return !config.authenticates()
+                || authenticator.identify(request.request()).isPresent();
+    }
+
+    private void authenticate(RoutingContext request) {
+        request.response()
+                .putHeader("Content-Security-Policy", CONTENT_POLICY)
+                .putHeader("X-Content-Type-Options", "nosniff");
+        if (isChange(request) && BrowserOrigin.isForeign(request.request(), config.authenticates())) {
+            String detail = "only the coordinator's own page may send changes from a browser; without TLS or"
+                    + " authentication, open that page by IP address";
+            Reply.problem(403, "foreign-origin", "Sent by another site", detail, false)
+                    .send(request);
+        } else if (config.authenticates() && needed(request).isPresent()) {
+            authentication.handle(request);
+        } else {
+            request.next();
+        }
+    }
+
+    private void authorize(RoutingContext request) {
+        Optional<Role> needed = needed(request);
+        User user = request.user();
+        if (needed.isEmpty()) {
+            request.next();
+        } else if (user == null && config.authenticates()) {
+            // The authentication handler lets CORS preflight requests pass without a user.
+            refuseUnknown(request);
+        } else if (user != null && !callers.admits(user.subject())) {
+            refuseRate(request, user.subject() + " exceeds access.requestsPerSecond, " + config.requestsPerSecond());
+        } else {
+            checkRole(request, user, needed.get());
+        }
+    }
+
+    private void checkRole(RoutingContext request, @Nullable User user, Role needed) {
+        if (isChange(request)) {
+            audit.record(request, needed);
+        }
+        if (user == null || Authenticator.has(user, needed)) {
+            Callers.warn(request, warnings());
+            request.next();
+        } else {
+            String detail =
+                    user.subject() + " has the role " + role(user).word() + "; this call needs " + needed.word();
+            Reply.problem(403, "forbidden", "The role does not allow it", detail, false)
+                    .send(request);
+        }
+    }
+
+    /** Failures have their own limit, so they never use up that of a valid caller at the same address. */
+    private void refuseUnknown(RoutingContext request) {
+        if (!failures.admits(request.request().remoteAddress().hostAddress())) {
+            refuseRate(request, "too many requests without valid credentials from this address");
+            return;
+        }
+        String detail = request.request().getHeader("Authorization") == null
+                ? "send a bearer token, or a client certificate listed in access.clients"
+                : "the token is unknown or revoked";
+        Reply.problem(401, "unauthenticated", "No valid credentials", detail, false)
+                .with("WWW-Authenticate", "Bearer realm=\"quorumfence\"")
+                .send(request);
+    }
+
+    private static void refuseRate(RoutingContext request, String detail) {
+        Reply.problem(429, "rate-limited", "Too many requests", detail, true)
+                .with("Retry-After", "1")
+                .send(request);
+    }
+
+    private void whoami(RoutingContext request) {
+        User user = request.user();
+        JsonObject body = new JsonObject()
+                .put("name", Callers.name(request).orElse(null))
+                .put("role", (user == null ? Role.OPERATE : role(user)).word());
+        Reply.json(200, body).send(request);
+    }
+
+    private static Role role(User user) {
+        return Arrays.stream(Role.values())
+                .filter(role -> Authenticator.has(user, role))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private Optional<Role> needed(RoutingContext request) {
+        try {
+            return roles.needed(request.request().method().name(), request.normalizedPath());
+        } catch (IllegalArgumentException badEscape) {
+            throw new HttpException(400, badEscape);
+        }
+    }
+
+    private static boolean isChange(RoutingContext request) {
+        return !RouteRoles.isReading(request.request().method().name());
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorumfence.coordinator.api;
+
+import io.quorumfence.coordinator.access.Role;
+import io.quorumfence.coordinator.store.AuditLog;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Records who asked for each change and how it was answered, and serves that list. */
+final class AuditTrail {
+    private static final int TEXT_MAX = 200;
+
+    private final AuditLog log;
+
+    AuditTrail(AuditLog log) {
+        this.log = log;
+    }
+
+    /** Also records a call whose caller hangs up: the change may be made all the same. */
+    void record(RoutingContext request, Role needed) {
+        String address = request.request().remoteAddress().hostAddress();
+        request.addEndHandler(ended -> {
+            JsonObject body = needed == Role.OPERATE ? body(request) : new JsonObject();
+            Optional<String> name = Callers.name(request);
+            String created = request.response().headers().get("Location");
+            log.add(new AuditLog.Call(
+                    Instant.now(),
+                    name.orElseGet(() -> line(body.getValue("by"))),
+                    name.isPresent(),
+                    address,
+                    needed.word(),
+                    line(request.request().method() + " "
+                            + (created == null ? request.request().uri() : created)),
+                    ended.succeeded() ? request.response().getStatusCode() : 0,
+                    line(body.getValue("why"))));
+        });
+    }
+
+    void list(RoutingContext request) {
+        String role = request.queryParams().get("role");
+        HistoryPage.serve(
+                request,
+                "calls",
+                limit -> log.calls(role == null ? null : Role.of(role).word(), limit));
+    }
+
+    private static JsonObject body(RoutingContext request) {
+        try {
+            return Objects.requireNonNullElseGet(request.body().asJsonObject(), JsonObject::new);
+        } catch (DecodeException | ClassCastException refusedByTheRoute) {
+            return new JsonObject();
+        }
+    }
+
+    private static String line(@Nullable Object value) {
+        String text = value instanceof String given ? given.replaceAll("\\p{Cc}", " ") : "";
+        return text.substring(0, Math.min(text.length(), TEXT_MAX));
+    }
+}

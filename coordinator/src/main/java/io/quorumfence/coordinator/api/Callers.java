@@ -1,0 +1,38 @@
+package io.quorumfence.coordinator.api;
+
+import io.quorumfence.model.Exemption;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.auth.User;
+import io.vertx.ext.web.RoutingContext;
+import java.util.List;
+import java.util.Optional;
+
+/** What {@link AccessControl} has established about a request, for the handlers behind it. */
+final class Callers {
+    private static final String WARNINGS = "accessWarnings";
+
+    private Callers() {}
+
+    /** Empty if the coordinator does not authenticate. */
+    static Optional<String> name(RoutingContext request) {
+        return Optional.ofNullable(request.user()).map(User::subject);
+    }
+
+    /** Who makes a change: the authenticated caller, and only without authentication the body's {@code by}. */
+    static String by(RoutingContext request, JsonObject body) throws BadBody {
+        Optional<String> name = name(request);
+        if (name.isEmpty()) {
+            return OneHost.text(body, "by");
+        }
+        // A common name can be longer than the cell record allows. The audit log has all of it.
+        return name.get().substring(0, Math.min(name.get().length(), Exemption.BY_MAX));
+    }
+
+    static void warn(RoutingContext request, List<String> warnings) {
+        request.put(WARNINGS, warnings);
+    }
+
+    static List<String> warnings(RoutingContext request) {
+        return request.get(WARNINGS, List.of());
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorumfence.coordinator.api;
+
+import io.quorumfence.coordinator.agents.AgentCalls;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.PermitAnswer;
+import io.quorumfence.coordinator.core.Verdict;
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.coordinator.render.VerdictJson;
+import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Redeems a permit at its destination's agent, for a caller that holds no certificate of the cell. */
+public final class PermitRedemption {
+    private static final String FORM = "the body must be {\"vm\": the UUID of the permit's VM}";
+
+    private static final int BODY_MAX = 16 * 1024;
+
+    private final GateLoop gate;
+    private final AgentCalls calls;
+
+    public PermitRedemption(GateLoop gate, AgentCalls calls) {
+        this.gate = gate;
+        this.calls = calls;
+    }
+
+    public void mount(Router router) {
+        router.post("/v1/permits/:permit/redeem")
+                .consumes("application/json")
+                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
+                .handler(this::redeem);
+    }
+
+    private void redeem(RoutingContext request) {
+        String id = request.pathParam("permit");
+        if (!id.matches("[1-9][0-9]{0,17}")) {
+            Reply.badRequest("the permit in the path must be a positive whole number")
+                    .send(request);
+            return;
+        }
+        WishBody.read(request, Set.of("vm"), FORM, body -> StartRequestBody.vm("vm", OneHost.text(body, "vm")))
+                .ifPresent(vm -> redeem(Records.named(request, gate), Long.parseLong(id), vm)
+                        .onSuccess(reply -> reply.send(request))
+                        .onFailure(request::fail));
+    }
+
+    /** Permit numbers repeat between cells; the number and the VM together select the cell. */
+    private Future<Reply> redeem(List<CellView> cells, long id, VmId vm) {
+        for (CellView view : cells) {
+            Optional<PermitView> found = permits(view)
+                    .filter(permit -> permit.id() == id && permit.vm().equals(vm))
+                    .findFirst();
+            if (found.isPresent()) {
+                return gate.address(view.state().cell(), found.get().destination())
+                        .map(agent -> calls.redeem(agent, id, vm).map(PermitRedemption::reply))
+                        .orElseGet(() -> Future.succeededFuture(
+                                refusal(503, "agent-silent", "the destination is not configured here")));
+            }
+        }
+        // Another coordinator may have granted it since the last poll.
+        boolean mayBeNew = cells.stream().anyMatch(view -> recorded(view).allMatch(permit -> permit.id() < id));
+        String detail = "this coordinator knows no permit " + id + " for VM " + vm + (mayBeNew ? " yet" : "");
+        return Future.succeededFuture(refusal(mayBeNew ? 503 : 409, "unknown-permit", detail));
+    }
+
+    /** Includes permits that this coordinator has just granted, which no polled record shows yet. */
+    private Stream<PermitView> permits(CellView view) {
+        Stream<PermitView> granted = Stream.concat(
+                        gate.state().active().values().stream(), gate.state().settled().values().stream())
+                .filter(asked -> view.state().cell().equals(asked.cell()))
+                .flatMap(asked ->
+                        asked.shown() instanceof Verdict.Allow allow ? Stream.of(allow.permit()) : Stream.empty());
+        return Stream.concat(recorded(view), granted);
+    }
+
+    private static Stream<PermitView> recorded(CellView view) {
+        return view.record().stream().flatMap(record -> record.permits().stream());
+    }
+
+    private static Reply reply(PermitAnswer answer) {
+        if (answer instanceof PermitAnswer.Decided decided) {
+            return decided.permit().stage() == PermitStage.REDEEMED
+                    ? Reply.json(200, JsonObject.of("permit", VerdictJson.permit(decided.permit())))
+                    : refusal(409, "permit-ended", "the permit has ended");
+        }
+        if (answer instanceof PermitAnswer.NoAnswer none) {
+            return refusal(503, "agent-silent", none.why() + "; redeeming again is safe");
+        }
+        return answer instanceof PermitAnswer.Rejected no
+                ? refusal(no.retryable() ? 503 : 409, no.code(), no.detail())
+                : refusal(409, "agent-too-old", ((PermitAnswer.NotKnown) answer).why());
+    }
+
+    private static Reply refusal(int status, String code, String detail) {
+        return Reply.problem(status, code, "Not redeemed; do not start the VM", detail, status == 503);
+    }
+}
