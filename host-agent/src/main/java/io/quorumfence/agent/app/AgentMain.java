@@ -15,6 +15,7 @@ import io.quorumfence.agent.process.AgentProcess;
 import io.quorumfence.agent.process.LastLines;
 import io.quorumfence.agent.process.PtraceScope;
 import io.quorumfence.agent.process.Reload;
+import io.quorumfence.agent.process.StartConfig;
 import io.quorumfence.config.Meaning;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -98,10 +99,10 @@ public final class AgentMain implements Callable<Integer> {
         try {
             // Every address is a literal: nothing here ever asks a name server.
             System.setProperty("vertx.disableDnsResolver", "true");
-            AgentConfigFile.Explained explained = read();
+            StartConfig start = check ? StartConfig.checked(read()) : StartConfig.choose(config, this::read);
+            AgentConfigFile.Explained explained = start.explained();
             AgentConfig read = explained.config();
-            List<String> warnings =
-                    new ArrayList<>(Secrets.check(read.security(), read.cell().host()));
+            List<String> warnings = new ArrayList<>(start.warnings());
             PtraceScope.notice(PtraceScope.FILE).ifPresent(warnings::add);
             if (check) {
                 PrintWriter out = spec.commandLine().getOut();
@@ -112,9 +113,11 @@ public final class AgentMain implements Callable<Integer> {
                 return 0;
             }
             StartMark.leave(read.run()).ifPresent(warnings::add);
-            AgentProcess agent = new AgentProcess(read, warnings, Meaning.of(read.cell(), explained.budget()));
+            AgentProcess agent =
+                    new AgentProcess(read, warnings, start.alert(), Meaning.of(read.cell(), explained.budget()));
             agent.start();
             Reload.on(this::read, read.cell(), Secrets.macKeys(read.security()), agent::seen);
+            start.keep(config);
             return 0;
         } catch (StartException e) {
             return failed(e.getMessage(), e.exitCode());

@@ -197,7 +197,7 @@ public final class AgentConfigFile {
 
     /** A socket's address holds 107 bytes. */
     private static Path run(YamlSection top, Hook hook) {
-        Path run = top.absolute("run", Path.of("/run/quorumfence"));
+        Path run = top.absolute("run", LastGoodConfig.DEFAULT_RUN);
         if (hook.isAsked() && run.toString().length() > RUN_MAX) {
             throw top.wrong("run", "has more than " + RUN_MAX + " characters, and hook.mode needs a socket there");
         }

@@ -109,6 +109,14 @@ public final class AgentProperties {
         return entry;
     }
 
+    /** The keys that were read, as a properties file. */
+    String text() {
+        StringBuilder text = new StringBuilder();
+        found.forEach(
+                (key, raw) -> text.append(key).append('=').append(raw.text).append('\n'));
+        return text.toString();
+    }
+
     /** Whether CloudStack resets this host itself when a storage is slow, which is its default. */
     public boolean cloudStackResets() {
         return file.isPresent() && reaction().map(Given::value).orElse(true);

@@ -37,6 +37,7 @@ import io.quorumfence.agent.telemetry.JournalLog;
 import io.quorumfence.agent.telemetry.Latencies;
 import io.quorumfence.agent.telemetry.ReasonLines;
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
@@ -50,6 +51,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,7 @@ public final class AgentProcess {
             Vertx.vertx(LoopOptions.withoutFiles().setEventLoopPoolSize(2).setWorkerPoolSize(4));
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final String meaning;
+    private final Optional<DeliverAlert> configAlert;
     private @Nullable AgentLoop loop;
     private @Nullable StorageLanes storages;
     private volatile WatchdogReported told = WatchdogReported.NOTHING;
@@ -97,7 +100,8 @@ public final class AgentProcess {
      * @param warnings what else should be known at the start
      * @param meaning which action is in force, and what it means for a failover
      */
-    public AgentProcess(AgentConfig config, List<String> warnings, String meaning) {
+    public AgentProcess(AgentConfig config, List<String> warnings, Optional<DeliverAlert> configAlert, String meaning) {
+        this.configAlert = configAlert;
         this.meaning = meaning;
         warnings.forEach(LOG::warn);
         config.notices().forEach(LOG::warn);
@@ -160,6 +164,7 @@ public final class AgentProcess {
         vertx.deployVerticle(calls);
         vertx.deployVerticle(api);
         local.start();
+        configAlert.ifPresent(local::execute);
         hook.start();
         CertificateWatch.start(config.security(), cell.host(), inbox);
         LastLines.after(() -> leave(agent));
@@ -309,11 +314,19 @@ public final class AgentProcess {
         HookPlace place = HookPlace.ofHost(natives.resolve("qf-hook"), config.hookFile());
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
-                () -> new JsonObject(StatusReport.of(requireLoop().state(), clock.nowNs())),
+                () -> withConfigAlert(
+                        new JsonObject(StatusReport.of(requireLoop().state(), clock.nowNs()))),
                 meters::scrape,
                 Map.of(
                         "/v1/hook", () -> HostPages.hook(place.look(), hook.answers(), clock.nowNs()),
                         "/v1/power", () -> HostPages.power(local.powerLooks(), clock.nowNs())));
+    }
+
+    private JsonObject withConfigAlert(JsonObject status) {
+        configAlert.ifPresent(alert -> status.put(
+                "alerts",
+                status.getJsonArray("alerts").copy().add(JsonObject.of("code", alert.code(), "text", alert.text()))));
+        return status;
     }
 
     private static void toPeers(PeerCommand command, PeerDatagrams datagrams, PeerCalls calls) {

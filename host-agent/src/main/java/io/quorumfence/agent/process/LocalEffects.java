@@ -96,7 +96,7 @@ public final class LocalEffects {
                 power.check());
     }
 
-    private static SshFenceSpec sshSpec(AgentConfig config, Path key) {
+    static SshFenceSpec sshSpec(AgentConfig config, Path key) {
         Map<HostId, SshTarget> targets = config.cell().members().stream()
                 .filter(member -> member.ssh().isPresent()
                         && !member.host().equals(config.cell().host()))

@@ -48,7 +48,8 @@ public final class Reload {
             Supplier<Seen> seen,
             Runnable end) {
         try {
-            AgentConfig config = read.get().config();
+            AgentConfigFile.Explained next = read.get();
+            AgentConfig config = next.config();
             Optional<String> misfit = misfit(config.cell(), inForce, seen.get());
             if (misfit.isPresent()) {
                 LOG.error(
@@ -57,7 +58,7 @@ public final class Reload {
                         misfit.get());
                 return;
             }
-            Secrets.check(config.security(), config.cell().host());
+            StartConfig.checked(next);
             if (!Secrets.macKeys(config.security()).knows(keys.writing())) {
                 LOG.error(
                         "reload refused, the configuration of the start stays in force: security names MAC key {}"

@@ -1,0 +1,90 @@
+package io.quorumfence.agent.doctor;
+
+import io.quorumfence.agent.api.TlsFiles;
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.shell.LoopOptions;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.HostId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpResponseExpectation;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.ext.web.client.HttpResponse;
+import io.vertx.ext.web.client.WebClient;
+import io.vertx.ext.web.client.WebClientOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Reads the HTTP pages of a cell's agents with this host's certificate. */
+public final class AgentPages implements AutoCloseable {
+    private static final int LIMIT_MS = 10_000;
+
+    private final Vertx vertx = Vertx.vertx(LoopOptions.small());
+    private final AgentConfig config;
+    private final WebClient client;
+
+    public AgentPages(AgentConfig config) {
+        this.config = config;
+        AgentConfig.Security security = config.security();
+        TlsFiles tls = new TlsFiles(security.tlsCa(), security.tlsCertificate(), security.tlsKey());
+        client = WebClient.create(
+                vertx,
+                new WebClientOptions()
+                        .setSsl(true)
+                        .setTrustOptions(tls.trust())
+                        .setKeyCertOptions(tls.identity())
+                        .setConnectTimeout(LIMIT_MS));
+    }
+
+    /** The status of this host's agent, if it answers on any plane. */
+    public Optional<JsonObject> status() {
+        CellConfig cell = config.cell();
+        for (String address :
+                cell.members().get(cell.indexOf(cell.host())).addresses().values()) {
+            Optional<JsonObject> status = get(cell.host(), address, "/v1/status")
+                    .map(Optional::of)
+                    .otherwise(Optional.empty())
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join();
+            if (status.isPresent()) {
+                return status;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Why a host does not answer at this address with its own certificate; empty if it does. */
+    Optional<String> trouble(HostId host, String address) {
+        return get(host, address, "/health")
+                .map(Optional.<String>empty())
+                .otherwise(e -> Optional.of(String.valueOf(e.getMessage())))
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+    }
+
+    private Future<JsonObject> get(HostId host, String address, String path) {
+        int port = config.ports().http();
+        return client.request(HttpMethod.GET, SocketAddress.inetSocketAddress(port, address), port, host.value(), path)
+                .timeout(LIMIT_MS)
+                .send()
+                .expecting(HttpResponseExpectation.SC_OK)
+                .map(HttpResponse::bodyAsJsonObject);
+    }
+
+    /** The objects in one of a page's arrays. */
+    public static List<JsonObject> objects(JsonObject page, String key) {
+        JsonArray array = page.getJsonArray(key, new JsonArray());
+        return IntStream.range(0, array.size()).mapToObj(array::getJsonObject).toList();
+    }
+
+    @Override
+    public void close() {
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorumfence.agent.effect.local;
+
+import io.quorumfence.model.command.LocalCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Looks into the agent's run directory without starting a keeper or taking anything over. */
+public record RunDirectory(Path path) {
+    private static final String CONFIG = "config";
+
+    /** The keeper's words, if a keeper or an agent has run in this boot. */
+    public Optional<KeeperWords> keeper() throws IOException {
+        Path page = path.resolve("keeper");
+        return Files.exists(page) ? Optional.of(KeeperPage.map(page).read()) : Optional.empty();
+    }
+
+    /** Whether the watchdog resets this host unless an agent renews its lease. */
+    public boolean isArmed() throws IOException {
+        return keeper().filter(words -> words.expiryNs() != LocalCommand.NO_EXPIRY)
+                .isPresent();
+    }
+
+    /** What {@link #keepConfig} stored in this boot. */
+    public Optional<String> config() throws IOException {
+        Path file = path.resolve(CONFIG);
+        return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+    }
+
+    /** Stores the text atomically, readable by its owner only. */
+    public void keepConfig(String text) throws IOException {
+        TmpfsFiles.in(path).write(CONFIG, text);
+    }
+}
