@@ -2,13 +2,23 @@ package io.quorumfence.coordinator.agents;
 
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import java.util.List;
 
 /**
  * Where one agent listens. The certificate must name the host id, whatever the address.
  *
  * @param address IP address or name to connect to
+ * @param aliases other names and addresses by which callers may name the host
  */
-public record AgentAddress(CellId cell, HostId host, String address, int port) {
+public record AgentAddress(CellId cell, HostId host, String address, int port, List<String> aliases) {
+    public AgentAddress {
+        aliases = List.copyOf(aliases);
+    }
+
+    public AgentAddress(CellId cell, HostId host, String address, int port) {
+        this(cell, host, address, port, List.of());
+    }
+
     /** What callers are told, for example {@code https://10.77.1.1:7443}. */
     public String url() {
         String shown = address.contains(":") ? "[" + address + "]" : address;

@@ -43,6 +43,7 @@ final class DecisionReply {
     }
 
     private Reply reply(StartRequest request, int whenAllowed) {
+        gate.delivered(request);
         Verdict verdict = verdictNow(request);
         if (verdict instanceof Allow allow) {
             return Reply.json(whenAllowed, allowed(request, allow));
@@ -148,9 +149,12 @@ final class DecisionReply {
     }
 
     private JsonObject pending(StartRequest request, Pending pending) {
+        long extraNs = Records.view(gate, request.cell())
+                .map(view -> view.extraWaitNs(pending.awaited()))
+                .orElse(0L);
         JsonObject json = common(request, pending)
                 .put("awaiting", pending.text())
-                .put("deadlineInMs", Math.max(0, (pending.deadlineNs() - gate.nowNs()) / NS_PER_MS));
+                .put("deadlineInMs", Math.max(0, (pending.deadlineNs() + extraNs - gate.nowNs()) / NS_PER_MS));
         int place = StartQueue.placeOf(gate.state(), request);
         return place == 0 ? json : json.put("place", place);
     }

@@ -11,15 +11,21 @@ import org.jspecify.annotations.Nullable;
  * @param lastAnswer the newest poll that was answered readably
  */
 public record AgentTrack(
-        @Nullable AgentReport latest, @Nullable Answered lastAnswer) {
+        @Nullable AgentReport latest, @Nullable Answered lastAnswer, StorageRound storage) {
     public static final AgentTrack UNTRIED = new AgentTrack(null, null);
+
+    public AgentTrack(@Nullable AgentReport latest, @Nullable Answered lastAnswer) {
+        this(latest, lastAnswer, StorageRound.UNMEASURED);
+    }
 
     AgentTrack with(AgentReport report) {
         // Polls of one agent never overlap; a late one that slipped through must not bring an older view back.
         if (latest != null && report.startedNs() < latest.startedNs()) {
             return this;
         }
-        return new AgentTrack(report, report instanceof Answered answer ? answer : lastAnswer);
+        return report instanceof Answered answer
+                ? new AgentTrack(report, answer, storage.with(answer))
+                : new AgentTrack(report, lastAnswer, storage);
     }
 
     /** The newest poll, if it was answered. */
@@ -34,5 +40,9 @@ public record AgentTrack(
 
     boolean isPolledSince(long sinceNs) {
         return latest != null && latest.startedNs() >= sinceNs;
+    }
+
+    boolean isSilentSince(long sinceNs) {
+        return latest instanceof AgentReport.Silent && answeredSince(sinceNs).isEmpty();
     }
 }

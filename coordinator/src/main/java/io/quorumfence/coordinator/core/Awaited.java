@@ -35,4 +35,13 @@ public enum Awaited {
     boolean isWatched() {
         return this == SUSPICION || this == PROOF || this == JOIN || this == TURN;
     }
+
+    /** The storage work that the wait has to cover, counted in changes of the cell record. */
+    int recordChanges() {
+        return switch (this) {
+            case AGENTS, TURN -> 0;
+            case SUSPICION -> 1;
+            case PROOF, JOIN, PERMIT -> 3;
+        };
+    }
 }

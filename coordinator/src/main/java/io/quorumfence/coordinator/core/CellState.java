@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * One cell as the coordinator knows it.
@@ -117,7 +118,14 @@ public record CellState(
                         .anyMatch(record -> record.members().contains(host));
     }
 
-    boolean isPolledSince(long sinceNs) {
-        return agents.values().stream().allMatch(track -> track.isPolledSince(sinceNs));
+    /**
+     * Whether a request has the statuses it needs. An agent that was already silent is not waited for, because each of
+     * its polls takes the whole timeout. The exception is a host whose silence alone would refuse the request.
+     */
+    boolean isGathered(long askedNs, Predicate<HostId> needed, GatePolicy policy) {
+        return agents.entrySet().stream()
+                .allMatch(agent -> agent.getValue().isPolledSince(askedNs)
+                        || (!needed.test(agent.getKey())
+                                && agent.getValue().isSilentSince(askedNs - policy.recentNs())));
     }
 }

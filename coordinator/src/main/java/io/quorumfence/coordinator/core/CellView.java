@@ -92,6 +92,19 @@ public final class CellView {
                 .contains(vm);
     }
 
+    /** The storage round of the slowest host that answers. */
+    public StorageRound storageRound() {
+        return recent.keySet().stream()
+                .map(host -> track(host).storage())
+                .max(Comparator.comparingLong(StorageRound::ms))
+                .orElse(StorageRound.UNMEASURED);
+    }
+
+    /** How far the present storage latency extends the deadline of a pending request. */
+    public long extraWaitNs(Awaited awaited) {
+        return awaited.recordChanges() * storageRound().recordChangeMs() * NS_PER_MS;
+    }
+
     /** Whether any agent has answered lately. */
     public boolean hasAgents() {
         return !recent.isEmpty();

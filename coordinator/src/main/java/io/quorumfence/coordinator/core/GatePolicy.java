@@ -43,6 +43,9 @@ public record GatePolicy(
         Throttle throttle,
         Set<CellId> siblingsRequired) {
 
+    /** How long a refusal is kept for a caller that last read PENDING; an older one is judged again. */
+    public static final long UNREAD_REFUSAL_NS = SECONDS.toNanos(10);
+
     public GatePolicy {
         siblingsRequired = Set.copyOf(siblingsRequired);
     }

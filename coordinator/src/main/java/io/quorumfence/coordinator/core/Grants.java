@@ -32,8 +32,10 @@ final class Grants {
     static void start(Turn turn, StartRequest request, AskPermit ask) {
         Notes notes = request.notes().granting(turn.nowNs());
         StartRequest noted = request.noting(notes);
-        if (isOver(turn, notes)) {
-            turn.close(noted, tooLate(notes, ask.evidence()));
+        if (isOver(turn, noted)) {
+            List<Evidence> evidence = new ArrayList<>(ask.evidence());
+            evidence.addAll(StorageEvidence.of(turn.view(Objects.requireNonNull(request.cell()))));
+            turn.close(noted, tooLate(notes, evidence));
         } else {
             // A word that is fresh is what it may rest on; beats and claims were looked at just now.
             long knownNs = notes.hasFreshWord(turn.policy(), turn.nowNs()) ? notes.wordNs() : turn.nowNs();
@@ -41,8 +43,8 @@ final class Grants {
         }
     }
 
-    private static boolean isOver(Turn turn, Notes notes) {
-        return turn.nowNs() - notes.grantSinceNs() >= turn.policy().grantNs();
+    private static boolean isOver(Turn turn, StartRequest request) {
+        return turn.nowNs() - request.notes().grantSinceNs() >= turn.grantNs(request);
     }
 
     private static Refuse tooLate(Notes notes, List<Evidence> evidence) {
@@ -59,7 +61,7 @@ final class Grants {
     private static void next(Turn turn, StartRequest request, Granting granting) {
         boolean isOld = granting.basis() instanceof Basis.HostWord
                 && turn.nowNs() - granting.knownNs() > turn.policy().absenceNs();
-        if (granting.left().isEmpty() || isOld || isOver(turn, request.notes())) {
+        if (granting.left().isEmpty() || isOld || isOver(turn, request)) {
             turn.waitAndRetry(request, Awaited.PERMIT, "the permit is not written yet");
             return;
         }

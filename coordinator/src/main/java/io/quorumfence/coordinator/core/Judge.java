@@ -48,7 +48,7 @@ final class Judge {
                         askedCapNs,
                         request.notes().queuedNs() + policy.throttle().waitMaxNs())
                 : askedCapNs;
-        if (view.nowNs() >= Math.min(wait.deadlineNs(), capNs)) {
+        if (view.nowNs() >= Math.min(wait.deadlineNs(), capNs) + view.extraWaitNs(wait.awaited())) {
             return new No(
                     wait.awaited().whenOver(),
                     wait.text() + "; the time for it is over and nothing was proven",
@@ -67,7 +67,7 @@ final class Judge {
     private Finding judgeByRecord(StartRequest request, CellView view) {
         Optional<RecordView> known = view.record();
         if (known.isEmpty()) {
-            return new No(Reason.NO_RECORD, "agents answer, but none of them has read the cell record", silences(view));
+            return StorageEvidence.noRecord(view);
         }
         RecordView record = known.get();
         StartQuestion question = request.question();
@@ -160,7 +160,7 @@ final class Judge {
         return Optional.of(new No(reason, text, evidence));
     }
 
-    private static List<Evidence> silences(CellView view) {
+    static List<Evidence> silences(CellView view) {
         return view.hosts().stream()
                 .filter(host -> view.answering(host).isEmpty())
                 .map(host -> Evidence.of(Evidence.COORDINATOR, host, "agent does not answer: " + view.silence(host)))

@@ -29,7 +29,14 @@ final class Signs {
             if (sight.view().phase() == AgentPhase.LATCHED) {
                 continue;
             }
-            sign(sight, sight.view().storageAgeMs(), sinceNs, "storage", "saw its beat change", host, view)
+            sign(
+                            sight,
+                            sight.view().storageAgeMs(),
+                            sinceNs + readLagNs(sight, view),
+                            "storage",
+                            "saw its beat change",
+                            host,
+                            view)
                     .ifPresent(found::add);
             List<HostView.PlaneAge> planes = sight.view().planes();
             if (planes.isEmpty()) {
@@ -47,6 +54,15 @@ final class Signs {
                     .ifPresent(found::add));
         }
         return found;
+    }
+
+    /** A dead host's last write lands late on slow storage, and the observer's read of it waits behind other rounds. */
+    private static long readLagNs(Sight sight, CellView view) {
+        return 4
+                * Math.max(
+                        view.storageRound().ms(),
+                        StorageRound.slowestMs(sight.answer().status()))
+                * NS_PER_MS;
     }
 
     private static Optional<Evidence> sign(

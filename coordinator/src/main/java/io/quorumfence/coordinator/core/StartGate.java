@@ -149,7 +149,7 @@ public final class StartGate {
 
     /** Has the next agent end it, for as long as the writing of a permit may take. */
     private static void endNext(Turn turn, StartRequest request, Ending ending) {
-        boolean isOver = turn.nowNs() - ending.sinceNs() >= turn.policy().grantNs();
+        boolean isOver = turn.nowNs() - ending.sinceNs() >= turn.grantNs(request);
         if (ending.left().isEmpty() || request.cell() == null || isOver) {
             turn.put(request.at(new Closed(ending.allow(), ending.tookNs())));
             turn.say(new TurnAway(ending.asker(), "not-ended", "no agent could end the permit; it still stands", true));

@@ -123,6 +123,13 @@ final class Turn {
         return views.computeIfAbsent(cell, id -> CellView.of(Objects.requireNonNull(cells.get(id)), policy(), nowNs));
     }
 
+    /** How long writing or ending the request's permit may take at the present storage latency. */
+    long grantNs(StartRequest request) {
+        CellId cell = request.cell();
+        return policy().grantNs()
+                + (cell != null && cells.containsKey(cell) ? view(cell).extraWaitNs(Awaited.PERMIT) : 0);
+    }
+
     long openRequests() {
         return active.values().stream().filter(request -> !request.isClosed()).count();
     }
@@ -146,7 +153,15 @@ final class Turn {
         return order;
     }
 
-    void close(StartRequest request, Verdict verdict) {
+    void close(StartRequest request, Verdict found) {
+        // A refusal that rests on the request or the configuration alone names the coordinator as its source (I8).
+        Verdict verdict = found instanceof Verdict.Refuse no && no.evidence().isEmpty()
+                ? new Verdict.Refuse(
+                        no.reason(),
+                        no.text(),
+                        List.of(Evidence.of(
+                                Evidence.COORDINATOR, request.question().lastHost(), no.text())))
+                : found;
         long tookNs = nowNs - request.askedNs();
         StartRequest closed = request.noting(request.notes().closed()).at(new Closed(verdict, tookNs));
         put(closed);
@@ -227,7 +242,8 @@ final class Turn {
     }
 
     private boolean isDue(StartRequest request, CellState cell) {
-        boolean gathered = request.stage() instanceof Gathering && cell.isPolledSince(request.askedNs());
+        boolean gathered = request.stage() instanceof Gathering
+                && cell.isGathered(request.askedNs(), request.question().destination()::equals, policy());
         return gathered || nowNs >= dueNs(request);
     }
 

@@ -61,6 +61,7 @@ public final class GateLoop {
     private final List<GateListener> listeners = new ArrayList<>();
     private final ArrayDeque<GateObservation> inbox = new ArrayDeque<>();
     private final Askers askers;
+    private final UnreadRefusals unread;
     private volatile GateState state;
     private boolean isStepping;
     private volatile boolean isStopped;
@@ -73,6 +74,7 @@ public final class GateLoop {
         state = initial;
         askers = new Askers(vertx, this::request);
         listeners.add(askers);
+        unread = new UnreadRefusals(initial.policy().requestsMax());
     }
 
     /** Starts to poll the agents. Call once. */
@@ -133,7 +135,12 @@ public final class GateLoop {
      * questions to the agents are answered. Fails with {@link TurnedAway} only.
      */
     public Future<StartRequest> ask(String id, StartQuestion question, long waitMs) {
-        return asking(waitMs, asker -> new GateObservation.StartAsked(asker, id, question));
+        return askAll(List.of(id), List.of(question), waitMs).get(0);
+    }
+
+    /** Notes what a caller of the API has read, so that a refusal it has not read answers its next call. */
+    public void delivered(StartRequest request) {
+        unread.delivered(request);
     }
 
     /** Asks for many at once; every future is answered as that of {@link #ask}. */
@@ -146,6 +153,11 @@ public final class GateLoop {
         List<Future<StartRequest>> answers = new ArrayList<>();
         List<GateObservation.StartAsked> asked = new ArrayList<>();
         for (int i = 0; i < ids.size(); i++) {
+            Optional<StartRequest> known = request(ids.get(i));
+            if (known.isPresent() && unread.isOwed(known.get(), questions.get(i), nowNs())) {
+                answers.add(Future.succeededFuture(known.get()));
+                continue;
+            }
             Askers.Asker asker = askers.open(waitMs);
             answers.add(asker.future());
             asked.add(new GateObservation.StartAsked(asker.number(), ids.get(i), questions.get(i)));

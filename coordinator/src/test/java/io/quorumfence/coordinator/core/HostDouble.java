@@ -33,6 +33,7 @@ final class HostDouble {
     final List<VmId> vms = new ArrayList<>();
     final Set<VmId> bestEffort = new HashSet<>();
     boolean vmsComplete = true;
+    List<AgentStatus.StorageLane> storages = List.of(new AgentStatus.StorageLane("s1", "ok", 100L, 2L, ""));
 
     @Nullable
     RecordView record;
@@ -59,7 +60,7 @@ final class HostDouble {
                 new AgentStatus.Lease(leaseLive, 5_000, 100L, 100L),
                 FAST,
                 new AgentStatus.Keeper(true, true, 5_000L, latched),
-                List.of(new AgentStatus.StorageLane("s1", "ok", 100L, 2L, "")),
+                storages,
                 List.copyOf(views.values()),
                 new OwnVms(
                         vms.stream()
