@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.core.AgentReport.Unreadable;
 import io.quorumfence.coordinator.core.AgentTrack;
 import io.quorumfence.coordinator.core.CellHealth;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.FailoverOutlook;
 import io.quorumfence.coordinator.core.LostVms;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
@@ -35,6 +36,7 @@ final class HostsJson {
                 .put("cell", view.state().cell().value())
                 .put("verdict", health.level().name().toLowerCase(Locale.ROOT))
                 .put("problems", new JsonArray(health.problems()))
+                .put("failover", failover(view))
                 .put("recordVersion", view.record().map(RecordView::version).orElse(null));
         JsonArray hosts = new JsonArray();
         view.hosts().forEach(host -> hosts.add(summary(host, view)));
@@ -43,11 +45,22 @@ final class HostsJson {
                 .put("permits", list(view, RecordView::permits, VerdictJson::permit));
     }
 
+    private static JsonObject failover(CellView view) {
+        FailoverOutlook outlook = FailoverOutlook.of(view);
+        return new JsonObject()
+                .put("survives", outlook.survives())
+                .put("survivesAtOnce", outlook.survivesAtOnce())
+                .put("expectedMs", outlook.expectedMs())
+                .put("storageRoundMs", outlook.storageRoundMs())
+                .put("limit", outlook.limit());
+    }
+
     /** One host in full. */
     static JsonObject host(HostId host, CellView view) {
         LostVms lost = LostVms.of(host, view);
         return summary(host, view)
                 .put("cell", view.state().cell().value())
+                .put("failover", failover(view))
                 .put("life", life(host, view))
                 .put(
                         "lost",

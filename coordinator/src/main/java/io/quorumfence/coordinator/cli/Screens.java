@@ -22,12 +22,30 @@ final class Screens {
             lines.add(upper(cell, "verdict") + "  cell " + cell.getString("cell") + ", " + version);
             cell.getJsonArray("problems").forEach(problem -> lines.add("  ! " + problem));
             lines.addAll(indented(hostTable(cell)));
+            lines.addAll(indented(failover(cell.getJsonObject("failover"))));
             objects(cell, "claims").forEach(claim -> lines.add("  claim " + claim(claim)));
             objects(cell, "permits").stream()
                     .filter(permit -> !"ENDED".equals(permit.getString("stage")))
                     .forEach(permit -> lines.add("  permit " + permit(permit)));
         }
         return lines;
+    }
+
+    /** An older coordinator sends none. */
+    private static List<String> failover(@Nullable JsonObject outlook) {
+        if (outlook == null) {
+            return List.of();
+        }
+        int survives = outlook.getInteger("survives");
+        String count = "survives " + survives + " more host failure" + (survives == 1 ? "" : "s") + " ("
+                + outlook.getInteger("survivesAtOnce") + " at once): " + outlook.getString("limit");
+        Long expectedMs = outlook.getLong("expectedMs");
+        return expectedMs == null
+                ? List.of(count)
+                : List.of(
+                        count,
+                        "expected failover time " + span(expectedMs) + ", at " + span(outlook.getLong("storageRoundMs"))
+                                + " per storage round");
     }
 
     /** {@code qf hosts}. */
@@ -187,6 +205,11 @@ final class Screens {
             lines.add(row.getString("at") + "  " + row.getString("verdict") + " " + row.getString("reason") + "  VM "
                     + row.getString("vm") + "  " + row.getString("lastHost") + " -> " + row.getString("destination")
                     + "  " + span(row.getLong("tookMs")) + "  request " + row.getString("id"));
+            lines.add("    " + row.getString("detail"));
+        }
+        for (JsonObject row : objects(listed, "fenceRequests")) {
+            lines.add(row.getString("at") + "  " + row.getString("verdict") + " " + row.getString("reason") + "  host "
+                    + row.getString("host") + text(row, "vm", "  VM ") + "  fence request " + row.getString("id"));
             lines.add("    " + row.getString("detail"));
         }
         for (JsonObject said : objects(listed, "operators")) {

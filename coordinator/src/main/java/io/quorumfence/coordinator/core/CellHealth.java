@@ -35,6 +35,7 @@ public record CellHealth(Level level, List<String> problems) {
     public static CellHealth of(CellView view) {
         List<String> critical = critical(view);
         List<String> problems = new ArrayList<>(critical);
+        problems.addAll(FailoverOutlook.of(view).warnings());
         view.hosts().stream()
                 .filter(host -> belongs(host, view))
                 .forEach(host -> problems.addAll(troubles(host, view)));

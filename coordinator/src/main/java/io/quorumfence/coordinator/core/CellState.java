@@ -48,7 +48,11 @@ public record CellState(
      *
      * @param declared the class that its definition asks for, empty when it asks for none
      */
-    public record Sighting(HostId host, UUID bootId, String state, String declared) {
+    public record Sighting(HostId host, UUID bootId, String state, String declared, String name) {
+        public Sighting(HostId host, UUID bootId, String state, String declared) {
+            this(host, bootId, state, declared, "");
+        }
+
         /** Whether it starts after the others when starts have to wait. */
         public boolean isBestEffort() {
             return declared.equals(DeclaredClass.BEST_EFFORT.word());
@@ -92,7 +96,7 @@ public record CellState(
     }
 
     private static Sighting sighting(AgentStatus status, OwnVms.OwnVm own) {
-        return new Sighting(status.host(), status.bootId(), own.state(), own.declared());
+        return new Sighting(status.host(), status.bootId(), own.state(), own.declared(), own.name());
     }
 
     CellState busy(boolean nowBusy) {

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core;
 import io.quorumfence.coordinator.core.AgentReport.Answered;
 import io.quorumfence.coordinator.core.AgentReport.Unreadable;
 import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.HostTerms;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.coordinator.core.status.RecordView;
@@ -98,6 +99,18 @@ public final class CellView {
                 .map(host -> track(host).storage())
                 .max(Comparator.comparingLong(StorageRound::ms))
                 .orElse(StorageRound.UNMEASURED);
+    }
+
+    /** Whether the agent's heartbeats currently reach a storage majority, where it also reads every other host's. */
+    boolean readsStorage(AgentStatus status) {
+        Long ageMs = status.lease().storageRenewalAgeMs();
+        HostTerms terms = status.terms();
+        return StorageRound.majorityMs(status).isPresent()
+                && ageMs != null
+                && terms != null
+                && ageMs
+                        <= terms.suspectMs()
+                                + 6 * track(status.host()).storage().ms();
     }
 
     /** How far the present storage latency extends the deadline of a pending request. */

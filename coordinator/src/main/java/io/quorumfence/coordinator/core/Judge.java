@@ -40,7 +40,7 @@ final class Judge {
     }
 
     /** No endless PENDING: past its own deadline, or past the longest that any request may wait, it is refused. */
-    private Finding bounded(StartRequest request, CellView view, NotYet wait) {
+    Finding bounded(StartRequest request, CellView view, NotYet wait) {
         long askedCapNs = request.askedNs() + policy.pendingMaxNs();
         // Who waits for its turn may do so for long, and for its host as well when that is away for a moment.
         long capNs = request.isQueued()
@@ -60,8 +60,22 @@ final class Judge {
     private Optional<Finding> refusedByRequest(StartRequest request, CellView view) {
         return strangers(request.question(), view)
                 .or(() -> siblingsMissing(request, view))
+                .or(() -> unanswerable(request, view));
+    }
+
+    Optional<Finding> unanswerable(StartRequest request, CellView view) {
+        return strangers(request.question(), view)
                 .or(() -> nobodyAnswers(request, view))
                 .or(() -> somebodyIsUnreadable(view));
+    }
+
+    /** Objects when the VM may run whatever is proven of its last host. */
+    static Optional<Finding> heldElsewhere(StartRequest request, CellView view, RecordView record) {
+        StartQuestion question = request.question();
+        return notProtected(question, record)
+                .or(() -> Elsewhere.seen(question, view, record))
+                .or(() -> foreignPermit(request, record))
+                .or(() -> Elsewhere.possible(question, view, record));
     }
 
     private Finding judgeByRecord(StartRequest request, CellView view) {
@@ -72,10 +86,7 @@ final class Judge {
         RecordView record = known.get();
         StartQuestion question = request.question();
         return ownPermit(request, record)
-                .or(() -> notProtected(question, record))
-                .or(() -> Elsewhere.seen(question, view, record))
-                .or(() -> foreignPermit(request, record))
-                .or(() -> Elsewhere.possible(question, view, record))
+                .or(() -> heldElsewhere(request, view, record))
                 .or(() -> notHeardYet(request, view, List.of(question.destination())))
                 .or(() -> Destination.unfit(request, view, record))
                 .orElseGet(() -> new LastHost(policy).judge(request, view, record));

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core;
 import io.quorumfence.coordinator.core.CellView.Sight;
 import io.quorumfence.coordinator.core.Finding.No;
 import io.quorumfence.coordinator.core.Finding.NotYet;
+import io.quorumfence.coordinator.core.status.HostTerms;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
@@ -106,8 +107,23 @@ final class SilentHost {
         return new NotYet(
                 Awaited.PROOF,
                 "host " + host + " is silent; " + doing + "; " + terms + "; only ssh may prove it",
-                request.notes().deadlineOf(Awaited.PROOF).orElse(view.nowNs() + policy.sshNs()),
+                request.notes()
+                        .deadlineOf(Awaited.PROOF)
+                        .orElse(view.nowNs() + leaseLeftNs(view, sights) + policy.sshNs()),
                 evidence);
+    }
+
+    /** By default the agents start SSH fencing only after the host's lease has run out. */
+    private static long leaseLeftNs(CellView view, List<Sight> sights) {
+        long leftNs = 0;
+        for (Sight sight : sights) {
+            HostTerms terms = sight.view().terms();
+            if (terms != null) {
+                leftNs = Math.max(
+                        leftNs, sight.lastSeenNs().orElse(view.nowNs()) + terms.selfMs() * NS_PER_MS - view.nowNs());
+            }
+        }
+        return leftNs;
     }
 
     /** Once the rung is open, or while nobody says when it opens, the deadline stays where it was: it must come. */

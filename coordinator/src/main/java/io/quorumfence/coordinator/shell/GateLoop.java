@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,7 @@ public final class GateLoop {
     private final List<GateListener> listeners = new ArrayList<>();
     private final ArrayDeque<GateObservation> inbox = new ArrayDeque<>();
     private final Askers askers;
+    private Set<CellId> fenceCells = Set.of();
     private final UnreadRefusals unread;
     private volatile GateState state;
     private boolean isStepping;
@@ -241,7 +243,7 @@ public final class GateLoop {
         return asker.future();
     }
 
-    private static TurnedAway gateStopped() {
+    static TurnedAway gateStopped() {
         return new TurnedAway("gate-stopped", "the gate has stopped after a fault; its log has the details", true);
     }
 
@@ -279,7 +281,7 @@ public final class GateLoop {
 
     private void carryOut(GateCommand command) {
         if (command instanceof SetPace pace) {
-            pollers.getOrDefault(pace.cell(), List.of()).forEach(poller -> poller.pace(pace.isBusy()));
+            setPace(pace.cell());
         } else if (command instanceof WakeAt wake) {
             wakeAt(wake.atNs());
         } else if (command instanceof Attach attach) {
@@ -295,6 +297,22 @@ public final class GateLoop {
         } else if (command instanceof NameSiblings naming) {
             nameSiblings(naming);
         }
+    }
+
+    /** These cells have open fence requests, and are polled at the busy pace too. */
+    void pollForFenceRequests(Set<CellId> cells) {
+        fenceCells = cells;
+        pollers.keySet().forEach(this::setPace);
+    }
+
+    AgentCalls calls() {
+        return calls;
+    }
+
+    private void setPace(CellId cell) {
+        boolean busy =
+                fenceCells.contains(cell) || state.cell(cell).orElseThrow().isBusy();
+        pollers.getOrDefault(cell, List.of()).forEach(poller -> poller.pace(busy));
     }
 
     private void wakeAt(long atNs) {

@@ -202,4 +202,8 @@ final class GateBench {
     PermitView permit(long id, String rung, PermitStage stage) {
         return new PermitView(id, ID, VM, h1.id, h2.id, h2.counter, stage, rung);
     }
+
+    CellView view() {
+        return CellView.of(state.cell(CELL).orElseThrow(), state.policy(), nowNs);
+    }
 }

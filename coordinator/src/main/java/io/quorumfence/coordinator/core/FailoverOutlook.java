@@ -1,0 +1,77 @@
+package io.quorumfence.coordinator.core;
+
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.model.HostId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the next host failures would cost, by the agents' latest reports. An estimate for operators: no verdict rests
+ * on it. It counts proofs only, not whether the surviving hosts have room for the VMs.
+ *
+ * @param survives how many more hosts may fail one after the other, in the worst order, with their VMs still getting
+ *     permits without an operator
+ * @param survivesAtOnce the same for hosts that fail at the same moment
+ * @param expectedMs from a power loss to ALLOW by the time proof; null while no agent answers
+ * @param limit why {@code survives} is not higher
+ * @param warnings one line for each silent host that blocks the next failover until an operator acts
+ */
+public record FailoverOutlook(
+        int survives,
+        int survivesAtOnce,
+        @Nullable Long expectedMs,
+        long storageRoundMs,
+        String limit,
+        List<String> warnings) {
+    /** Writing the proof and the permit, which cannot overlap the wait for the dead host's lease. */
+    private static final int ROUNDS_AFTER_TAKEOVER = 10;
+
+    public FailoverOutlook {
+        warnings = List.copyOf(warnings);
+    }
+
+    public static FailoverOutlook of(CellView view) {
+        long roundMs = view.storageRound().ms();
+        Long expectedMs = view.hosts().stream()
+                .flatMap(host -> takeoverMs(host, view).stream())
+                .max(Long::compare)
+                .map(ms -> ms + ROUNDS_AFTER_TAKEOVER * roundMs)
+                .orElse(null);
+        boolean writable = view.hosts().stream()
+                .flatMap(host -> view.recent(host).stream())
+                .anyMatch(status -> view.readsStorage(status));
+        if (view.record().isEmpty() || !writable) {
+            return new FailoverOutlook(
+                    0, 0, expectedMs, roundMs, "no host reaches a majority of the storages", List.of());
+        }
+        Voters voters = Voters.of(view, view.record().get());
+        List<String> warnings = voters.blockers().stream()
+                .map(host -> warning(host, view.record().get()))
+                .toList();
+        return new FailoverOutlook(
+                voters.survivesInTurn(), voters.survivesAtOnce(), expectedMs, roundMs, voters.limit(), warnings);
+    }
+
+    /** Observers report it for an armed host. For an unarmed one the margin is not published; half a lease is usual. */
+    private static Optional<Long> takeoverMs(HostId host, CellView view) {
+        return view.recent(host)
+                .map(AgentStatus::terms)
+                .map(terms -> view.sightsOf(host).stream()
+                        .map(sight -> sight.view().timeRung().opensInMs())
+                        .filter(Objects::nonNull)
+                        .max(Long::compare)
+                        .orElse(terms.selfMs() + terms.actMs() + 2 * terms.watchdogMs() + terms.selfMs() / 2));
+    }
+
+    /** SSH fencing proves a host's VMs stopped, but not that its agent will never vote again. */
+    private static String warning(HostId host, RecordView record) {
+        String command = record.provenOnNewestLife(host).isPresent()
+                ? "qf cell remove-host " + host + " --off"
+                : "qf host confirm-dead " + host;
+        return "host " + host + " is silent and still counted, which blocks the next failover; boot it, or check that"
+                + " it is off and run: " + command + " --why TEXT";
+    }
+}

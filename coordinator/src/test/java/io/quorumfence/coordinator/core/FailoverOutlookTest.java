@@ -1,0 +1,77 @@
+package io.quorumfence.coordinator.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.model.ClaimStage;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the status promises about the next host failures. */
+class FailoverOutlookTest {
+    private final GateBench bench = new GateBench();
+
+    @Test
+    void threeProvableHostsSurviveTwoFailuresInTurnAndOneAtOnce() {
+        assertThat(outlook())
+                .extracting(FailoverOutlook::survives, FailoverOutlook::survivesAtOnce)
+                .containsExactly(2, 1);
+    }
+
+    @Test
+    void anIdleHostThatTimeCannotProveCostsOneFailure() {
+        unprovable(bench.h3);
+        assertThat(outlook().survives()).isEqualTo(1);
+    }
+
+    @Test
+    void aHostWithVmsThatTimeCannotProveLeavesNone() {
+        unprovable(bench.h1);
+        assertThat(outlook().survives()).isZero();
+        assertThat(outlook().limit()).contains("host h1");
+    }
+
+    @Test
+    void namesTheCommandForASilentHostThatBlocksTheNextFailover() {
+        bench.silent.add(bench.h3.id);
+        unprovable(bench.h3).forEach(HostDouble.View::suspected);
+        assertThat(outlook().survives()).isZero();
+        assertThat(CellHealth.of(view()).problems().get(0)).contains("qf host confirm-dead h3");
+    }
+
+    @Test
+    void aProofUnderWayNeedsNoOperatorAndRestoresTheMargin() {
+        bench.suspectedByAll(5_000);
+        assertThat(outlook().warnings()).isEmpty();
+        bench.record.claim(1, bench.h1, 1, "h2", ClaimStage.PROVEN);
+        assertThat(outlook().survives()).isEqualTo(1);
+    }
+
+    @Test
+    void slowStorageRaisesTheExpectedTimeAndFailedStorageLeavesNoFailover() {
+        assertThat(outlook().expectedMs()).isBetween(14_000L, 15_000L);
+        storage(new AgentStatus.StorageLane("s1", "ok", 10L, 1_000L, ""));
+        assertThat(outlook().expectedMs()).isGreaterThan(19_000L);
+        storage(new AgentStatus.StorageLane("s1", "failed", 10L, 1L, "EIO"));
+        assertThat(outlook().survives()).isZero();
+    }
+
+    private void storage(AgentStatus.StorageLane lane) {
+        bench.hosts.values().forEach(host -> host.storages = List.of(lane));
+    }
+
+    private List<HostDouble.View> unprovable(HostDouble host) {
+        return bench.hosts.values().stream()
+                .filter(other -> other != host)
+                .map(other -> other.sees(host).time(false, "unarmed:", null))
+                .toList();
+    }
+
+    private FailoverOutlook outlook() {
+        return FailoverOutlook.of(view());
+    }
+
+    private CellView view() {
+        return bench.statuses().view();
+    }
+}
