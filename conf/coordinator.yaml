@@ -12,6 +12,7 @@ cells:
   - cell: lab1          # the cell id of the agents' agent.yaml
     agents:
       # The certificate behind the address must name the host id; the address itself may be anything that is reachable.
+      # Callers may name a host by id, by this address, or by one of the optional aliases: [kvm1.example, 10.0.0.1].
       - {host: h1, url: "https://10.77.1.1:7443"}
       - {host: h2, url: "https://10.77.1.2:7443"}
       - {host: h3, url: "https://10.77.1.3:7443"}
@@ -71,4 +72,4 @@ polling:
 timeouts:
   status: 1s
   absence: 2s           # asking a host whether it has a VM; it lists its VMs for that
-  permit: 3s            # writing a permit into the cell record; a hung storage makes it slower
+  permit: 3s            # writing a permit into the cell record; slow storage extends it automatically

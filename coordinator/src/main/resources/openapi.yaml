@@ -29,7 +29,8 @@ paths:
       description: |
         The request id is the idempotency key. ALLOW and an explicit cancel are sticky: the same id gets the same answer,
         from every coordinator. After REFUSE or PENDING the same id is evaluated again under the same resource. The same
-        id for another VM, last host, destination or cell is refused with request-id-conflict.
+        id for another VM, last host, destination or cell is refused with request-id-conflict. A caller that last read
+        PENDING first gets a refusal that came since, if that is at most 10 s old.
       requestBody:
         required: true
         content:
@@ -119,6 +120,35 @@ paths:
           description: Events named verdict, their data as the other answers have it
           content: {text/event-stream: {schema: {type: string}}}
         "404": {$ref: "#/components/responses/Problem"}
+  /v1/fence-requests:
+    post:
+      operationId: askFence
+      x-role: gate
+      summary: Ask whether a host's VMs, or one of them, are proven stopped
+      description: |
+        Needs no destination, writes no permit and starts no fencing. The same request id continues a PENDING request
+        and repeats an ALLOW for as long as its proof covers the host. Otherwise the request is judged again.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/FenceRequest"}}}
+      responses:
+        "201": {$ref: "#/components/responses/FenceAllow"}
+        "202": {$ref: "#/components/responses/FencePending"}
+        "409": {$ref: "#/components/responses/FenceRefuse"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/fence-requests/{id}:
+    parameters:
+      - {$ref: "#/components/parameters/RequestId"}
+    get:
+      operationId: lookAtFenceRequest
+      summary: The answer to a fence request; an ALLOW is checked again
+      parameters:
+        - {name: wait, in: query, schema: {$ref: "#/components/schemas/Wait"}}
+      responses:
+        "200": {$ref: "#/components/responses/FenceAllow"}
+        "202": {$ref: "#/components/responses/FencePending"}
+        "409": {$ref: "#/components/responses/FenceRefuse"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/hosts:
     get:
       operationId: listHosts
@@ -133,7 +163,7 @@ paths:
       - name: host
         in: path
         required: true
-        schema: {$ref: "#/components/schemas/HostId"}
+        schema: {$ref: "#/components/schemas/HostName"}
     get:
       operationId: showHost
       x-role: read
@@ -154,7 +184,7 @@ paths:
       - name: host
         in: path
         required: true
-        schema: {$ref: "#/components/schemas/HostId"}
+        schema: {$ref: "#/components/schemas/HostName"}
     post:
       operationId: releaseHost
       x-role: operate
@@ -180,7 +210,7 @@ paths:
       - name: host
         in: path
         required: true
-        schema: {$ref: "#/components/schemas/HostId"}
+        schema: {$ref: "#/components/schemas/HostName"}
     post:
       operationId: evacuateHost
       x-role: gate
@@ -210,7 +240,7 @@ paths:
       - name: host
         in: path
         required: true
-        schema: {$ref: "#/components/schemas/HostId"}
+        schema: {$ref: "#/components/schemas/HostName"}
     post:
       operationId: confirmDead
       x-role: operate
@@ -240,7 +270,7 @@ paths:
       - name: host
         in: path
         required: true
-        schema: {$ref: "#/components/schemas/HostId"}
+        schema: {$ref: "#/components/schemas/HostName"}
     post:
       operationId: changeMember
       x-role: operate
@@ -277,7 +307,7 @@ paths:
       - name: vm
         in: path
         required: true
-        schema: {type: string, format: uuid}
+        schema: {$ref: "#/components/schemas/VmName"}
     post:
       operationId: changeClass
       x-role: operate
@@ -498,7 +528,55 @@ components:
     Problem:
       description: A problem as RFC 9457 has it
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    FenceAllow:
+      description: ALLOW
+      content: {application/json: {schema: {$ref: "#/components/schemas/FenceAnswer"}}}
+    FencePending:
+      description: PENDING
+      content: {application/json: {schema: {$ref: "#/components/schemas/FenceAnswer"}}}
+    FenceRefuse:
+      description: REFUSE, with the fields of FenceAnswer too; or request-id-conflict
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Refuse"}}}
   schemas:
+    HostName: {type: string, description: "A host's id, configured address or alias"}
+    VmName: {type: string, description: "A VM's UUID, with or without dashes, or its unique libvirt name"}
+    FenceRequest:
+      type: object
+      additionalProperties: false
+      required: [host]
+      properties:
+        host: {$ref: "#/components/schemas/HostName"}
+        vm: {$ref: "#/components/schemas/VmName"}
+        cell: {$ref: "#/components/schemas/CellId"}
+        requestId: {$ref: "#/components/schemas/RequestId"}
+        wait: {$ref: "#/components/schemas/Wait"}
+    FenceAnswer:
+      type: object
+      required: [id, round, host, verdict, reason, detail, evidence]
+      properties:
+        id: {$ref: "#/components/schemas/RequestId"}
+        round: {type: integer}
+        cell: {type: [string, "null"]}
+        host: {$ref: "#/components/schemas/HostId"}
+        vm: {type: [string, "null"], format: uuid}
+        verdict: {enum: [ALLOW, REFUSE, PENDING]}
+        reason: {type: string, description: the codes of a start request}
+        level: {enum: [HOST_GONE, VMS_GONE, VM_ABSENT], description: what an ALLOW proves}
+        hooksEnforce: {type: boolean, description: every host that is not proven gone answers and enforces the hook}
+        detail: {type: string}
+        evidence: {type: array, items: {$ref: "#/components/schemas/Evidence"}}
+        decidedInMs: {type: integer}
+        awaiting: {type: string}
+        deadlineInMs: {type: integer}
+    Failover:
+      type: object
+      required: [survives, survivesAtOnce, expectedMs, storageRoundMs, limit]
+      properties:
+        survives: {type: integer, description: "further host failures, one after the other, that need no operator"}
+        survivesAtOnce: {type: integer}
+        expectedMs: {type: [integer, "null"], description: estimate from a power loss to ALLOW}
+        storageRoundMs: {type: integer, description: recent peak of one round on a storage majority}
+        limit: {type: string, description: why survives is not higher}
     VmId:
       type: string
       format: uuid
@@ -692,13 +770,13 @@ components:
         destinations:
           type: array
           maxItems: 64
-          items: {$ref: "#/components/schemas/HostId"}
+          items: {$ref: "#/components/schemas/HostName"}
           description: The VMs are spread over these by their ids, so that asking again places them alike
-        places: {type: object, additionalProperties: {$ref: "#/components/schemas/HostId"}, description: by VM}
-        vms: {type: array, maxItems: 500, items: {$ref: "#/components/schemas/VmId"}, description: only these}
+        places: {type: object, additionalProperties: {$ref: "#/components/schemas/HostName"}, description: by VM}
+        vms: {type: array, maxItems: 500, items: {$ref: "#/components/schemas/VmName"}, description: only these}
         priority: {$ref: "#/components/schemas/Priority"}
         priorities: {type: object, additionalProperties: {$ref: "#/components/schemas/Priority"}, description: by VM}
-        siblings: {type: array, maxItems: 64, items: {$ref: "#/components/schemas/HostId"}}
+        siblings: {type: array, maxItems: 64, items: {$ref: "#/components/schemas/HostName"}}
         wait: {$ref: "#/components/schemas/Wait"}
     Answers:
       type: object
@@ -728,7 +806,7 @@ components:
       additionalProperties: false
       required: [host, counter, bootId, by, why]
       properties:
-        host: {$ref: "#/components/schemas/HostId", description: the host of the path once more}
+        host: {$ref: "#/components/schemas/HostName", description: the host of the path once more}
         counter: {type: integer, minimum: 1, description: the life that is meant, as the host's life shows it}
         bootId: {type: string, format: uuid}
         by: {type: string, minLength: 1, maxLength: 40, description: Who says so; stands in the record}
@@ -747,15 +825,15 @@ components:
       additionalProperties: false
       required: [vm, lastHost, destination]
       properties:
-        vm: {$ref: "#/components/schemas/VmId"}
+        vm: {$ref: "#/components/schemas/VmName"}
         lastHost:
-          $ref: "#/components/schemas/HostId"
+          $ref: "#/components/schemas/HostName"
           description: Where the VM ran last by the caller's record, read before anybody clears it
-        destination: {$ref: "#/components/schemas/HostId"}
+        destination: {$ref: "#/components/schemas/HostName"}
         siblings:
           type: array
           maxItems: 64
-          items: {$ref: "#/components/schemas/HostId"}
+          items: {$ref: "#/components/schemas/HostName"}
           description: Vetted hosts; asked for the permit after the destination and before others
         requestId:
           $ref: "#/components/schemas/RequestId"
@@ -880,6 +958,7 @@ components:
               cell: {$ref: "#/components/schemas/CellId"}
               verdict: {enum: [healthy, degraded, critical]}
               problems: {type: array, items: {type: string}}
+              failover: {$ref: "#/components/schemas/Failover"}
               recordVersion: {type: [integer, "null"]}
               hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}
               claims: {type: array, items: {type: object}}
@@ -915,6 +994,7 @@ components:
       type: object
       required: [decisions, operators]
       properties:
+        fenceRequests: {type: array, items: {$ref: "#/components/schemas/FenceAnswer"}}
         decisions: {type: array, items: {type: object}}
         operators:
           description: Words of operators that a host is dead, newest first, refused ones too

@@ -24,4 +24,11 @@ public record AgentAddress(CellId cell, HostId host, String address, int port, L
         String shown = address.contains(":") ? "[" + address + "]" : address;
         return "https://" + shown + ":" + port;
     }
+
+    /** Whether the text is the host's id, its address or one of its aliases, in any letter case. */
+    public boolean isNamed(String name) {
+        return name.equalsIgnoreCase(host.value())
+                || name.equalsIgnoreCase(address)
+                || aliases.stream().anyMatch(name::equalsIgnoreCase);
+    }
 }

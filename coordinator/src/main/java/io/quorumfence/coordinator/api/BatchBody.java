@@ -11,13 +11,9 @@ import java.util.UUID;
 record BatchBody(List<StartRequestBody> requests, long waitMs) {
     static final int REQUESTS_MAX = 500;
 
-    static BatchBody read(byte[] bytes) throws BadBody {
+    static BatchBody read(byte[] bytes, Names names) throws BadBody {
         JsonNode tree = StartRequestBody.tree(bytes);
-        for (String name : (Iterable<String>) tree::fieldNames) {
-            if (!Set.of("requests", "wait").contains(name)) {
-                throw new BadBody("field '" + StartRequestBody.shown(name) + "' is not known here");
-            }
-        }
+        StartRequestBody.only(tree, Set.of("requests", "wait"));
         JsonNode list = tree.get("requests");
         if (list == null || !list.isArray() || list.isEmpty() || list.size() > REQUESTS_MAX) {
             throw new BadBody("field 'requests' must be a list of 1 to " + REQUESTS_MAX + " start requests");
@@ -25,7 +21,7 @@ record BatchBody(List<StartRequestBody> requests, long waitMs) {
         List<StartRequestBody> requests = new ArrayList<>();
         Set<String> ids = new HashSet<>();
         for (JsonNode item : list) {
-            StartRequestBody one = one(item, requests.size());
+            StartRequestBody one = one(item, requests.size(), names);
             if (!ids.add(String.valueOf(one.requestId()))) {
                 throw new BadBody("requests[" + requests.size() + "]: request id " + one.requestId() + " comes twice");
             }
@@ -34,12 +30,12 @@ record BatchBody(List<StartRequestBody> requests, long waitMs) {
         return new BatchBody(List.copyOf(requests), StartRequestBody.waitMs(tree));
     }
 
-    private static StartRequestBody one(JsonNode item, int place) throws BadBody {
+    private static StartRequestBody one(JsonNode item, int place, Names names) throws BadBody {
         try {
             if (!item.isObject() || item.has("wait")) {
                 throw new BadBody("must be an object without a wait of its own");
             }
-            StartRequestBody read = StartRequestBody.read(item);
+            StartRequestBody read = StartRequestBody.read(item, names);
             String id = read.requestId() == null ? UUID.randomUUID().toString() : read.requestId();
             return new StartRequestBody(id, read.question(), 0);
         } catch (BadBody e) {

@@ -49,7 +49,7 @@ final class ConfirmDead {
     void tell(RoutingContext request, OneHost one, byte[] bytes) {
         OperatorSays word;
         try {
-            word = word(request, one.host(), new JsonObject(Buffer.buffer(bytes)));
+            word = word(one.names(), request, one.host(), new JsonObject(Buffer.buffer(bytes)));
         } catch (BadBody e) {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);
             return;
@@ -98,12 +98,12 @@ final class ConfirmDead {
         return "[confirm-dead suspect=" + word.host() + " by=\"" + word.by() + "\"]";
     }
 
-    private static OperatorSays word(RoutingContext request, HostId host, JsonObject body) throws BadBody {
+    private static OperatorSays word(Names names, RoutingContext request, HostId host, JsonObject body) throws BadBody {
         if (!KNOWN.containsAll(body.fieldNames())) {
             throw new BadBody("known fields are "
                     + String.join(", ", KNOWN.stream().sorted().toList()));
         }
-        if (!OneHost.text(body, "host").equals(host.value())) {
+        if (!names.host("host", OneHost.text(body, "host")).equals(host)) {
             throw new BadBody("field 'host' must repeat the host's name, " + host);
         }
         String by = Callers.by(request, body);

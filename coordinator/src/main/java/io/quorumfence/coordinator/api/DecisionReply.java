@@ -149,12 +149,9 @@ final class DecisionReply {
     }
 
     private JsonObject pending(StartRequest request, Pending pending) {
-        long extraNs = Records.view(gate, request.cell())
-                .map(view -> view.extraWaitNs(pending.awaited()))
-                .orElse(0L);
         JsonObject json = common(request, pending)
                 .put("awaiting", pending.text())
-                .put("deadlineInMs", Math.max(0, (pending.deadlineNs() + extraNs - gate.nowNs()) / NS_PER_MS));
+                .put("deadlineInMs", Records.deadlineInMs(gate, request.cell(), pending));
         int place = StartQueue.placeOf(gate.state(), request);
         return place == 0 ? json : json.put("place", place);
     }

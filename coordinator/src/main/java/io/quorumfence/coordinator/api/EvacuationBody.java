@@ -36,21 +36,17 @@ record EvacuationBody(
     private static final Set<String> KNOWN =
             Set.of("requestId", "destinations", "places", "vms", "priority", "priorities", "siblings", "wait");
 
-    static EvacuationBody read(byte[] bytes) throws BadBody {
+    static EvacuationBody read(byte[] bytes, Names names) throws BadBody {
         JsonNode tree = StartRequestBody.tree(bytes);
-        for (String name : (Iterable<String>) tree::fieldNames) {
-            if (!KNOWN.contains(name)) {
-                throw new BadBody("field '" + StartRequestBody.shown(name) + "' is not known here");
-            }
-        }
+        StartRequestBody.only(tree, KNOWN);
         EvacuationBody body = new EvacuationBody(
                 requestId(tree),
-                StartRequestBody.hosts(tree, "destinations"),
-                places(tree),
-                vms(tree),
+                StartRequestBody.hosts(tree, "destinations", names),
+                places(tree, names),
+                vms(tree, names),
                 StartRequestBody.priority(tree),
-                priorities(tree),
-                StartRequestBody.hosts(tree, "siblings"),
+                priorities(tree, names),
+                StartRequestBody.hosts(tree, "siblings", names),
                 StartRequestBody.waitMs(tree));
         if (body.destinations().isEmpty() && body.places().isEmpty()) {
             throw new BadBody("field 'destinations' must name at least one host, or 'places' one for each VM");
@@ -66,7 +62,7 @@ record EvacuationBody(
         return id;
     }
 
-    private static List<VmId> vms(JsonNode tree) throws BadBody {
+    private static List<VmId> vms(JsonNode tree, Names names) throws BadBody {
         JsonNode value = tree.get("vms");
         List<VmId> vms = new ArrayList<>();
         if (value == null || value.isNull()) {
@@ -76,27 +72,27 @@ record EvacuationBody(
             throw new BadBody("field 'vms' must be a list of 1 to " + BatchBody.REQUESTS_MAX + " UUIDs");
         }
         for (JsonNode item : value) {
-            vms.add(StartRequestBody.vm("vms", item.isTextual() ? item.textValue() : item.toString()));
+            vms.add(names.vm("vms", item.isTextual() ? item.textValue() : item.toString()));
         }
         return vms.stream().distinct().toList();
     }
 
-    private static Map<VmId, HostId> places(JsonNode tree) throws BadBody {
+    private static Map<VmId, HostId> places(JsonNode tree, Names names) throws BadBody {
         Map<VmId, HostId> places = new LinkedHashMap<>();
         JsonNode value = mapping(tree, "places");
         for (String vm : (Iterable<String>) value::fieldNames) {
-            places.put(StartRequestBody.vm("places", vm), StartRequestBody.need(value, vm, HostId::new, "a host id"));
+            places.put(names.vm("places", vm), names.host(vm, StartRequestBody.text(value, vm)));
         }
         return places;
     }
 
-    private static Map<VmId, Integer> priorities(JsonNode tree) throws BadBody {
+    private static Map<VmId, Integer> priorities(JsonNode tree, Names names) throws BadBody {
         Map<VmId, Integer> priorities = new LinkedHashMap<>();
         JsonNode value = mapping(tree, "priorities");
         for (String vm : (Iterable<String>) value::fieldNames) {
             ObjectNode one = JsonNodeFactory.instance.objectNode();
             one.set("priority", value.get(vm));
-            priorities.put(StartRequestBody.vm("priorities", vm), StartRequestBody.priority(one));
+            priorities.put(names.vm("priorities", vm), StartRequestBody.priority(one));
         }
         return priorities;
     }

@@ -22,7 +22,7 @@ final class Evacuations {
     void ask(RoutingContext request, OneHost one, byte[] bytes) {
         EvacuationBody body;
         try {
-            body = EvacuationBody.read(bytes);
+            body = EvacuationBody.read(bytes, one.names());
         } catch (BadBody e) {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);
             return;

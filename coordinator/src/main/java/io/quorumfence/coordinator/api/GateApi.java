@@ -72,6 +72,7 @@ public final class GateApi {
         router.delete("/v1/start-requests/:id").handler(this::cancel);
         router.get("/v1/start-requests/:id/events")
                 .handler(request -> EventFeed.serve(request, vertx, gate, decisions));
+        new FenceRequests(vertx, gate, history).route(router, BODY_MAX);
         router.get("/v1/hosts").handler(this::hosts);
         router.get("/v1/hosts/:host").handler(this::host);
         router.post("/v1/hosts/:host/release")
@@ -119,7 +120,7 @@ public final class GateApi {
     private void ask(RoutingContext request) {
         StartRequestBody body;
         try {
-            body = StartRequestBody.read(bytes(request));
+            body = StartRequestBody.read(StartRequestBody.tree(bytes(request)), Names.of(gate));
         } catch (BadBody e) {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);
             return;
@@ -128,7 +129,7 @@ public final class GateApi {
         answer(request, gate.ask(id, body.question(), body.waitMs()), decisions::toAsk);
     }
 
-    private static byte[] bytes(RoutingContext request) {
+    static byte[] bytes(RoutingContext request) {
         return request.body().buffer() == null
                 ? new byte[0]
                 : request.body().buffer().getBytes();
@@ -136,7 +137,7 @@ public final class GateApi {
 
     private void askMany(RoutingContext request) {
         try {
-            BatchBody body = BatchBody.read(bytes(request));
+            BatchBody body = BatchBody.read(bytes(request), Names.of(gate));
             batches.ask(
                     request,
                     body.requests().stream()
@@ -175,7 +176,7 @@ public final class GateApi {
         answer(request, gate.cancel(request.pathParam("id")), decisions::toCancel);
     }
 
-    private static void answer(RoutingContext request, Future<StartRequest> found, Function<StartRequest, Reply> form) {
+    static <T> void answer(RoutingContext request, Future<T> found, Function<T, Reply> form) {
         found.onSuccess(answer -> form.apply(answer).send(request)).onFailure(why -> {
             if (why instanceof TurnedAway away) {
                 turnedAway(away).send(request);
@@ -249,6 +250,8 @@ public final class GateApi {
                         .map(said -> new JsonObject()
                                 .put("decisions", new JsonArray(rows))
                                 .put("operators", new JsonArray(said))))
+                .compose(
+                        body -> history.fenceVerdicts(most).map(rows -> body.put("fenceRequests", new JsonArray(rows))))
                 .onSuccess(body -> Reply.json(200, body).send(request))
                 .onFailure(why -> Reply.problem(
                                 503,

@@ -28,7 +28,8 @@ final class Members {
     private Members() {}
 
     static void change(RoutingContext request, GateLoop gate) {
-        Optional<MemberWish> asked = WishBody.read(request, FIELDS, FORM, body -> wish(request, body));
+        Optional<MemberWish> asked =
+                WishBody.read(request, FIELDS, FORM, body -> wish(request, body, Names.of(request, gate)));
         Optional<CellView> only = asked.isEmpty() ? Optional.empty() : Records.only(request, gate);
         if (only.isEmpty()) {
             return;
@@ -91,7 +92,7 @@ final class Members {
                         || others.indexOf(host) + 1 == record.members().size());
     }
 
-    private static MemberWish wish(RoutingContext request, JsonObject body) throws BadBody {
+    private static MemberWish wish(RoutingContext request, JsonObject body, Names names) throws BadBody {
         String wish = OneHost.text(body, "wish");
         if (!wish.equals("add") && !wish.equals("remove")) {
             throw new BadBody("wish must be add or remove, not '" + wish + "'");
@@ -101,7 +102,7 @@ final class Members {
             throw new BadBody("off is said of a host that is removed");
         }
         return new MemberWish(
-                new HostId(request.pathParam("host")),
+                names.host("host", request.pathParam("host")),
                 wish.equals("add"),
                 off,
                 Callers.by(request, body),

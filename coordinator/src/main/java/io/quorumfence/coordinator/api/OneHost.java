@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The host that a path names, in its cell. */
-record OneHost(HostId host, CellView view) {
+record OneHost(HostId host, CellView view, Names names) {
     private static final int TEXT_MAX = 200;
 
     /** Empty when the request was answered already: no such host, or in several cells. */
     static Optional<OneHost> of(RoutingContext request, GateLoop gate) {
         HostId host;
         try {
-            host = new HostId(request.pathParam("host"));
-        } catch (IllegalArgumentException e) {
+            host = Names.of(request, gate).host("host", request.pathParam("host"));
+        } catch (BadBody e) {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);
             return Optional.empty();
         }
@@ -28,7 +28,8 @@ record OneHost(HostId host, CellView view) {
                 .filter(view -> view.hosts().contains(host))
                 .toList();
         if (views.size() == 1) {
-            return Optional.of(new OneHost(host, views.get(0)));
+            return Optional.of(new OneHost(
+                    host, views.get(0), Names.of(gate).in(views.get(0).state().cell())));
         }
         Reply refusal = views.isEmpty()
                 ? Reply.problem(404, "unknown-host", "No such host", "no cell here has host " + host, false)

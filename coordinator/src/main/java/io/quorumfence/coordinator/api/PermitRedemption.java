@@ -47,7 +47,11 @@ public final class PermitRedemption {
                     .send(request);
             return;
         }
-        WishBody.read(request, Set.of("vm"), FORM, body -> StartRequestBody.vm("vm", OneHost.text(body, "vm")))
+        WishBody.read(
+                        request,
+                        Set.of("vm"),
+                        FORM,
+                        body -> Names.of(request, gate).vm("vm", OneHost.text(body, "vm")))
                 .ifPresent(vm -> redeem(Records.named(request, gate), Long.parseLong(id), vm)
                         .onSuccess(reply -> reply.send(request))
                         .onFailure(request::fail));

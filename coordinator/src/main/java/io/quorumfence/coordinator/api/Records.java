@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.Verdict.Pending;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -10,6 +11,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Views of the gate's state for answers. Belongs to the gate's loop. */
@@ -55,5 +57,13 @@ final class Records {
 
     static Optional<RecordView> newest(GateLoop gate, @Nullable CellId cell) {
         return view(gate, cell).flatMap(CellView::record);
+    }
+
+    /** The time until a pending request is refused, at the present storage latency. */
+    static long deadlineInMs(GateLoop gate, @Nullable CellId cell, Pending pending) {
+        long extraNs = view(gate, cell)
+                .map(view -> view.extraWaitNs(pending.awaited()))
+                .orElse(0L);
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(pending.deadlineNs() + extraNs - gate.nowNs()));
     }
 }

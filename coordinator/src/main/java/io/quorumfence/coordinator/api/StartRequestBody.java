@@ -10,12 +10,10 @@ import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
-import io.quorumfence.model.VmId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,22 +35,16 @@ record StartRequestBody(@Nullable String requestId, StartQuestion question, long
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
-    static StartRequestBody read(byte[] bytes) throws BadBody {
-        return read(tree(bytes));
-    }
-
-    static StartRequestBody read(JsonNode tree) throws BadBody {
-        for (String name : (Iterable<String>) tree::fieldNames) {
-            if (!KNOWN.contains(name)) {
-                throw new BadBody("field '" + shown(name) + "' is not known here");
-            }
-        }
+    static StartRequestBody read(JsonNode tree, Names known) throws BadBody {
+        only(tree, KNOWN);
+        CellId cell = cell(tree);
+        Names names = known.in(cell);
         StartQuestion question = new StartQuestion(
-                vm(tree),
-                need(tree, "lastHost", HostId::new, "a host id"),
-                need(tree, "destination", HostId::new, "a host id"),
-                siblings(tree),
-                tree.hasNonNull("cell") ? need(tree, "cell", CellId::new, "a cell id") : null,
+                names.vm("vm", text(tree, "vm")),
+                names.host("lastHost", text(tree, "lastHost")),
+                names.host("destination", text(tree, "destination")),
+                hosts(tree, "siblings", names),
+                cell,
                 priority(tree));
         if (question.siblings().contains(question.lastHost())) {
             throw new BadBody("field 'siblings' names the last host itself");
@@ -87,7 +79,7 @@ record StartRequestBody(@Nullable String requestId, StartQuestion question, long
         return value.intValue();
     }
 
-    private static String text(JsonNode tree, String name) throws BadBody {
+    static String text(JsonNode tree, String name) throws BadBody {
         JsonNode value = tree.get(name);
         if (value == null || value.isNull()) {
             throw new BadBody("field '" + name + "' is missing");
@@ -107,27 +99,19 @@ record StartRequestBody(@Nullable String requestId, StartQuestion question, long
         }
     }
 
-    /** Java's own parser also takes "1-2-3-4-5"; a VM has one spelling. */
-    private static VmId vm(JsonNode tree) throws BadBody {
-        return vm("vm", text(tree, "vm"));
-    }
-
-    static VmId vm(String field, String text) throws BadBody {
-        try {
-            if (UUID.fromString(text).toString().equalsIgnoreCase(text)) {
-                return VmId.of(text);
+    static void only(JsonNode tree, Set<String> fields) throws BadBody {
+        for (String name : (Iterable<String>) tree::fieldNames) {
+            if (!fields.contains(name)) {
+                throw new BadBody("field '" + shown(name) + "' is not known here");
             }
-        } catch (IllegalArgumentException e) {
-            // Said below.
         }
-        throw new BadBody("field '" + field + "' must be a UUID, not '" + shown(text) + "'");
     }
 
-    private static List<HostId> siblings(JsonNode tree) throws BadBody {
-        return hosts(tree, "siblings");
+    static @Nullable CellId cell(JsonNode tree) throws BadBody {
+        return tree.hasNonNull("cell") ? need(tree, "cell", CellId::new, "a cell id") : null;
     }
 
-    static List<HostId> hosts(JsonNode tree, String name) throws BadBody {
+    static List<HostId> hosts(JsonNode tree, String name, Names names) throws BadBody {
         JsonNode value = tree.get(name);
         List<HostId> hosts = new ArrayList<>();
         if (value == null || value.isNull()) {
@@ -137,11 +121,10 @@ record StartRequestBody(@Nullable String requestId, StartQuestion question, long
             throw new BadBody("field '" + name + "' must be a list of at most " + SIBLINGS_MAX + " host ids");
         }
         for (JsonNode item : value) {
-            try {
-                hosts.add(new HostId(item.isTextual() ? item.textValue() : ""));
-            } catch (IllegalArgumentException e) {
+            if (!item.isTextual()) {
                 throw new BadBody("field '" + name + "' must hold host ids, not '" + shown(item.toString()) + "'");
             }
+            hosts.add(names.host(name, item.textValue()));
         }
         return hosts;
     }

@@ -64,7 +64,8 @@ final class VmClasses {
     }
 
     static void change(RoutingContext request, GateLoop gate) {
-        Optional<Wish> asked = WishBody.read(request, FIELDS, FORM, body -> wish(request, body));
+        Optional<Wish> asked =
+                WishBody.read(request, FIELDS, FORM, body -> wish(request, body, Names.of(request, gate)));
         Optional<CellView> only = asked.isEmpty() ? Optional.empty() : Records.only(request, gate);
         if (only.isEmpty()) {
             return;
@@ -86,7 +87,7 @@ final class VmClasses {
                 .onFailure(request::fail);
     }
 
-    private static Wish wish(RoutingContext request, JsonObject body) throws BadBody {
+    private static Wish wish(RoutingContext request, JsonObject body, Names names) throws BadBody {
         String vmClass = OneHost.text(body, "class");
         String by = Callers.by(request, body);
         String why = OneHost.text(body, "why");
@@ -97,7 +98,7 @@ final class VmClasses {
             throw new BadBody("by has at most " + Exemption.BY_MAX + " characters and why " + Exemption.WHY_MAX
                     + ": both stand in the cell record");
         }
-        return new Wish(StartRequestBody.vm("vm", request.pathParam("vm")), vmClass, by, why);
+        return new Wish(names.vm("vm", request.pathParam("vm")), vmClass, by, why);
     }
 
     private static Reply form(VmId vm, ClassAnswer answer) {

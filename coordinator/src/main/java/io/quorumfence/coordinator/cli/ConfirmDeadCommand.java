@@ -25,6 +25,7 @@ import picocli.CommandLine.ParentCommand;
                 + " power is off, or its VMs cannot reach their disks. "
                 + "Exit code 0 proven, 3 refused, 4 not proven yet.")
 final class ConfirmDeadCommand implements Callable<Integer> {
+    private static final int ROUNDS_PER_PROOF = 48;
     private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     @ParentCommand
@@ -53,8 +54,11 @@ final class ConfirmDeadCommand implements Callable<Integer> {
             description = "claim the host although more hosts are claimed already than the storm guard allows")
     private boolean overrideStorm;
 
-    @Option(names = "--limit", paramLabel = "SECONDS", description = "wait so long for the proof; default 45")
-    private int limit = 45;
+    @Option(
+            names = "--limit",
+            paramLabel = "SECONDS",
+            description = "wait so long for the proof; default 45, more on slow storage")
+    private @Nullable Integer limit;
 
     @Override
     public Integer call() {
@@ -115,8 +119,10 @@ final class ConfirmDeadCommand implements Callable<Integer> {
     }
 
     private int awaitProof(long counter) {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(limit);
         JsonObject shown = parent.qf().client().get(host.path(""));
+        long roundMs = shown.getJsonObject("failover", new JsonObject()).getLong("storageRoundMs", 0L);
+        long limitMs = limit == null ? 45_000 + ROUNDS_PER_PROOF * roundMs : TimeUnit.SECONDS.toMillis(limit);
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
         while (proof(shown, counter) == null && System.nanoTime() < endNs) {
             LockSupport.parkNanos(LOOK_AGAIN_NS);
             shown = parent.qf().client().get(host.path(""));

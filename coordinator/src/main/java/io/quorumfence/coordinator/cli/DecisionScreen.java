@@ -12,7 +12,13 @@ final class DecisionScreen {
         List<String> lines = new ArrayList<>();
         String verdict = answer.getString("verdict");
         switch (verdict) {
-            case "ALLOW" -> allow(answer, lines);
+            case "ALLOW" -> {
+                if (answer.containsKey("permit")) {
+                    allow(answer, lines);
+                } else {
+                    gone(answer, lines);
+                }
+            }
             case "PENDING" -> pending(answer, lines);
             default -> refuse(answer, verdict, lines);
         }
@@ -31,6 +37,17 @@ final class DecisionScreen {
             lines.add("    qf redeem " + url + " --host " + permit.getString("destination") + " --vm "
                     + permit.getString("vm") + " --ca FILE --certificate FILE --key FILE");
         }
+        evidence(answer, lines);
+        lines.add("request id " + answer.getString("id"));
+    }
+
+    private static void gone(JsonObject answer, List<String> lines) {
+        lines.add("ALLOW (" + answer.getString("reason") + ", " + answer.getString("level") + ")" + after(answer) + ": "
+                + answer.getString("detail"));
+        lines.add(
+                answer.getBoolean("hooksEnforce")
+                        ? "  the libvirt hooks enforce a single start of each VM"
+                        : "  not every libvirt hook enforces: the caller must start each VM only once");
         evidence(answer, lines);
         lines.add("request id " + answer.getString("id"));
     }

@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
             HookCommand.class,
             PowerCommand.class,
             StartRequestCommand.class,
+            FenceRequestCommand.class,
             CancelCommand.class,
             RedeemCommand.class,
             PermitCommand.class,

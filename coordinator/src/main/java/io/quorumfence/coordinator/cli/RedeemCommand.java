@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer.Decided;
 import io.quorumfence.coordinator.core.PermitAnswer.NoAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer.Rejected;
+import io.quorumfence.coordinator.core.VmUuid;
 import io.quorumfence.coordinator.render.VerdictJson;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
@@ -39,7 +40,8 @@ import picocli.CommandLine.ParentCommand;
                 + " redeemed: start it now; anything else: do not start it.")
 final class RedeemCommand implements Callable<Integer> {
     private static final Pattern PATH = Pattern.compile("/v1/permits/([1-9][0-9]{0,17})/redeem");
-    private static final long LIMIT_MS = 10_000;
+    /** Only a backstop: the agent ends its own wait, by the storage latency that it measures. */
+    private static final long LIMIT_MS = 600_000;
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -173,7 +175,7 @@ final class RedeemCommand implements Callable<Integer> {
 
     private VmId vmId() {
         try {
-            return VmId.of(vm);
+            return VmUuid.parse(vm).orElseGet(() -> VmId.of(vm));
         } catch (IllegalArgumentException e) {
             throw new CliFault(Exit.USAGE, String.valueOf(e.getMessage()));
         }

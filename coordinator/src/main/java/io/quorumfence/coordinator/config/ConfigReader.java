@@ -93,7 +93,20 @@ public final class ConfigReader {
         if (agents.isEmpty()) {
             throw section.wrong("agents", "must be a list with at least one item");
         }
+        agents.forEach(agent -> checkAliases(agent, agents, section));
         return List.copyOf(agents);
+    }
+
+    private static void checkAliases(AgentAddress agent, List<AgentAddress> all, YamlSection section) {
+        for (String alias : agent.aliases()) {
+            for (AgentAddress other : all) {
+                if (!other.equals(agent) && other.isNamed(alias)) {
+                    throw section.wrong(
+                            "agents",
+                            "alias '" + alias + "' of host " + agent.host() + " also names host " + other.host());
+                }
+            }
+        }
     }
 
     private static AgentAddress agent(CellId cell, YamlSection section) {
@@ -106,7 +119,12 @@ public final class ConfigReader {
                     && uri.getRawUserInfo() == null;
             if ("https".equals(uri.getScheme()) && uri.getHost() != null && plain) {
                 String address = uri.getHost().replaceAll("[\\[\\]]", "");
-                return new AgentAddress(cell, host, address, uri.getPort() < 0 ? DEFAULT_AGENT_PORT : uri.getPort());
+                return new AgentAddress(
+                        cell,
+                        host,
+                        address,
+                        uri.getPort() < 0 ? DEFAULT_AGENT_PORT : uri.getPort(),
+                        section.has("aliases") ? section.texts("aliases", String::strip) : List.of());
             }
         } catch (URISyntaxException e) {
             // Falls through: the line below says what would be right.

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.store;
 
+import io.quorumfence.coordinator.core.FenceRequest;
 import io.quorumfence.coordinator.core.GateEvent;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -16,6 +17,14 @@ public interface History {
 
     /** The same for an operator's word. */
     void add(OperatorEntry entry, long wallMs);
+
+    /** The same for a verdict on a fence request. An implementation need not keep these. */
+    default void addFenceVerdict(FenceRequest request, long wallMs) {}
+
+    /** The newest verdicts on fence requests, newest first. Fails as {@link #latest}. */
+    default Future<List<JsonObject>> fenceVerdicts(int limit) {
+        return Future.succeededFuture(List.of());
+    }
 
     /** The newest words of operators, newest first. Fails as {@link #latest}. */
     Future<List<JsonObject>> operators(int limit);

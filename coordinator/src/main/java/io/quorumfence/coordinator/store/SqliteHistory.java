@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.store;
 
+import io.quorumfence.coordinator.core.FenceRequest;
 import io.quorumfence.coordinator.core.GateEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -113,6 +114,7 @@ public final class SqliteHistory implements History, AuditLog {
             }
             HistoryTables.create(db);
             OperatorTable.create(db);
+            FenceTable.create(db);
             AuditTable.create(db);
             return new SqliteHistory(path, db, HistoryTables.sticky(db, stickyMax));
         } catch (IOException e) {
@@ -149,6 +151,16 @@ public final class SqliteHistory implements History, AuditLog {
     @Override
     public Future<List<JsonObject>> calls(@Nullable String role, int limit) {
         return read(db -> AuditTable.latest(db, role, limit));
+    }
+
+    @Override
+    public void addFenceVerdict(FenceRequest request, long wallMs) {
+        write(db -> FenceTable.write(db, request, wallMs));
+    }
+
+    @Override
+    public Future<List<JsonObject>> fenceVerdicts(int limit) {
+        return read(db -> FenceTable.latest(db, limit));
     }
 
     private void write(Row row) {

@@ -178,6 +178,11 @@ class StrictApiTest {
                 .put("lastHost", "h1")
                 .put("destination", "h2")
                 .put("requestId", "r1"));
+        JsonObject fence = new JsonObject()
+                .put("host", "h1")
+                .put("vm", VM.replace('1', '9'))
+                .put("requestId", "r1");
+        rig.send(rig.url(), "POST", "/v1/fence-requests", fence.encode(), "application/json");
         JsonNode contract =
                 JsonMapper.builder().build().readTree(rig.get("/openapi.json").body());
         contract.get("paths").fieldNames().forEachRemaining(path -> {

@@ -140,4 +140,14 @@ class ConfigReaderTest {
         assertThatThrownBy(() -> read(shipped.replaceFirst("key: .*", "key: " + files.certificate())))
                 .hasMessageContaining("is not a private key in PKCS8 PEM form");
     }
+
+    @Test
+    void anAliasNamesOneHostOnly() throws IOException {
+        String text = shipped.replace("{host: h1,", "{host: h1, aliases: [kvm_1, 10.0.0.1],");
+        assertThat(read(text).cells().get(new CellId("lab1")))
+                .filteredOn(agent -> agent.isNamed("KVM_1"))
+                .hasSize(1);
+        assertThatThrownBy(() -> read(text.replace("kvm_1", "10.77.1.2")))
+                .hasMessageContaining("alias '10.77.1.2' of host h1 also names host h2");
+    }
 }

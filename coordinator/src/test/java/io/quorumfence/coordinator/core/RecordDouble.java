@@ -19,6 +19,7 @@ final class RecordDouble {
     final List<RecordHost> hosts = new ArrayList<>();
     final List<ClaimView> claims = new ArrayList<>();
     final List<PermitView> permits = new ArrayList<>();
+    final List<RecordView.Exempt> exempt = new ArrayList<>();
     final List<HostId> removed = new ArrayList<>();
     final List<HostId> expected = new ArrayList<>();
 
@@ -60,6 +61,6 @@ final class RecordDouble {
 
     /** The next version; every version is another object. */
     RecordView next() {
-        return new RecordView(version++, members, hosts, claims, permits, List.of(), removed, expected);
+        return new RecordView(version++, members, hosts, claims, permits, exempt, removed, expected);
     }
 }

@@ -1,0 +1,102 @@
+package io.quorumfence.coordinator.api;
+
+import io.quorumfence.coordinator.agents.AgentAddress;
+import io.quorumfence.coordinator.core.CellState;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.VmUuid;
+import io.quorumfence.coordinator.core.status.OwnVms.OwnVm;
+import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.vertx.ext.web.RoutingContext;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Resolves the names that callers use for hosts and VMs. An ambiguous name is an error. On the gate's loop. */
+final class Names {
+    private final GateLoop gate;
+    private final List<CellState> cells;
+
+    private Names(GateLoop gate, List<CellState> cells) {
+        this.gate = gate;
+        this.cells = cells;
+    }
+
+    static Names of(GateLoop gate) {
+        return new Names(gate, List.copyOf(gate.state().cells().values()));
+    }
+
+    /** Within the cells that {@code ?cell=} names. */
+    static Names of(RoutingContext request, GateLoop gate) {
+        return new Names(
+                gate, Records.named(request, gate).stream().map(CellView::state).toList());
+    }
+
+    Names in(@Nullable CellId cell) {
+        return cell == null
+                ? this
+                : new Names(gate, gate.state().cell(cell).stream().toList());
+    }
+
+    /** By id, else by id, address or alias in any letter case. An unknown id is left for the gate to refuse. */
+    HostId host(String field, String text) throws BadBody {
+        String name = text.replaceFirst("^\\[(.*)]$", "$1");
+        List<HostId> found = cells.stream()
+                .flatMap(cell ->
+                        cell.agents().keySet().stream().flatMap(host -> gate.address(cell.cell(), host).stream()))
+                .filter(agent -> agent.isNamed(name))
+                .map(AgentAddress::host)
+                .distinct()
+                .toList();
+        if (!found.isEmpty() && found.stream().noneMatch(host -> host.value().equals(text))) {
+            return unique(field, text, found);
+        }
+        try {
+            return new HostId(text);
+        } catch (IllegalArgumentException e) {
+            throw new BadBody("field '" + field + "' must be a host id, address or alias, not '"
+                    + StartRequestBody.shown(text) + "'");
+        }
+    }
+
+    /** By UUID, else by the name in a host's latest list, else by the name of a VM that was listed earlier. */
+    VmId vm(String field, String text) throws BadBody {
+        Optional<VmId> id = VmUuid.parse(text);
+        if (id.isPresent()) {
+            return id.get();
+        }
+        List<VmId> found = cells.stream()
+                .flatMap(cell -> cell.agents().values().stream())
+                .flatMap(track -> Stream.ofNullable(track.lastAnswer()))
+                .flatMap(answer -> answer.status().own().vms().stream())
+                .filter(vm -> vm.name().equals(text))
+                .map(OwnVm::vm)
+                .distinct()
+                .toList();
+        if (found.isEmpty()) {
+            found = cells.stream()
+                    .flatMap(cell -> cell.lastKnown().entrySet().stream())
+                    .filter(known -> known.getValue().name().equals(text))
+                    .map(Map.Entry::getKey)
+                    .distinct()
+                    .toList();
+        }
+        if (found.isEmpty() || text.isEmpty()) {
+            throw new BadBody("field '" + field + "' must be a UUID or the name of a VM that this coordinator has seen"
+                    + " running, not '" + StartRequestBody.shown(text) + "'");
+        }
+        return unique(field, text, found);
+    }
+
+    private static <T> T unique(String field, String text, List<T> found) throws BadBody {
+        if (found.size() > 1) {
+            throw new BadBody("field '" + field + "' is ambiguous: '" + StartRequestBody.shown(text) + "' names "
+                    + found + "; use one of these ids");
+        }
+        return found.get(0);
+    }
+}
