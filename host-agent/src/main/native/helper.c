@@ -36,7 +36,7 @@ static const char help[] =
     "  fence v1 boot=UUID counter=N token=N vms=all|UUID[,UUID]... [keep=UUID[,UUID]...]\n"
     "boot and counter are those of DIR/incarnation (DIR: /run/quorumfence); another life is left alone.\n"
     "VMs behind keep= (with vms=all only) are left alone and not looked for.\n"
-    "--late: a type of file system whose writes may outlive a killed process, beside nfs and nfs4.\n"
+    "--late: a type of file system whose writes may outlive a killed process, though it is local or FUSE.\n"
     "IT KILLS the VMs it is asked for, and puts up a start barrier for the token. By hand:\n"
     "  . /run/quorumfence/incarnation; echo \"fence v1 boot=$boot counter=$counter token=1 vms=UUID\" |\n"
     "  qf-fence-helper\n"

@@ -17,12 +17,18 @@
 #define MAX_TYPES 8
 #define MAX_MOUNTS 16384
 
-/* io=native is no exception: what a guest hands over unaligned, qemu writes by a worker thread all the same. */
-static const char *late_types[MAX_TYPES] = {"nfs", "nfs4"};
-static unsigned late_count = 2;
+/* Here the kernel holds a killed process until its writes have ended: file systems on a block device, and FUSE. Every
+ * other type may let it go, as the clients of NFS, CephFS and SMB do. io=native is no exception: what a guest hands
+ * over unaligned, qemu writes by a worker thread all the same. */
+static const char *const waiting_types[] = {"ext2", "ext3", "ext4",  "xfs",  "btrfs", "zfs",     "f2fs", "bcachefs",
+                                            "jfs",  "vfat", "ocfs2", "gfs2", "fuse",  "fuseblk", "overlay"};
+
+static const char *late_types[MAX_TYPES];
+static unsigned late_count;
 
 /* No disk lies there. */
-static const char *const memory_types[] = {"tmpfs", "devtmpfs", "ramfs", "hugetlbfs", "devpts", "proc", "sysfs"};
+static const char *const memory_types[] = {"tmpfs", "devtmpfs", "ramfs", "hugetlbfs", "devpts", "proc", "sysfs",
+                                           "rootfs"};
 
 enum mount { MOUNT_PLAIN, MOUNT_MEMORY, MOUNT_LATE };
 
@@ -46,6 +52,15 @@ static bool is_one_of(const char *type, const char *const *list, unsigned count)
     return false;
 }
 
+static enum mount kind_of_type(char *type) {
+    if (is_one_of(type, late_types, late_count))
+        return MOUNT_LATE;
+    if (is_one_of(type, memory_types, sizeof memory_types / sizeof *memory_types))
+        return MOUNT_MEMORY;
+    type[strcspn(type, ".")] = '\0'; /* fuse.glusterfs is FUSE */
+    return is_one_of(type, waiting_types, sizeof waiting_types / sizeof *waiting_types) ? MOUNT_PLAIN : MOUNT_LATE;
+}
+
 /* "36 35 0:52 / /mnt/vms rw,noatime shared:1 - nfs4 server:/export rw": the type stands behind the lone dash. */
 static void add_mount(char *line) {
     char *type = strstr(line, " - ");
@@ -54,10 +69,7 @@ static void add_mount(char *line) {
     type += 3;
     type[strcspn(type, " ")] = '\0';
     mounts[mount_count].id = strtoull(line, NULL, 10);
-    mounts[mount_count++].kind = is_one_of(type, late_types, late_count) ? MOUNT_LATE
-                                 : is_one_of(type, memory_types, sizeof memory_types / sizeof *memory_types)
-                                     ? MOUNT_MEMORY
-                                     : MOUNT_PLAIN;
+    mounts[mount_count++].kind = kind_of_type(type);
 }
 
 static void add_mounts(pid_t pid) {

@@ -5,6 +5,7 @@
  * sleeper ... --name NAME                calls itself NAME
  * sleeper ... --open FILE                keeps the file open, as a log
  * sleeper ... --disk FILE                keeps the file open, as a disk
+ * sleeper ... --cached FILE              the same without O_DIRECT
  * sleeper ... --write FILE               writes one block and then sleeps; the write may hang
  * sleeper ... --send PORT                connects to PORT here and sends until the connection takes no more */
 #include <arpa/inet.h>
@@ -63,6 +64,8 @@ int main(int argc, char **argv) {
             open_file(argv[i + 1], O_WRONLY);
         if (strcmp(argv[i], "--disk") == 0 && i + 1 < argc)
             open_file(argv[i + 1], O_RDWR | O_DIRECT);
+        if (strcmp(argv[i], "--cached") == 0 && i + 1 < argc)
+            open_file(argv[i + 1], O_RDWR);
         if (strcmp(argv[i], "--write") == 0 && i + 1 < argc)
             write_block(argv[i + 1]);
         if (strcmp(argv[i], "--send") == 0 && i + 1 < argc)

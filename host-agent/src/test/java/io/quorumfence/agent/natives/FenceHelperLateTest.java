@@ -1,6 +1,7 @@
 package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
 import java.io.IOException;
@@ -254,5 +255,24 @@ class FenceHelperLateTest {
             return false;
         }
         return false;
+    }
+
+    /** The file system of message queues stands in for CephFS and SMB: it is on no list. */
+    @Test
+    void aFileSystemThatIsNotKnownToHoldItsWritersIsWaitedFor() throws Exception {
+        Path mount = Files.createDirectory(programs.resolve("unknown"));
+        Process namespace = litter.start(
+                "unshare", "--ipc", "sh", "-c", "mount -t mqueue qf-test $0 && echo && exec cat", mount.toString());
+        assumeTrue(namespace.getInputStream().read() > 0, "skipped: this kernel has no mqueue");
+        try {
+            Path disk = Files.createFile(mount.resolve("disk"));
+            String other = FenceHost.newVm();
+            Process writer = host.vm("-uuid", other, "--cached", disk.toString());
+            Litter.await("it has opened its disk", () -> hasOpen(writer.pid(), disk));
+            assertThat(host.fence(other).verdict()).isEqualTo("confirmedDead");
+            assertThat(host.run().resolve("late")).exists();
+        } finally {
+            litter.run("umount", "--lazy", mount.toString());
+        }
     }
 }
