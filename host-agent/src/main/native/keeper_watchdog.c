@@ -32,6 +32,33 @@ static const char *judge(const char *identity, unsigned long options, bool accep
     return NULL;
 }
 
+static bool read_line(const char *directory, const char *name, char *line, size_t room) {
+    char path[96];
+    (void)snprintf(path, sizeof path, "%s/%s", directory, name);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return false;
+    ssize_t n = read(fd, line, room - 1);
+    (void)close(fd); /* it was only read */
+    line[n < 0 ? 0 : n] = '\0';
+    line[strcspn(line, "\n")] = '\0';
+    return n > 0;
+}
+
+/* ipmi_watchdog does magic close without announcing it. It is outside the watchdog class: its settings are module
+ * parameters, and watchdog0 is another device. */
+static const char *judge_ipmi(struct keeper_watchdog *watchdog) {
+    static const char parameters[] = "/sys/module/ipmi_watchdog/parameters";
+    char line[32];
+    watchdog->nowayout = false;
+    if (!read_line(parameters, "action", line, sizeof line))
+        return "the action of ipmi_watchdog cannot be read from /sys/module";
+    if (strcmp(line, "reset") != 0 && strcmp(line, "power_cycle") != 0 && strcmp(line, "power_off") != 0)
+        return "ipmi_watchdog is set to reset nothing; load it with action=reset";
+    watchdog->nowayout = !read_line(parameters, "nowayout", line, sizeof line) || (line[0] != 'N' && line[0] != '0');
+    return NULL;
+}
+
 static const char *judge_device(struct keeper_watchdog *watchdog) {
     struct watchdog_info info;
     memset(&info, 0, sizeof info);
@@ -40,17 +67,31 @@ static const char *judge_device(struct keeper_watchdog *watchdog) {
     _Static_assert(sizeof info.identity == KEEPER_IDENTITY_SIZE, "the kernel's identity has 32 bytes");
     memcpy(watchdog->identity, info.identity, KEEPER_IDENTITY_SIZE);
     watchdog->identity[KEEPER_IDENTITY_SIZE - 1] = 0;
+    if (strcmp(watchdog->identity, "IPMI") == 0)
+        return judge_ipmi(watchdog);
     return judge(watchdog->identity, info.options, watchdog->accept_softdog);
+}
+
+/* A driver refuses a timeout below its minimum and keeps its default, often 30 s. Takes the shortest one that it
+ * accepts. Returns 0 or an errno. */
+static int set_at_least(int fd, int least) {
+    int current = 0;
+    (void)ioctl(fd, WDIOC_GETTIMEOUT, &current); /* unknown: only `least` is tried */
+    for (int next = least;; next++) {
+        int seconds = next;
+        if (ioctl(fd, WDIOC_SETTIMEOUT, &seconds) == 0)
+            return 0;
+        if (errno != EINVAL || next + 1 >= current)
+            return errno;
+    }
 }
 
 /* The device counts in whole seconds. Rounded down: a watchdog that bites later than asked breaks the terms that
  * others compute with. What it really took is read back; a device that does not tell is none. */
 static const char *set_timeout(struct keeper_watchdog *watchdog) {
     int seconds = (int)(watchdog->timeout_ms / 1000);
-    if (seconds < 1)
-        seconds = 1;
-    if (ioctl(watchdog->fd, WDIOC_SETTIMEOUT, &seconds) != 0 && errno != ENOTTY && errno != EOPNOTSUPP &&
-        errno != EINVAL)
+    int error = set_at_least(watchdog->fd, seconds < 1 ? 1 : seconds);
+    if (error != 0 && error != ENOTTY && error != EOPNOTSUPP && error != EINVAL)
         return "the timeout cannot be set";
     seconds = 0;
     if (ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) != 0 || seconds < 1)
@@ -62,20 +103,9 @@ static const char *set_timeout(struct keeper_watchdog *watchdog) {
 /* A line of what the kernel tells of the device while it is shut. /dev/watchdog itself is a misc device and a second
  * name of watchdog0. */
 static bool told(const struct stat *st, const char *name, char *line, size_t room) {
-    char path[96];
-    (void)snprintf(path, sizeof path, "/sys/dev/char/%u:%u/%s", major(st->st_rdev), minor(st->st_rdev), name);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) {
-        (void)snprintf(path, sizeof path, "/sys/class/watchdog/watchdog0/%s", name);
-        fd = open(path, O_RDONLY | O_CLOEXEC);
-    }
-    if (fd < 0)
-        return false;
-    ssize_t n = read(fd, line, room - 1);
-    (void)close(fd); /* it was only read */
-    line[n < 0 ? 0 : n] = '\0';
-    line[strcspn(line, "\n")] = '\0';
-    return n > 0;
+    char device[48];
+    (void)snprintf(device, sizeof device, "/sys/dev/char/%u:%u", major(st->st_rdev), minor(st->st_rdev));
+    return read_line(device, name, line, room) || read_line("/sys/class/watchdog/watchdog0", name, line, room);
 }
 
 static bool is_nowayout(const struct stat *st) {

@@ -4,6 +4,7 @@
  *
  * FAKE_OPTIONS   the option bits of WDIOC_GETSUPPORT (decimal)
  * FAKE_TIMEOUT   the seconds that WDIOC_GETTIMEOUT tells; 0: what was set
+ * FAKE_LEAST     the shortest timeout that it accepts
  * FAKE_IDENTITY  what the device calls itself; default: nothing
  * FAKE_BOOT      the bits of WDIOC_GETBOOTSTATUS; without it the driver does not know
  * FAKE_BUSY      set: opening it fails with EBUSY
@@ -18,7 +19,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static int timeout;
+static int timeout = 30;
 
 int stat(const char *restrict path, struct stat *restrict st) {
     int (*real)(const char *, struct stat *) = (int (*)(const char *, struct stat *))dlsym(RTLD_NEXT, "stat");
@@ -68,6 +69,9 @@ int ioctl(int fd, unsigned long request, ...) {
         return 0;
     }
     if (request == WDIOC_SETTIMEOUT) {
+        errno = EINVAL;
+        if (getenv("FAKE_LEAST") != NULL && *(int *)argument < atoi(getenv("FAKE_LEAST")))
+            return -1;
         timeout = *(int *)argument;
         return 0;
     }

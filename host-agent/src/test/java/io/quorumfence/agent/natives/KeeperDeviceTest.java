@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What the keeper asks of a watchdog device, shown on a FAKE one (src/main/native/test/fakewatchdog.c): a preloaded
@@ -228,6 +230,32 @@ class KeeperDeviceTest {
                 "2000");
         assertThat(result.code()).isEqualTo(69);
         assertThat(result.err()).contains("is not on a tmpfs").hasLineCount(1);
+    }
+
+    @Test
+    void takesTheShortestTimeoutThatTheDriverAccepts() throws Exception {
+        fake.put("FAKE_LEAST", "4");
+        assertThat(start(GOOD, 0, "2000").inputReader().readLine()).startsWith("running pid ");
+        assertThat(new KeeperPage(dir.resolve("keeper")).get(KeeperPage.TIMEOUT))
+                .isEqualTo(4000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reset, N, false", "power_cycle, Y, true", "power_off, 0, false"})
+    void takesTheIpmiWatchdogByItsModuleParameters(String action, String nowayout, boolean stays) throws Exception {
+        fake.put("FAKE_IDENTITY", "IPMI");
+        sysfs("action", action);
+        sysfs("nowayout", nowayout);
+        assertThat(start(0, 0, "2000").inputReader().readLine()).startsWith("running pid ");
+        assertThat(new KeeperPage(dir.resolve("keeper")).get(KeeperPage.FLAGS))
+                .isEqualTo(KeeperPage.OPEN | (stays ? KeeperPage.NOWAYOUT : KeeperPage.DISARM));
+    }
+
+    @Test
+    void refusesAnIpmiWatchdogWithoutAnAction() throws Exception {
+        fake.put("FAKE_IDENTITY", "IPMI");
+        sysfs("action", "none");
+        assertRefused(start(0, 0, "2000"), "ipmi_watchdog is set to reset nothing; load it with action=reset");
     }
 
     private void sysfs(String name, String text) throws IOException {
