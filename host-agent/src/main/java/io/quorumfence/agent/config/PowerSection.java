@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The sections {@code power} and {@code ladder}: which fence devices there are, and which rungs are climbed when. */
@@ -23,6 +25,18 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
     /** What would change what is asked, or write down what is secret. */
     private static final List<String> OURS =
             List.of("action", "option", "verbose", "verbose_level", "debug", "debug_file", "quiet", "delay", "version");
+
+    /** Their "off" is a revoked reservation, a closed port or a message. Metadata reveals others at run time. */
+    private static final Set<String> NOT_POWER = Set.of(
+            "fence_sbd",
+            "fence_scsi",
+            "fence_mpath",
+            "fence_brocade",
+            "fence_cisco_mds",
+            "fence_ifmib",
+            "fence_sanbox2",
+            "fence_compute",
+            "fence_evacuate");
 
     private static final int LEVELS_MAX = 4;
     private static final int DEVICES_MAX = 8;
@@ -108,6 +122,12 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
         if (!AGENT.matcher(agent).matches()) {
             throw s.wrong("agent", "'" + agent + "' must be the name of a fence agent, as fence_ipmilan");
         }
+        if (NOT_POWER.contains(agent)) {
+            throw s.wrong(
+                    "agent",
+                    agent + " says off while the host may still run its VMs; "
+                            + "use an agent that switches power, such as fence_ipmilan or fence_redfish");
+        }
         Map<String, String> parameters = s.has("parameters") ? s.map("parameters", name -> name) : Map.of();
         parameters.forEach((name, value) -> parameter(s, name, value));
         Optional<Path> file = s.absolute("passwordFile");
@@ -116,14 +136,20 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
             throw s.wrong("passwordCommand", "goes not with passwordFile; one of the two gives the password");
         }
         String name = s.text("passwordName", "password");
-        if (!NAME.matcher(name).matches()) {
+        if (!NAME.matcher(name).matches() || canonical(name).equals("missing_as_off")) {
             throw s.wrong("passwordName", "'" + name + "' is no name of a parameter");
         }
         return new PowerDevice(agent, parameters, name, file, command);
     }
 
-    private static void parameter(YamlSection s, String name, String value) {
-        String key = "parameters." + name;
+    /** Fence agents read a dash in a name as an underscore. */
+    private static String canonical(String name) {
+        return name.replace('-', '_').toLowerCase(Locale.ROOT);
+    }
+
+    private static void parameter(YamlSection s, String spelled, String value) {
+        String key = "parameters." + spelled;
+        String name = canonical(spelled);
         if (!NAME.matcher(name).matches() || !VALUE.matcher(value).matches()) {
             throw s.wrong(key, "names are letters, digits, '_' and '-', values one line of at most 1024 characters");
         }
@@ -133,7 +159,8 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
         if (SECRET.matcher(name).matches() && !name.endsWith("_script")) {
             throw s.wrong(key, "is a secret; put it into a file and name that with passwordFile and passwordName");
         }
-        if (name.equals("missing_as_off") && !value.equals("0")) {
+        // Fence agents only ask whether the option is present, so even 0 switches it on.
+        if (name.equals("missing_as_off")) {
             throw s.wrong(key, "must be left out: a device that says off of what it does not know proves nothing");
         }
         if (name.equals("method") && !value.equals("onoff")) {

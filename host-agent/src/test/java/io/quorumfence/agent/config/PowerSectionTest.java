@@ -100,4 +100,22 @@ class PowerSectionTest {
         assertThat(patient.of(H1).power()).isEqualTo(new FenceLadder.Span(Duration.ofSeconds(3), most));
         assertThat(patient.of(new HostId("h2")).power()).isEqualTo(new FenceLadder.Span(Duration.ofSeconds(5), most));
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "fence_virsh | missing_as_off: 0 | parameters.missing_as_off: must be left out",
+                "fence_virsh | missing-as-off: 1 | parameters.missing-as-off: must be left out",
+                "fence_virsh | debug-file: /log | parameters.debug-file: is the agent's own to set",
+                "fence_ipmilan | hexadecimal-kg: ab | parameters.hexadecimal-kg: is a secret",
+                "fence_sbd | plug: h1 | fence_sbd says off while the host may still run its VMs",
+                "fence_mpath | plug: h1 | fence_mpath says off while the host may still run its VMs"
+            })
+    void refusesUnsafeDevicesInEverySpelling(String agent, String parameter, String line) {
+        String device = "{agent: " + agent + ", parameters: {" + parameter + "}}";
+        assertThatThrownBy(() ->
+                        read("power: {hosts: [{host: h1, levels: [{devices: [" + device + "]}]}]}", Profile.NORMAL))
+                .hasMessageContaining(line);
+    }
 }

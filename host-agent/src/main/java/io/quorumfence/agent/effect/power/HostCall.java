@@ -32,6 +32,7 @@ final class HostCall {
     }
 
     private final PowerSpec spec;
+    private final FenceMetadata metadata;
     private final HostId host;
     private final List<List<PowerDevice>> levels;
     private final Executor threads;
@@ -39,8 +40,9 @@ final class HostCall {
     private final List<DeviceCall> calls = new ArrayList<>();
     private boolean stopped;
 
-    HostCall(PowerSpec spec, HostId host, Executor threads, NanoClock clock) {
+    HostCall(PowerSpec spec, FenceMetadata metadata, HostId host, Executor threads, NanoClock clock) {
         this.spec = spec;
+        this.metadata = metadata;
         this.host = host;
         this.levels = spec.levels().getOrDefault(host, List.of());
         this.threads = threads;
@@ -69,7 +71,20 @@ final class HostCall {
                 level,
                 device,
                 call,
-                CompletableFuture.supplyAsync(() -> call.run(action, notAfterNs, deadlineNs), threads));
+                CompletableFuture.supplyAsync(() -> answer(device, call, action, notAfterNs, deadlineNs), threads));
+    }
+
+    /** Every proof rests on a status of off, so none leaves here before the agent's metadata was read. */
+    private DeviceAnswer answer(
+            PowerDevice device, DeviceCall call, PowerAction action, long notAfterNs, long deadlineNs) {
+        boolean believed = action == PowerAction.OFF || metadata.switchesPower(device.agent());
+        if (metadata.isKnownAsFabric(device.agent())) {
+            return DeviceAnswer.notBegun("it does not switch power");
+        }
+        DeviceAnswer answer = call.run(action, notAfterNs, deadlineNs);
+        return answer.kind() == DeviceAnswer.Kind.TWO && !believed
+                ? new DeviceAnswer(DeviceAnswer.Kind.OTHER, "says off, but is not known to switch power")
+                : answer;
     }
 
     Result off(long notAfterNs, long deadlineNs) throws InterruptedException {

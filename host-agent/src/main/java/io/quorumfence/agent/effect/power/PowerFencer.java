@@ -46,6 +46,7 @@ public final class PowerFencer implements AutoCloseable {
     private static final long FREE_AGAIN_MS = 200;
 
     private final PowerSpec spec;
+    private final FenceMetadata metadata;
     private final NanoClock clock;
     private final Consumer<Observation> sink;
     private final ExecutorService hosts = pool(HOSTS_MAX, "power-host");
@@ -65,6 +66,7 @@ public final class PowerFencer implements AutoCloseable {
 
     public PowerFencer(PowerSpec spec, NanoClock clock, Consumer<Observation> sink) {
         this.spec = spec;
+        metadata = new FenceMetadata(spec);
         this.clock = clock;
         this.sink = sink;
     }
@@ -95,7 +97,7 @@ public final class PowerFencer implements AutoCloseable {
         }
         quiet.execute(() -> {
             try {
-                PowerChecked seen = new PowerCheck(spec, clock, devices).of(host);
+                PowerChecked seen = new PowerCheck(spec, metadata, clock, devices).of(host);
                 looks.put(host, new Look(seen, clock.nowNs()));
                 sink.accept(seen);
             } catch (RejectedExecutionException e) {
@@ -117,7 +119,7 @@ public final class PowerFencer implements AutoCloseable {
     public void look(LookAtPower command) {
         try {
             hosts.execute(() -> {
-                PowerChecked seen = new PowerCheck(spec, clock, devices).status(command.host());
+                PowerChecked seen = new PowerCheck(spec, metadata, clock, devices).status(command.host());
                 sink.accept(new PowerLooked(command.host(), command.look(), seen.answer(), seen.detail()));
             });
         } catch (RejectedExecutionException e) {
@@ -126,7 +128,7 @@ public final class PowerFencer implements AutoCloseable {
     }
 
     public void run(RunPower command) {
-        HostCall call = new HostCall(spec, command.suspect(), devices, clock);
+        HostCall call = new HostCall(spec, metadata, command.suspect(), devices, clock);
         if (!admit(command, call)) {
             finish(command, new HostCall.Result(PowerAnswer.NOT_STARTED, "its claim is over, or a call is under way"));
             return;
@@ -265,7 +267,7 @@ public final class PowerFencer implements AutoCloseable {
     public static PowerChecked lookOnce(PowerSpec spec, HostId host, NanoClock clock) {
         ExecutorService threads = pool(DEVICES_MAX, "power-device");
         try {
-            return new PowerCheck(spec, clock, threads).of(host);
+            return new PowerCheck(spec, new FenceMetadata(spec), clock, threads).of(host);
         } finally {
             threads.shutdown();
         }

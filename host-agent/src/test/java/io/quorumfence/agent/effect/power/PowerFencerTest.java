@@ -1,6 +1,7 @@
 package io.quorumfence.agent.effect.power;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.effect.local.Natives;
@@ -331,6 +332,20 @@ class PowerFencerTest {
 
                 assertThat(Await.<Observation>next(seen)).isEqualTo(new PowerEnded(TOKEN, true));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fence_mpath, UNKNOWN", "fence_ipmilan, OFF"})
+    void anOffCountsOnlyFromAnAgentWhoseMetadataShowsAPowerSwitch(String real, PowerAnswer answer) throws IOException {
+        assumeTrue(Files.isExecutable(Path.of("/usr/sbin", real)), "skipped: fence-agents is not installed");
+        Files.writeString(
+                directory.resolve("fence_test"),
+                "#!/bin/sh\ngrep -q metadata && exec " + real + " -o metadata\nexit 2\n");
+        try (PowerFencer fencer = fencer(List.of(List.of(device("0", "2"))))) {
+            fencer.run(command(PowerAction.STATUS, 0, in(10_000)));
+
+            assertThat(next().answer()).isEqualTo(answer);
         }
     }
 }
