@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -21,13 +22,18 @@ final class Descriptions {
     static final long SPEND_NS = 200_000_000;
 
     private final LongSupplier nowNs;
+    private final DomainTraits.Volumes volumes;
     private final Map<VmId, Described> known = new HashMap<>();
     private long reads;
 
-    /** @param run the domain's number, another one after each start */
-    private record Described(int run, long read, String text, Optional<VmTraits> traits) {}
+    /**
+     * @param run the domain's number, another one after each start
+     * @param whole whether the paths of all its volumes were found
+     */
+    private record Described(int run, long read, String text, Optional<VmTraits> traits, boolean whole) {}
 
-    Descriptions(LongSupplier nowNs) {
+    Descriptions(LongSupplier nowNs, DomainTraits.Volumes volumes) {
+        this.volumes = volumes;
         this.nowNs = nowNs;
     }
 
@@ -50,10 +56,23 @@ final class Descriptions {
             VmId vm = domain.getKey();
             String text = source.apply(vm).orElse("");
             Described before = known.get(vm);
-            Optional<VmTraits> traits =
-                    before != null && before.text().equals(text) ? before.traits() : DomainTraits.of(text);
-            known.put(vm, new Described(domain.getValue(), ++reads, text, traits));
+            boolean same = before != null && before.whole() && before.text().equals(text);
+            known.put(
+                    vm,
+                    same
+                            ? new Described(domain.getValue(), ++reads, text, of(vm), true)
+                            : describe(domain.getValue(), text));
         }
+    }
+
+    private Described describe(int run, String text) {
+        AtomicBoolean whole = new AtomicBoolean(true);
+        Optional<VmTraits> traits = DomainTraits.of(text, (pool, volume) -> {
+            Optional<String> path = volumes.path(pool, volume);
+            whole.compareAndSet(true, path.isPresent());
+            return path;
+        });
+        return new Described(run, ++reads, text, traits, whole.get());
     }
 
     private long lastRead(VmId vm) {

@@ -16,6 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.libvirt.Connect;
 import org.libvirt.LibvirtException;
+import org.libvirt.StoragePool;
+import org.libvirt.StorageVol;
 import org.libvirt.event.LifecycleListener;
 import org.libvirt.jna.ConnectionPointer;
 import org.slf4j.Logger;
@@ -35,7 +37,7 @@ final class LibvirtLink {
 
     private final String uri;
     private final Runnable changed;
-    private final Descriptions descriptions = new Descriptions(System::nanoTime);
+    private final Descriptions descriptions = new Descriptions(System::nanoTime, this::volumePath);
     private final LifecycleListener lifecycle;
     private @Nullable OpenConnect connection;
     /** Set by the event thread when the connection has ended. */
@@ -194,6 +196,32 @@ final class LibvirtLink {
         });
         boolean complete = named.size() == domains.length;
         return new DomainList(seen, complete, complete ? "" : "libvirt did not name all its domains");
+    }
+
+    private Optional<String> volumePath(String poolName, String volumeName) {
+        try {
+            StoragePool pool = Objects.requireNonNull(connection).storagePoolLookupByName(poolName);
+            try {
+                return pathIn(pool, volumeName);
+            } finally {
+                pool.free();
+            }
+        } catch (LibvirtException e) {
+            LOG.debug("volume {} of pool {} has no known path: {}", volumeName, poolName, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> pathIn(StoragePool pool, String volumeName) throws LibvirtException {
+        StorageVol volume = pool.storageVolLookupByName(volumeName);
+        if (volume == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(volume.getPath());
+        } finally {
+            volume.free();
+        }
     }
 
     private static Optional<String> text(DomainCalls calls, Pointer domain) {

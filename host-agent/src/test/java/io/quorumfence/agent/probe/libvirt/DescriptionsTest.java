@@ -17,7 +17,7 @@ class DescriptionsTest {
     private final List<VmId> asked = new ArrayList<>();
     private final Map<VmId, Integer> running = new LinkedHashMap<>();
     private long nowNs;
-    private final Descriptions descriptions = new Descriptions(() -> nowNs);
+    private final Descriptions descriptions = new Descriptions(() -> nowNs, DomainTraits.Volumes.UNKNOWN);
 
     private static VmId vm(int number) {
         return new VmId(new UUID(7, number));

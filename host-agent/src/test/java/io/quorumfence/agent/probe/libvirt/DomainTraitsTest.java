@@ -2,12 +2,19 @@ package io.quorumfence.agent.probe.libvirt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.VmTraits;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.libvirt.Connect;
+import org.libvirt.Domain;
+import org.libvirt.LibvirtException;
 
 class DomainTraitsTest {
     @Test
@@ -101,5 +108,53 @@ class DomainTraitsTest {
         assertThat(DomainTraits.of("<domain><devices>")).isEmpty();
         assertThat(DomainTraits.of("<!DOCTYPE d [<!ENTITY x SYSTEM 'file:///etc/hostname'>]><domain>&x;</domain>"))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "volume | <source pool='/srv' volume='a'/> | /srv/a | true",
+                "volume | <source pool='/dev' volume='a' mode='host'/> | /dev/a | true",
+                "volume | <source pool='/dev' volume='a' mode='direct'/> | | false",
+                "volume | <source pool='rbd' volume='a'/> | | false",
+                "dir | <source dir='/srv/d'/><readonly/> | /srv/d | false",
+                "nvme | <source type='pci' namespace='1'/> | | false",
+                "vhostuser | <source type='unix' path='/run/blk.sock'/> | | false",
+                "vhostvdpa | <source dev='/dev/vhost-vdpa-0'/> | | false"
+            })
+    void readsEveryOtherTypeOfDisk(String type, String source, @Nullable String path, boolean cached) {
+        String xml = "<domain><devices><disk type='" + type + "'>" + source + "</disk></devices></domain>";
+        assertThat(DomainTraits.of(xml, (pool, volume) -> Optional.of(pool + "/" + volume)))
+                .contains(new VmTraits(Stream.ofNullable(path).toList(), DeclaredClass.NONE, cached));
+    }
+
+    @Test
+    void asksLibvirtForThePathOfAVolumeUntilItTellsIt() throws LibvirtException {
+        LibvirtLink link = new LibvirtLink("test:///default", () -> {});
+        link.list();
+        Connect operator = new Connect("test:///default");
+        Domain domain = operator.domainCreateXML("""
+                <domain type='test'><name>pooled</name><memory>8192</memory><os><type>hvm</type></os><devices>
+                  <disk type='volume'><source pool='default-pool' volume='a.img'/><target dev='vda'/></disk>
+                </devices></domain>
+                """, 0);
+        try {
+            assertThat(disks(link)).doesNotContain("/default-pool/a.img");
+            operator.storagePoolLookupByName("default-pool")
+                    .storageVolCreateXML("<volume><name>a.img</name><capacity>4096</capacity></volume>", 0);
+            Await.until("the path is known", () -> disks(link).contains("/default-pool/a.img"));
+        } finally {
+            domain.destroy();
+            operator.close();
+        }
+    }
+
+    private static List<String> disks(LibvirtLink link) {
+        return link.list().domains().stream()
+                .flatMap(seen -> seen.traits().stream())
+                .flatMap(traits -> traits.disks().stream())
+                .toList();
     }
 }
