@@ -9,6 +9,7 @@ import com.hazelcast.config.MultiMapConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.spi.MemberAddressProvider;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
@@ -75,7 +76,9 @@ final class HazelcastConfig {
         join.getMulticastConfig().setEnabled(false);
         join.getAutoDetectionConfig().setEnabled(false);
         join.getTcpIpConfig().setEnabled(true).setConnectionTimeoutSeconds(2);
-        settings.members().forEach(member -> join.getTcpIpConfig().addMember(member + ":" + settings.port()));
+        settings.members()
+                .forEach(member ->
+                        join.getTcpIpConfig().addMember(NetUtil.toSocketAddressString(member, settings.port())));
     }
 
     /** Whoever reaches the port can send objects; only classes of the cluster's own are made from them. */
