@@ -16,6 +16,7 @@ import io.quorumfence.agent.core.BootFacts;
 import io.quorumfence.agent.core.StatusReport;
 import io.quorumfence.agent.effect.local.HookPlace;
 import io.quorumfence.agent.effect.local.HookServer;
+import io.quorumfence.agent.effect.local.HookWatch;
 import io.quorumfence.agent.effect.local.KeeperPort;
 import io.quorumfence.agent.effect.local.KeeperSpec;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
@@ -37,6 +38,7 @@ import io.quorumfence.agent.telemetry.JournalLog;
 import io.quorumfence.agent.telemetry.Latencies;
 import io.quorumfence.agent.telemetry.ReasonLines;
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.HookMode;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.observation.LocalObservation;
@@ -156,6 +158,7 @@ public final class AgentProcess {
         AgentMeters.bind(meters, agent, cell.storageIds(), clock::nowNs);
         AgentMeters.bindWatchdog(meters, agent, keeper);
         lookAtKeeper(keeper, agent);
+        watchHook(inbox);
         lanes.start();
         vertx.deployVerticle(datagrams);
         agent.start(Math.max(10, cell.deadlines().beat().toMillis() / 20));
@@ -310,8 +313,18 @@ public final class AgentProcess {
                 tls);
     }
 
+    private HookPlace hookPlace() {
+        return HookPlace.ofHost(natives.resolve("qf-hook"), config.hookFile());
+    }
+
+    private void watchHook(Consumer<Observation> inbox) {
+        if (cell.hook().mode() == HookMode.ENFORCE && config.vms().driver() == AgentConfig.Driver.LIBVIRT) {
+            new HookWatch(hookPlace(), inbox).start();
+        }
+    }
+
     private ApiSources apiSources(HookServer hook, LocalEffects local) {
-        HookPlace place = HookPlace.ofHost(natives.resolve("qf-hook"), config.hookFile());
+        HookPlace place = hookPlace();
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
                 () -> withConfigAlert(

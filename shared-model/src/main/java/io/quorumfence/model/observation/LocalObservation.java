@@ -55,6 +55,13 @@ public sealed interface LocalObservation extends Observation {
     record VmReleased(VmId vm, long saidNs) implements LocalObservation {}
 
     /**
+     * Whether libvirt calls the hook; told when it changes.
+     *
+     * @param trouble why it does not, in one line; empty when it does
+     */
+    record HookChecked(String trouble) implements LocalObservation {}
+
+    /**
      * Root let a VM start past the hook's refusal.
      *
      * @param what what was done, with the name and the reason that were given

@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.config.HookMode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -50,9 +51,10 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
 
     public Found look() {
         try {
-            List<Path> installed = installed();
-            return new Found(mode(), installed, trouble(installed));
-        } catch (IOException | IllegalArgumentException e) {
+            DaemonRoot root = rootOfDaemon();
+            List<Path> installed = installed(root);
+            return new Found(mode(), installed, trouble(root, installed));
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new Found(HookMode.OFF, List.of(), Optional.of("cannot be looked at: " + e));
         }
     }
@@ -68,16 +70,18 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
                 .orElse(HookMode.OFF);
     }
 
-    private List<Path> installed() throws IOException {
+    private List<Path> installed(DaemonRoot root) throws IOException {
         List<Path> candidates = new ArrayList<>(List.of(hooks.resolve("qemu")));
-        if (Files.isDirectory(hooks.resolve("qemu.d"))) {
-            try (Stream<Path> entries = Files.list(hooks.resolve("qemu.d"))) {
-                entries.sorted().forEach(candidates::add);
+        Path more = hooks.resolve("qemu.d");
+        if (Files.isDirectory(root.find(more))) {
+            try (Stream<Path> entries = Files.list(root.find(more))) {
+                entries.sorted().forEach(entry -> candidates.add(more.resolve(entry.getFileName())));
             }
         }
         List<Path> ours = new ArrayList<>();
         for (Path candidate : candidates) {
-            if (Files.isRegularFile(candidate) && Files.isExecutable(candidate) && isOurs(candidate)) {
+            Path found = root.find(candidate);
+            if (Files.isRegularFile(found) && Files.isExecutable(found) && isOurs(found)) {
                 ours.add(candidate);
             }
         }
@@ -90,7 +94,7 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
                 && new String(Files.readAllBytes(candidate), StandardCharsets.ISO_8859_1).contains(OURS);
     }
 
-    private Optional<String> trouble(List<Path> installed) throws IOException {
+    private Optional<String> trouble(DaemonRoot root, List<Path> installed) throws IOException {
         if (installed.isEmpty()) {
             return Optional.of("libvirt has no hook of ours below " + hooks);
         }
@@ -98,23 +102,39 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
             return Optional.of("libvirt calls it " + installed.size() + " times; keep one of " + installed);
         }
         Path one = installed.get(0);
-        if (Files.mismatch(one, program) != -1) {
+        if (Files.mismatch(root.find(one), program) != -1) {
             return Optional.of(one + " is of another release than the agent");
         }
+        if (Files.exists(file) && !(Files.exists(root.find(file)) && Files.isSameFile(root.find(file), file))) {
+            return Optional.of("libvirt does not see " + file + ": mount its directory into libvirt's container");
+        }
+        Path entry = root.find(one.resolveSibling("")).resolve(one.getFileName());
         // Libvirt looks for hooks when it starts, and never again.
-        FileTime since = Files.getLastModifiedTime(one, LinkOption.NOFOLLOW_LINKS);
+        FileTime since = Files.getLastModifiedTime(entry, LinkOption.NOFOLLOW_LINKS);
         for (Path daemon : daemons) {
-            if (isRunning(daemon) && Files.getLastModifiedTime(daemon).compareTo(since) < 0) {
+            if (rootOf(daemon).isPresent() && Files.getLastModifiedTime(daemon).compareTo(since) < 0) {
                 return Optional.of("libvirt has run since before " + one + " was there: restart it, VMs run on");
             }
         }
         return Optional.empty();
     }
 
-    private static boolean isRunning(Path daemon) throws IOException {
-        if (!Files.exists(daemon)) {
-            return false;
+    /** A daemon in a container has its own /etc. One that is not running will start with the host's. */
+    private DaemonRoot rootOfDaemon() throws IOException {
+        for (Path daemon : daemons) {
+            Optional<DaemonRoot> root = rootOf(daemon);
+            if (root.isPresent()) {
+                return root.get();
+            }
         }
-        return Files.isDirectory(Path.of("/proc", Files.readString(daemon).strip()));
+        return DaemonRoot.OWN;
+    }
+
+    private static Optional<DaemonRoot> rootOf(Path daemon) throws IOException {
+        if (!Files.exists(daemon)) {
+            return Optional.empty();
+        }
+        Path root = Path.of("/proc", Files.readString(daemon).strip(), "root");
+        return Files.notExists(root) ? Optional.empty() : Optional.of(new DaemonRoot(root));
     }
 }

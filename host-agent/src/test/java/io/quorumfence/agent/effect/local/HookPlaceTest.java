@@ -1,18 +1,24 @@
 package io.quorumfence.agent.effect.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.config.HookMode;
+import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.observation.Observation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The real program at places where libvirt would find it. */
 class HookPlaceTest {
@@ -76,5 +82,44 @@ class HookPlaceTest {
         Files.copy(PROGRAM, dir.resolve("qemu"));
 
         assertThat(look().trouble()).get().asString().contains("2 times");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"qemu.d, no hook of ours", "sbin, no hook of ours", "state, does not see", "other, ''"})
+    void judgesByTheFilesThatADaemonInAContainerSees(String hidden, String trouble) throws Exception {
+        Path program =
+                Files.move(hook, Files.createDirectory(dir.resolve("sbin")).resolve("qf-hook"));
+        Files.createSymbolicLink(hook, program);
+        Path mode = Files.move(
+                dir.resolve("mode"), Files.createDirectory(dir.resolve("state")).resolve("mode"));
+        Files.createSymbolicLink(dir.resolve("mode"), mode);
+        String over = Files.createDirectories(dir.resolve(hidden)).toString();
+        Process container = new ProcessBuilder(
+                        "unshare", "-m", "sh", "-c", "mount -t tmpfs none $0 && echo && exec cat", over)
+                .start();
+        try {
+            assumeTrue(container.getInputStream().read() > 0, "skipped: a mount namespace needs root");
+            Files.writeString(daemon, container.pid() + "\n");
+            assertThat(look().trouble().orElse("")).contains(trouble);
+            assertThat(look().enforces()).isEqualTo(trouble.isEmpty());
+        } finally {
+            container.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void theCoreHearsOfEachChangeOnce() throws IOException {
+        List<Observation> told = new ArrayList<>();
+        HookWatch watch = new HookWatch(new HookPlace(dir, List.of(daemon), PROGRAM, dir.resolve("mode")), told::add);
+        watch.check();
+        Files.delete(hook);
+        watch.check();
+        watch.check();
+        Files.copy(PROGRAM, hook);
+        watch.check();
+        assertThat(told)
+                .containsExactly(
+                        new LocalObservation.HookChecked("libvirt has no hook of ours below " + dir),
+                        new LocalObservation.HookChecked(""));
     }
 }
