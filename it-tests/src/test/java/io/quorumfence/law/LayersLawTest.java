@@ -39,12 +39,13 @@ class LayersLawTest {
     }
 
     @Test
-    void sharedModelImportsOnlyTheJdkAndJspecify() {
+    void sharedModelImportsOnlyTheJdkJspecifyAndJackson() {
         check(classes()
                 .that(resideInAnyPackage(SHARED_MODEL))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(SHARED_MODEL)
-                        .or(resideInAnyPackage("java..", "javax.crypto..", "org.jspecify.."))));
+                        .or(resideInAnyPackage(
+                                "java..", "javax.crypto..", "org.jspecify..", "com.fasterxml.jackson.."))));
     }
 
     /** Ids and values stand alone; observations, commands and events may also speak of the cell record's values. */

@@ -1,13 +1,19 @@
 package io.quorumfence.coordinator.agents;
 
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.HostAnswer.Word;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.model.VmId;
+import io.quorumfence.wire.api.AgentResponses;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.client.HttpResponse;
 import java.net.ConnectException;
@@ -42,10 +48,10 @@ final class Answers {
         }
         boolean tooOld = false;
         try {
-            JsonObject json = body(response);
-            tooOld = StatusReader.version(json) < StatusReader.VERSION;
+            JsonNode json = body(response);
+            tooOld = StatusReader.version(json) < StatusMessage.VERSION;
             return new AgentReport.Answered(StatusReader.read(json, agent.cell(), agent.host()), startedNs, endedNs);
-        } catch (UnreadableAnswer e) {
+        } catch (UnreadableAnswer | InvalidMessage e) {
             return new AgentReport.Unreadable(oneLine(e.getMessage()), tooOld, startedNs, endedNs);
         }
     }
@@ -59,29 +65,28 @@ final class Answers {
             return new HostAnswer.NoAnswer("HTTP " + code + problemText(response));
         }
         try {
-            AnswerFields fields = AnswerFields.of(body(response));
-            if (!fields.vm("vm").equals(vm) || !fields.host("host").equals(agent.host())) {
-                return new HostAnswer.NoAnswer(
-                        "the answer is about VM " + fields.vm("vm") + " on host " + fields.host("host"));
+            var said = read(response, AgentResponses.Absence.class);
+            if (!said.vm().equals(vm) || !said.host().equals(agent.host())) {
+                return new HostAnswer.NoAnswer("the answer is about VM " + said.vm() + " on host " + said.host());
             }
             return new HostAnswer.Said(
                     agent.host(),
-                    fields.number("counter"),
-                    fields.uuid("bootId"),
-                    word(fields),
-                    oneLine(fields.textOr("reason", "")));
-        } catch (UnreadableAnswer e) {
+                    said.counter(),
+                    said.bootId(),
+                    word(said),
+                    oneLine(requireNonNullElse(said.reason(), "")));
+        } catch (InvalidMessage e) {
             return new HostAnswer.NoAnswer(oneLine(e.getMessage()));
         }
     }
 
     /** Absent counts only from behind the start barrier (rule 10); any other word is none. */
-    private static Word word(AnswerFields fields) throws UnreadableAnswer {
-        String answer = fields.text("answer");
+    private static Word word(AgentResponses.Absence said) {
+        String answer = said.answer();
         if (answer.equals("present")) {
             return Word.PRESENT;
         }
-        return answer.equals("absent") && fields.flag("barrier") ? Word.ABSENT : Word.UNKNOWN;
+        return answer.equals("absent") && Boolean.TRUE.equals(said.barrier()) ? Word.ABSENT : Word.UNKNOWN;
     }
 
     /** The answers to a batch, in its order; what is wrong with the whole is said of each. */
@@ -92,16 +97,16 @@ final class Answers {
         }
         String who = "host " + agent.host() + ": ";
         try {
-            List<AnswerFields> results = AnswerFields.of(body(response)).objects("results");
+            var results = read(response, AgentResponses.Batch.class).results();
             if (results.size() != count) {
                 throw new UnreadableAnswer(count + " permits were asked for, " + results.size() + " answers came");
             }
             List<PermitAnswer> answers = new ArrayList<>();
-            for (AnswerFields result : results) {
-                answers.add(permit(who, GrantBatches.PATH, (int) result.number("status"), result.object("body")));
+            for (AgentResponses.Result result : results) {
+                answers.add(permit(who, GrantBatches.PATH, result.status(), Messages.tree(result.body())));
             }
             return answers;
-        } catch (UnreadableAnswer e) {
+        } catch (UnreadableAnswer | InvalidMessage e) {
             // Whatever was done, nobody can tell from this.
             return Collections.nCopies(count, new PermitAnswer.NoAnswer(who + oneLine(e.getMessage()), true));
         }
@@ -114,26 +119,25 @@ final class Answers {
             return new PermitAnswer.NotKnown(who + "HTTP 404 on " + uri);
         }
         try {
-            return permit(who, uri, code, AnswerFields.of(body(response)));
-        } catch (UnreadableAnswer e) {
+            return permit(who, uri, code, body(response));
+        } catch (InvalidMessage e) {
             return new PermitAnswer.NoAnswer(who + "HTTP " + code + ", " + oneLine(e.getMessage()), true);
         }
     }
 
-    private static PermitAnswer permit(String who, String uri, int code, AnswerFields fields) {
+    private static PermitAnswer permit(String who, String uri, int code, JsonNode body) {
         if (code == 404) {
             return new PermitAnswer.NotKnown(who + "HTTP 404 on " + uri);
         }
         try {
             if (code == 200 || code == 201) {
-                return new PermitAnswer.Decided(RecordReader.permit(fields.object("permit")));
+                var decided = Messages.readResponse(body, AgentResponses.Decided.class);
+                return new PermitAnswer.Decided(RecordReader.permit(decided.permit()));
             }
-            Boolean retryable = fields.flagOrNull("retryable");
+            var problem = Messages.readResponse(body, AgentResponses.Problem.class);
             return new PermitAnswer.Rejected(
-                    fields.text("code"),
-                    who + oneLine(fields.textOr("detail", "HTTP " + code)),
-                    retryable == null ? code >= 500 : retryable);
-        } catch (UnreadableAnswer e) {
+                    problem.code(), who + detail(problem, code), requireNonNullElse(problem.retryable(), code >= 500));
+        } catch (InvalidMessage e) {
             // Whatever was done, nobody can tell from this.
             return new PermitAnswer.NoAnswer(who + "HTTP " + code + ", " + oneLine(e.getMessage()), true);
         }
@@ -149,12 +153,9 @@ final class Answers {
             return new ReleaseAnswer(409, "agent-too-old", who + "HTTP 404 on /v1/release; upgrade its agent first");
         }
         try {
-            AnswerFields fields = AnswerFields.of(body(response));
-            return new ReleaseAnswer(
-                    code >= 500 ? 503 : 409,
-                    fields.text("code"),
-                    who + oneLine(fields.textOr("detail", "HTTP " + code)));
-        } catch (UnreadableAnswer e) {
+            var problem = read(response, AgentResponses.Problem.class);
+            return new ReleaseAnswer(code >= 500 ? 503 : 409, problem.code(), who + detail(problem, code));
+        } catch (InvalidMessage e) {
             return new ReleaseAnswer(503, "agent-unreadable", who + "HTTP " + code + ", " + oneLine(e.getMessage()));
         }
     }
@@ -168,10 +169,9 @@ final class Answers {
             return new ConfirmAnswer(agent.host(), "agent-too-old", "HTTP 404; upgrade its agent first");
         }
         try {
-            AnswerFields fields = AnswerFields.of(body(response));
-            return new ConfirmAnswer(
-                    agent.host(), fields.text("code"), oneLine(fields.textOr("detail", "HTTP " + code)));
-        } catch (UnreadableAnswer e) {
+            var problem = read(response, AgentResponses.Problem.class);
+            return new ConfirmAnswer(agent.host(), problem.code(), detail(problem, code));
+        } catch (InvalidMessage e) {
             return new ConfirmAnswer(agent.host(), "agent-unreadable", "HTTP " + code + ", " + oneLine(e.getMessage()));
         }
     }
@@ -182,30 +182,34 @@ final class Answers {
         }
         try {
             return response.statusCode() == 200
-                    ? new PageAnswer(agent.host(), Optional.of(body(response)), "")
+                    ? new PageAnswer(
+                            agent.host(),
+                            Optional.of(new JsonObject(body(response).toString())),
+                            "")
                     : new PageAnswer(agent.host(), Optional.empty(), problemText(response));
-        } catch (UnreadableAnswer e) {
+        } catch (InvalidMessage e) {
             return new PageAnswer(agent.host(), Optional.empty(), oneLine(e.getMessage()));
         }
     }
 
-    private static JsonObject body(HttpResponse<Buffer> response) throws UnreadableAnswer {
-        try {
-            JsonObject json = response.bodyAsJsonObject();
-            if (json != null) {
-                return json;
-            }
-        } catch (DecodeException | ClassCastException e) {
-            throw new UnreadableAnswer("the body is not a JSON object");
-        }
-        throw new UnreadableAnswer("the body is empty");
+    static <T extends Record> T read(HttpResponse<Buffer> response, Class<T> type) throws InvalidMessage {
+        return Messages.readResponse(body(response), type);
+    }
+
+    private static JsonNode body(HttpResponse<Buffer> response) throws InvalidMessage {
+        return Messages.parse(
+                response.body() == null ? new byte[0] : response.body().getBytes());
+    }
+
+    private static String detail(AgentResponses.Problem problem, int code) {
+        return oneLine(requireNonNullElse(problem.detail(), "HTTP " + code));
     }
 
     private static String problemText(HttpResponse<Buffer> response) {
         try {
-            AnswerFields fields = AnswerFields.of(body(response));
-            return " " + fields.textOr("code", "") + ": " + oneLine(fields.textOr("detail", ""));
-        } catch (UnreadableAnswer e) {
+            var problem = read(response, AgentResponses.Problem.class);
+            return " " + problem.code() + ": " + oneLine(requireNonNullElse(problem.detail(), ""));
+        } catch (InvalidMessage e) {
             return "";
         }
     }

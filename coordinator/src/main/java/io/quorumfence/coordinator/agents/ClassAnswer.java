@@ -1,10 +1,12 @@
 package io.quorumfence.coordinator.agents;
 
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.model.HostId;
+import io.quorumfence.wire.api.AgentResponses;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.client.HttpResponse;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * What became of an operator's wish about the class of a VM.
@@ -28,21 +30,26 @@ public record ClassAnswer(int status, String code, String detail, String vmClass
         return new ClassAnswer(status, code, detail, "", List.of());
     }
 
-    static ClassAnswer of(AgentAddress agent, int status, @Nullable String body) {
+    static ClassAnswer of(AgentAddress agent, HttpResponse<Buffer> response) {
+        int status = response.statusCode();
         String who = "host " + agent.host() + ": ";
         if (status == 404) {
             return no(409, "agent-too-old", who + "HTTP 404; upgrade the agents of all hosts first");
         }
         try {
-            JsonObject json = new JsonObject(body == null ? "" : body);
-            JsonArray awaited = json.getJsonArray("awaited", new JsonArray());
-            if (status == 200 && json.getValue("class") instanceof String now) {
+            if (status == 200) {
+                var now = Answers.read(response, AgentResponses.VmClass.class);
+                List<HostId> awaited = Objects.requireNonNullElse(now.awaited(), List.of());
                 return new ClassAnswer(
-                        200, "", "", now, awaited.stream().map(String::valueOf).toList());
+                        200,
+                        "",
+                        "",
+                        now.vmClass(),
+                        awaited.stream().map(HostId::value).toList());
             }
-            String code = json.getValue("code") instanceof String said ? said : "agent-unreadable";
-            return no(status >= 500 ? 503 : 409, code, who + json.getValue("detail"));
-        } catch (DecodeException | ClassCastException e) {
+            var problem = Answers.read(response, AgentResponses.Problem.class);
+            return no(status >= 500 ? 503 : 409, problem.code(), who + problem.detail());
+        } catch (InvalidMessage e) {
             return no(503, "agent-unreadable", who + "HTTP " + status + ", and no JSON that can be read");
         }
     }

@@ -1,10 +1,11 @@
 package io.quorumfence.coordinator.agents;
 
 import io.quorumfence.coordinator.core.PermitAnswer;
+import io.quorumfence.wire.api.AgentRequests;
+import io.quorumfence.wire.api.AgentRequests.Grant;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,26 +19,23 @@ import java.util.function.BiFunction;
  */
 final class GrantBatches {
     static final String PATH = "/v1/permits/batch";
-    /** What an agent takes in one call. */
-    static final int SIZE_MAX = 128;
-
     private final Vertx vertx;
-    private final BiFunction<AgentAddress, JsonObject, Future<PermitAnswer>> one;
-    private final BiFunction<AgentAddress, List<JsonObject>, Future<List<PermitAnswer>>> many;
+    private final BiFunction<AgentAddress, Grant, Future<PermitAnswer>> one;
+    private final BiFunction<AgentAddress, List<Grant>, Future<List<PermitAnswer>>> many;
     private final Map<AgentAddress, List<Asked>> gathered = new LinkedHashMap<>();
 
-    private record Asked(JsonObject body, Promise<PermitAnswer> answer) {}
+    private record Asked(Grant body, Promise<PermitAnswer> answer) {}
 
     GrantBatches(
             Vertx vertx,
-            BiFunction<AgentAddress, JsonObject, Future<PermitAnswer>> one,
-            BiFunction<AgentAddress, List<JsonObject>, Future<List<PermitAnswer>>> many) {
+            BiFunction<AgentAddress, Grant, Future<PermitAnswer>> one,
+            BiFunction<AgentAddress, List<Grant>, Future<List<PermitAnswer>>> many) {
         this.vertx = vertx;
         this.one = one;
         this.many = many;
     }
 
-    Future<PermitAnswer> ask(AgentAddress agent, JsonObject body) {
+    Future<PermitAnswer> ask(AgentAddress agent, Grant body) {
         Asked asked = new Asked(body, Promise.promise());
         if (gathered.isEmpty()) {
             vertx.getOrCreateContext().runOnContext(now -> send());
@@ -50,8 +48,8 @@ final class GrantBatches {
         Map<AgentAddress, List<Asked>> all = new LinkedHashMap<>(gathered);
         gathered.clear();
         all.forEach((agent, asked) -> {
-            for (int from = 0; from < asked.size(); from += SIZE_MAX) {
-                send(agent, asked.subList(from, Math.min(asked.size(), from + SIZE_MAX)));
+            for (int from = 0; from < asked.size(); from += AgentRequests.BATCH_MAX) {
+                send(agent, asked.subList(from, Math.min(asked.size(), from + AgentRequests.BATCH_MAX)));
             }
         });
     }

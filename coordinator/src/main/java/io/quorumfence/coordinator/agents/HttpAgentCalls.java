@@ -7,13 +7,14 @@ import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.wire.api.AgentRequests;
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
@@ -37,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * one event loop.
  */
 public final class HttpAgentCalls implements AgentCalls {
-    private static final int REASON_MAX = 200;
-
     private final WebClient client;
     private final AgentLimits limits;
     private final LongSupplier clockNs;
@@ -80,7 +79,7 @@ public final class HttpAgentCalls implements AgentCalls {
 
     @Override
     public Future<HostAnswer> absence(AgentAddress agent, String requestId, VmId vm) {
-        JsonObject body = new JsonObject().put("requestId", requestId);
+        var body = new AgentRequests.Absence(requestId, null);
         return call(
                 agent,
                 "/v1/vms/" + vm + "/absence",
@@ -95,22 +94,18 @@ public final class HttpAgentCalls implements AgentCalls {
     @Override
     public Future<PermitAnswer> permit(
             AgentAddress agent, String requestId, StartQuestion question, Basis basis, long ttlMs) {
-        JsonObject body = new JsonObject()
-                .put("requestId", requestId)
-                .put("vm", question.vm().toString())
-                .put("lastHost", question.lastHost().value())
-                .put("destination", question.destination().value())
-                .put("basis", basisJson(basis))
-                .put("ttlMs", ttlMs);
+        var body = new AgentRequests.Grant(
+                requestId, question.vm(), question.lastHost(), question.destination(), basis(basis), ttlMs);
         return grants.ask(agent, body);
     }
 
-    private Future<PermitAnswer> grantOne(AgentAddress agent, JsonObject body) {
+    private Future<PermitAnswer> grantOne(AgentAddress agent, Record body) {
         return permitCall(agent, "/v1/permits", body);
     }
 
-    private Future<List<PermitAnswer>> grantMany(AgentAddress agent, List<JsonObject> bodies) {
-        JsonObject body = new JsonObject().put("permits", new JsonArray(bodies));
+    private Future<List<PermitAnswer>> grantMany(AgentAddress agent, List<AgentRequests.Grant> bodies) {
+        var body = new AgentRequests.GrantBatch(
+                bodies.stream().map(Messages::toMap).toList());
         return call(
                 agent,
                 GrantBatches.PATH,
@@ -126,44 +121,33 @@ public final class HttpAgentCalls implements AgentCalls {
                 Answers.mayHaveArrived(cause));
     }
 
-    private static JsonObject basisJson(Basis basis) {
-        if (basis instanceof Basis.HostWord word) {
-            return new JsonObject()
-                    .put("kind", "host-says")
-                    .put("host", word.host().value())
-                    .put("counter", word.counter())
-                    .put("bootId", word.bootId().toString())
-                    .put("rung", word.rung().code());
-        }
-        return new JsonObject()
-                .put("kind", "claim")
-                .put("token", ((Basis.Proven) basis).token().value());
+    private static AgentRequests.Basis basis(Basis basis) {
+        return basis instanceof Basis.HostWord word
+                ? AgentRequests.HostSays.of(word.host(), word.counter(), word.bootId(), word.rung())
+                : AgentRequests.ProvenClaim.of(((Basis.Proven) basis).token());
     }
 
     @Override
     public Future<PermitAnswer> end(AgentAddress agent, long permit, String reason, boolean idle) {
-        String text = reason.length() > REASON_MAX ? reason.substring(0, REASON_MAX) : reason;
-        JsonObject body = new JsonObject().put("reason", text);
-        if (idle) {
-            body.put("idle", true);
-        }
+        String text = reason.substring(0, Math.min(reason.length(), AgentRequests.REASON_MAX));
+        var body = new AgentRequests.End(text, idle ? true : null);
         return permitCall(agent, "/v1/permits/" + permit + "/end", body);
     }
 
     @Override
     public Future<PermitAnswer> redeem(AgentAddress agent, long permit, VmId vm) {
-        return permitCall(agent, "/v1/permits/" + permit + "/redeem", new JsonObject().put("vm", vm.toString()));
+        return permitCall(agent, "/v1/permits/" + permit + "/redeem", new AgentRequests.Redeem(vm));
     }
 
     /** Switches one agent's reaction; the answer is one line for people, whether it was done or not. */
     public Future<ReactionAnswer> reaction(AgentAddress agent, boolean on, String by) {
-        JsonObject body = new JsonObject().put("on", on).put("by", by);
+        var body = new AgentRequests.Reaction(on, by);
         return call(
                 agent,
                 "/v1/reaction",
                 limits.permitMs(),
                 body,
-                response -> ReactionAnswer.of(agent, response.statusCode(), response.bodyAsString()),
+                response -> ReactionAnswer.of(agent, response),
                 cause -> new ReactionAnswer(agent.host(), false, Answers.trouble(cause, limits.permitMs())));
     }
 
@@ -173,12 +157,7 @@ public final class HttpAgentCalls implements AgentCalls {
                 agent,
                 "/v1/hosts/" + suspect + "/siblings",
                 limits.permitMs(),
-                new JsonObject()
-                        .put("host", suspect.value())
-                        .put(
-                                "siblings",
-                                new JsonArray(
-                                        siblings.stream().map(HostId::value).toList())),
+                new AgentRequests.Siblings(suspect, siblings),
                 response -> response.statusCode() == 200
                         ? Optional.empty()
                         : Optional.of("it answered " + response.statusCode()
@@ -192,7 +171,7 @@ public final class HttpAgentCalls implements AgentCalls {
                 agent,
                 "/v1/release",
                 limits.permitMs(),
-                new JsonObject().put("by", by).put("why", why),
+                new AgentRequests.Release(by, why),
                 response -> Answers.release(agent, response),
                 cause -> new ReleaseAnswer(
                         503,
@@ -203,13 +182,8 @@ public final class HttpAgentCalls implements AgentCalls {
 
     @Override
     public Future<ConfirmAnswer> confirmDead(AgentAddress agent, OperatorSays word) {
-        JsonObject body = new JsonObject()
-                .put("host", word.host().value())
-                .put("counter", word.counter())
-                .put("bootId", word.bootId().toString())
-                .put("by", word.by())
-                .put("why", word.why())
-                .put("overrideStorm", word.overridesStorm());
+        var body = new AgentRequests.ConfirmDead(
+                word.host(), word.counter(), word.bootId(), word.by(), word.why(), word.overridesStorm());
         return call(
                 agent,
                 "/v1/hosts/" + word.host() + "/confirm-dead",
@@ -225,8 +199,8 @@ public final class HttpAgentCalls implements AgentCalls {
                 agent,
                 "/v1/vms/" + vm + "/class",
                 limits.permitMs(),
-                new JsonObject().put("class", vmClass).put("by", by).put("why", why),
-                response -> ClassAnswer.of(agent, response.statusCode(), response.bodyAsString()),
+                new AgentRequests.VmClass(vmClass, by, why),
+                response -> ClassAnswer.of(agent, response),
                 cause -> ClassAnswer.no(
                         503,
                         "agent-silent",
@@ -251,8 +225,8 @@ public final class HttpAgentCalls implements AgentCalls {
                 agent,
                 "/v1/members/" + wish.host(),
                 limits.permitMs(),
-                wish.json(),
-                response -> MemberAnswer.of(agent, response.statusCode(), response.bodyAsString()),
+                wish.request(),
+                response -> MemberAnswer.of(agent, response),
                 cause -> MemberAnswer.no(
                         503,
                         "agent-silent",
@@ -260,7 +234,7 @@ public final class HttpAgentCalls implements AgentCalls {
                                 + (Answers.mayHaveArrived(cause) ? "; it may be changed all the same" : "")));
     }
 
-    private Future<PermitAnswer> permitCall(AgentAddress agent, String uri, JsonObject body) {
+    private Future<PermitAnswer> permitCall(AgentAddress agent, String uri, Record body) {
         return call(
                 agent,
                 uri,
@@ -275,7 +249,7 @@ public final class HttpAgentCalls implements AgentCalls {
             AgentAddress agent,
             String uri,
             long timeoutMs,
-            @Nullable JsonObject body,
+            @Nullable Record body,
             Function<HttpResponse<Buffer>, T> answered,
             Function<Throwable, T> failed) {
         if (out.getOrDefault(agent, 0) >= limits.callsMax()) {
@@ -291,7 +265,7 @@ public final class HttpAgentCalls implements AgentCalls {
     }
 
     private Future<HttpResponse<Buffer>> send(
-            AgentAddress agent, HttpMethod method, String uri, long timeoutMs, @Nullable JsonObject body) {
+            AgentAddress agent, HttpMethod method, String uri, long timeoutMs, @Nullable Record body) {
         RequestOptions options = new RequestOptions()
                 .setHost(agent.host().value())
                 .setPort(agent.port())
@@ -302,7 +276,8 @@ public final class HttpAgentCalls implements AgentCalls {
         HttpRequest<Buffer> request = client.request(method, server, options)
                 .timeout(timeoutMs)
                 .putHeader("Accept", "application/json, application/problem+json");
-        Future<HttpResponse<Buffer>> sent = body == null ? request.send() : request.sendJsonObject(body);
+        Future<HttpResponse<Buffer>> sent =
+                body == null ? request.send() : request.sendJsonObject(new JsonObject(Messages.toMap(body)));
         // The request's own limit is between two signs of life; this one is for the whole call.
         return sent.timeout(timeoutMs, TimeUnit.MILLISECONDS);
     }

@@ -1,8 +1,9 @@
 package io.quorumfence.coordinator.agents;
 
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonObject;
-import org.jspecify.annotations.Nullable;
+import io.quorumfence.wire.api.AgentResponses;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.client.HttpResponse;
 
 /**
  * What became of an operator's wish about a member of the cell.
@@ -22,19 +23,20 @@ public record MemberAnswer(int status, String code, String detail, String state,
         return new MemberAnswer(status, code, detail, "", 0);
     }
 
-    static MemberAnswer of(AgentAddress agent, int status, @Nullable String body) {
+    static MemberAnswer of(AgentAddress agent, HttpResponse<Buffer> response) {
+        int status = response.statusCode();
         String who = "host " + agent.host() + ": ";
         if (status == 404) {
             return no(409, "agent-too-old", who + "HTTP 404; upgrade the agents of all hosts first");
         }
         try {
-            JsonObject json = new JsonObject(body == null ? "" : body);
-            if (status == 200 && json.getValue("state") instanceof String now) {
-                return new MemberAnswer(200, "", "", now, json.getInteger("hosts"));
+            if (status == 200) {
+                var now = Answers.read(response, AgentResponses.Member.class);
+                return new MemberAnswer(200, "", "", now.state(), now.hosts());
             }
-            String code = json.getValue("code") instanceof String said ? said : "agent-unreadable";
-            return no(status >= 500 ? 503 : 409, code, who + json.getValue("detail"));
-        } catch (DecodeException | ClassCastException | NullPointerException e) {
+            var problem = Answers.read(response, AgentResponses.Problem.class);
+            return no(status >= 500 ? 503 : 409, problem.code(), who + problem.detail());
+        } catch (InvalidMessage e) {
             return no(503, "agent-unreadable", who + "HTTP " + status + ", and no JSON that can be read");
         }
     }

@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.agents;
 
 import io.quorumfence.model.HostId;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.wire.api.AgentRequests;
 
 /**
  * An operator's wish that a host joins a running cell or leaves it.
@@ -10,11 +10,7 @@ import io.vertx.core.json.JsonObject;
  */
 public record MemberWish(HostId host, boolean add, boolean off, String by, String why) {
     /** As an agent takes it. */
-    JsonObject json() {
-        JsonObject json = new JsonObject()
-                .put("wish", add ? "add" : "remove")
-                .put("by", by)
-                .put("why", why);
-        return off ? json.put("off", true) : json;
+    AgentRequests.Member request() {
+        return new AgentRequests.Member(add ? "add" : "remove", by, why, off ? true : null);
     }
 }

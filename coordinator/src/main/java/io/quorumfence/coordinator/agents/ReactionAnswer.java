@@ -1,9 +1,10 @@
 package io.quorumfence.coordinator.agents;
 
 import io.quorumfence.model.HostId;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonObject;
-import org.jspecify.annotations.Nullable;
+import io.quorumfence.wire.api.AgentResponses;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.client.HttpResponse;
 
 /**
  * What an agent answered to its switch.
@@ -12,23 +13,27 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReactionAnswer(HostId host, boolean done, String text) {
 
-    static ReactionAnswer of(AgentAddress agent, int status, @Nullable String body) {
+    static ReactionAnswer of(AgentAddress agent, HttpResponse<Buffer> response) {
+        int status = response.statusCode();
         try {
-            JsonObject json = new JsonObject(body == null ? "" : body);
-            if (status == 200 && json.getValue("inForce") instanceof String inForce) {
-                boolean owed = Boolean.TRUE.equals(json.getValue("owed"));
+            if (status == 200) {
+                var now = Answers.read(response, AgentResponses.Reaction.class);
+                String inForce = now.inForce();
+                boolean owed = Boolean.TRUE.equals(now.owed());
                 String still = owed && "disarmed".equals(inForce)
                         ? "; what it promised stands until its siblings know that it promises no more"
                         : "";
                 // An older agent says nothing of it.
-                boolean forgotten = Boolean.FALSE.equals(json.getValue("kept"));
+                boolean forgotten = Boolean.FALSE.equals(now.kept());
                 String until =
                         forgotten ? ", but its local disk has not kept that: the next boot may not know of it" : "";
                 return new ReactionAnswer(agent.host(), !forgotten, "in force: " + inForce + until + still);
             }
-            String why = status == 404 ? "its agent is too old" : String.valueOf(json.getValue("detail"));
+            String why = status == 404
+                    ? "its agent is too old"
+                    : Answers.read(response, AgentResponses.Problem.class).detail();
             return new ReactionAnswer(agent.host(), false, "HTTP " + status + ": " + why);
-        } catch (DecodeException | ClassCastException e) {
+        } catch (InvalidMessage e) {
             return new ReactionAnswer(agent.host(), false, "HTTP " + status + ", and no JSON that can be read");
         }
     }

@@ -1,87 +1,63 @@
 package io.quorumfence.coordinator.agents;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.core.status.RecordView.Exempt;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.coordinator.core.status.RecordView.RecordHost;
-import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.PermitStage;
-import java.util.ArrayList;
+import io.quorumfence.wire.api.PermitFields;
+import io.quorumfence.wire.api.RecordMessage;
 import java.util.List;
 
 /** Reads the cell record out of a status, and a permit out of an answer. Pure; any thread. */
 final class RecordReader {
     private RecordReader() {}
 
-    static RecordView read(AnswerFields fields) throws UnreadableAnswer {
-        List<RecordHost> hosts = new ArrayList<>();
-        for (AnswerFields host : fields.objects("hosts")) {
-            hosts.add(new RecordHost(
-                    host.host("host"), host.number("counter"), host.uuidOrNull("bootId"), host.flag("gone")));
-        }
-        List<ClaimView> claims = new ArrayList<>();
-        for (AnswerFields claim : fields.objects("claims")) {
-            claims.add(claim(claim));
-        }
-        List<PermitView> permits = new ArrayList<>();
-        for (AnswerFields permit : fields.objects("permits")) {
-            permits.add(permit(permit));
-        }
-        List<Exempt> exempt = new ArrayList<>();
-        if (fields.has("exemptions")) { // an older agent knows of none
-            for (AnswerFields entry : fields.objects("exemptions")) {
-                exempt.add(new Exempt(
-                        entry.vm("vm"),
-                        entry.text("class"),
-                        entry.text("by"),
-                        entry.text("why"),
-                        entry.hosts("awaited").stream().map(HostId::value).toList()));
-            }
-        }
+    static RecordView read(RecordMessage record) {
+        List<RecordMessage.ExemptionRow> exemptions = requireNonNullElse(record.exemptions(), List.of());
         return new RecordView(
-                fields.number("version"),
-                fields.hosts("members"),
-                hosts,
-                claims,
-                permits,
-                exempt,
-                members(fields, "removed"),
-                members(fields, "expected"));
+                record.version(),
+                record.members(),
+                record.hosts().stream()
+                        .map(host -> new RecordHost(host.host(), host.counter(), host.bootId(), host.gone()))
+                        .toList(),
+                record.claims().stream().map(RecordReader::claim).toList(),
+                record.permits().stream().map(RecordReader::permit).toList(),
+                exemptions.stream().map(RecordReader::exempt).toList(),
+                requireNonNullElse(record.removed(), List.of()),
+                requireNonNullElse(record.expected(), List.of()));
     }
 
-    /** An older agent knows of none. */
-    private static List<HostId> members(AnswerFields fields, String which) throws UnreadableAnswer {
-        return fields.has(which) ? fields.hosts(which) : List.of();
+    private static Exempt exempt(RecordMessage.ExemptionRow row) {
+        List<String> awaited = row.awaited().stream().map(HostId::value).toList();
+        return new Exempt(row.vm(), row.vmClass(), row.by(), row.why(), awaited);
     }
 
-    private static ClaimView claim(AnswerFields fields) throws UnreadableAnswer {
-        long token = fields.number("token");
-        if (token <= 0) {
-            throw new UnreadableAnswer("a claim has token " + token);
-        }
+    private static ClaimView claim(RecordMessage.ClaimRow row) {
         return new ClaimView(
-                new FenceToken(token),
-                fields.host("suspect"),
-                fields.number("counter"),
-                fields.has("claimer") ? fields.host("claimer") : null,
-                fields.choice("stage", ClaimStage.class),
-                fields.textOrNull("rung"),
-                fields.textOrNull("level"),
-                fields.textOr("evidence", ""));
+                new FenceToken(row.token()),
+                row.suspect(),
+                row.counter(),
+                row.claimer(),
+                row.stage(),
+                row.rung(),
+                row.level(),
+                requireNonNullElse(row.evidence(), ""));
     }
 
-    static PermitView permit(AnswerFields fields) throws UnreadableAnswer {
+    static PermitView permit(PermitFields permit) {
         return new PermitView(
-                fields.number("id"),
-                fields.text("requestId"),
-                fields.vm("vm"),
-                fields.host("lastHost"),
-                fields.host("destination"),
-                fields.number("destinationCounter"),
-                fields.choice("stage", PermitStage.class),
-                fields.text("rung"));
+                permit.id(),
+                permit.requestId(),
+                permit.vm(),
+                permit.lastHost(),
+                permit.destination(),
+                permit.destinationCounter(),
+                permit.stage(),
+                permit.rung());
     }
 }

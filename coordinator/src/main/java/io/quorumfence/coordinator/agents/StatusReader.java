@@ -1,5 +1,8 @@
 package io.quorumfence.coordinator.agents;
 
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.coordinator.core.status.AgentPhase;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
@@ -8,22 +11,22 @@ import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmList;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code GET /v1/status}. Pure; any thread. */
 public final class StatusReader {
-    /** The form of the status that this coordinator knows. */
-    static final long VERSION = 1;
-
     private StatusReader() {}
 
     /** The version of the form, or 0 when the answer names none. */
-    static long version(JsonObject json) {
-        Object version = json.getValue("v");
-        return version instanceof Integer || version instanceof Long ? ((Number) version).longValue() : 0;
+    static long version(JsonNode json) {
+        return json.path("v").isIntegralNumber() ? json.path("v").longValue() : 0;
     }
 
     /**
@@ -32,166 +35,146 @@ public final class StatusReader {
      * @throws UnreadableAnswer if a field is missing or of another form, or the agent is not the one that was asked
      */
     public static AgentStatus read(JsonObject json, CellId cell, HostId host) throws UnreadableAnswer {
-        AnswerFields fields = AnswerFields.of(json);
-        if (version(json) != VERSION) {
-            throw new UnreadableAnswer("status version " + version(json) + ", this coordinator knows " + VERSION);
+        try {
+            return read(Messages.parse(json.toBuffer().getBytes()), cell, host);
+        } catch (InvalidMessage e) {
+            throw new UnreadableAnswer(String.valueOf(e.getMessage()));
         }
-        if (!fields.text("cell").equals(cell.value()) || !fields.text("host").equals(host.value())) {
-            throw new UnreadableAnswer("answers as host '" + fields.text("host") + "' of cell '" + fields.text("cell")
+    }
+
+    /** Checks the version first: the fields of another version may mean something else. */
+    static AgentStatus read(JsonNode json, CellId cell, HostId host) throws UnreadableAnswer, InvalidMessage {
+        if (version(json) != StatusMessage.VERSION) {
+            throw new UnreadableAnswer(
+                    "status version " + version(json) + ", this coordinator knows " + StatusMessage.VERSION);
+        }
+        return read(Messages.readResponse(json, StatusMessage.class), cell, host);
+    }
+
+    /** Reduces a status to what the gate decides by, with defaults for what an older agent leaves out. */
+    public static AgentStatus read(StatusMessage status, CellId cell, HostId host) throws UnreadableAnswer {
+        if (!status.cell().equals(cell.value()) || !status.host().equals(host.value())) {
+            throw new UnreadableAnswer("answers as host '" + status.host() + "' of cell '" + status.cell()
                     + "', not as host '" + host + "' of cell '" + cell + "'");
         }
+        List<HostView> views = new ArrayList<>();
+        for (StatusMessage.Host member : status.hosts()) {
+            if (member instanceof StatusMessage.Peer peer) {
+                views.add(view(peer));
+            }
+        }
+        StatusMessage.Lease lease = status.lease();
+        StatusMessage.Keeper keeper = status.keeper();
         return new AgentStatus(
                 cell,
                 host,
-                fields.number("counter"),
-                fields.uuid("bootId"),
-                fields.choice("phase", AgentPhase.class),
-                lease(fields.object("lease")),
-                terms(fields, "terms"),
-                keeper(fields.object("keeper")),
-                storages(fields.objects("storages")),
-                views(fields.objects("hosts")),
-                own(fields),
-                fields.has("record") ? RecordReader.read(fields.object("record")) : null,
-                cluster(fields),
-                alerts(fields.objects("alerts")));
+                status.counter(),
+                status.bootId(),
+                phase(status.phase()),
+                new AgentStatus.Lease(
+                        lease.live(), lease.remainingMs(), lease.storageRenewalAgeMs(), lease.networkRenewalAgeMs()),
+                terms(status.terms()),
+                new AgentStatus.Keeper(keeper.alive(), keeper.watchdogOpen(), keeper.expiryInMs(), keeper.latched()),
+                status.storages().stream().map(StatusReader::storage).toList(),
+                views,
+                new OwnVms(status.vms().stream().map(StatusReader::vm).toList(), status.vmsComplete()),
+                status.record() == null ? null : RecordReader.read(status.record()),
+                cluster(status.cluster()),
+                status.alerts().stream().map(StatusReader::alert).toList());
     }
 
-    private static AgentStatus.Lease lease(AnswerFields fields) throws UnreadableAnswer {
-        return new AgentStatus.Lease(
-                fields.flag("live"),
-                fields.number("remainingMs"),
-                fields.numberOrNull("storageRenewalAgeMs"),
-                fields.numberOrNull("networkRenewalAgeMs"));
-    }
-
-    private static AgentStatus.Keeper keeper(AnswerFields fields) throws UnreadableAnswer {
-        return new AgentStatus.Keeper(
-                fields.flag("alive"),
-                fields.flag("watchdogOpen"),
-                fields.numberOrNull("expiryInMs"),
-                fields.flag("latched"));
-    }
-
-    private static @Nullable HostTerms terms(AnswerFields parent, String name) throws UnreadableAnswer {
-        if (!parent.has(name)) {
-            return null;
+    private static AgentPhase phase(String name) throws UnreadableAnswer {
+        try {
+            return AgentPhase.valueOf(name);
+        } catch (IllegalArgumentException e) {
+            throw new UnreadableAnswer("field 'phase' is not a known AgentPhase");
         }
-        AnswerFields fields = parent.object(name);
-        return new HostTerms(
-                fields.text("action"),
-                fields.number("selfMs"),
-                fields.number("actMs"),
-                fields.number("watchdogMs"),
-                fields.text("watchdog"),
-                fields.flag("armed"),
-                fields.number("suspectMs"));
     }
 
-    private static List<AgentStatus.StorageLane> storages(List<AnswerFields> list) throws UnreadableAnswer {
-        List<AgentStatus.StorageLane> lanes = new ArrayList<>();
-        for (AnswerFields fields : list) {
-            lanes.add(new AgentStatus.StorageLane(
-                    fields.text("id"),
-                    fields.text("state"),
-                    fields.numberOrNull("lastOkAgeMs"),
-                    fields.numberOrNull("lastLatencyMs"),
-                    fields.textOr("detail", "")));
-        }
-        return lanes;
+    private static @Nullable HostTerms terms(StatusMessage.@Nullable Terms terms) {
+        return terms == null
+                ? null
+                : new HostTerms(
+                        terms.action(),
+                        terms.selfMs(),
+                        terms.actMs(),
+                        terms.watchdogMs(),
+                        terms.watchdog(),
+                        terms.armed(),
+                        terms.suspectMs());
     }
 
-    private static OwnVms own(AnswerFields fields) throws UnreadableAnswer {
-        List<OwnVms.OwnVm> vms = new ArrayList<>();
-        for (AnswerFields vm : fields.objects("vms")) {
-            vms.add(new OwnVms.OwnVm(
-                    vm.vm("vm"),
-                    vm.textOr("name", ""),
-                    vm.numberOr("pid", 0),
-                    vm.textOr("state", "listed"),
-                    vm.textOr("declared", "")));
-        }
-        return new OwnVms(vms, fields.flag("vmsComplete"));
+    private static AgentStatus.StorageLane storage(StatusMessage.Storage lane) {
+        return new AgentStatus.StorageLane(
+                lane.id(), lane.state(), lane.lastOkAgeMs(), lane.lastLatencyMs(), text(lane.detail()));
     }
 
-    private static List<HostView> views(List<AnswerFields> list) throws UnreadableAnswer {
-        List<HostView> views = new ArrayList<>();
-        for (AnswerFields fields : list) {
-            if (!fields.flag("self")) {
-                views.add(view(fields));
-            }
-        }
-        return views;
+    private static OwnVms.OwnVm vm(StatusMessage.Vm vm) {
+        String state = requireNonNullElse(vm.state(), "listed");
+        return new OwnVms.OwnVm(vm.vm(), text(vm.name()), requireNonNullElse(vm.pid(), 0L), state, text(vm.declared()));
     }
 
     /** The list of VMs belongs to the life of the beat; the life in the record is read from the record. */
-    private static HostView view(AnswerFields fields) throws UnreadableAnswer {
-        boolean hasBeat = fields.has("beatCounter");
+    private static HostView view(StatusMessage.Peer peer) throws UnreadableAnswer {
         return new HostView(
-                fields.host("host"),
-                fields.number(hasBeat ? "beatCounter" : "counter"),
-                fields.uuidOrNull(hasBeat ? "beatBootId" : "bootId"),
-                fields.has("phase") ? fields.choice("phase", AgentPhase.class) : null,
+                peer.host(),
+                requireNonNullElse(peer.beatCounter(), peer.counter()),
+                peer.beatCounter() == null ? peer.bootId() : peer.beatBootId(),
+                peer.phase() == null ? null : phase(peer.phase()),
                 false,
-                fields.ageOrNull("storageAgeMs"),
-                fields.ageOrNull("networkAgeMs"),
-                planes(fields),
-                fields.flag("suspected"),
-                fields.numberOrNull("suspectedForMs"),
-                terms(fields, "terms"),
-                timeRung(fields),
-                fields.flagOrNull("ssh"),
-                new VmList(fields.vms("vms"), fields.flag("vmsComplete")),
-                fields.numberOrNull("suspectAfterMs"),
-                work(fields),
-                fields.textOr("lastRefusal", ""));
+                age(peer.storageAgeMs()),
+                age(peer.networkAgeMs()),
+                ages(peer.planes()),
+                peer.suspected(),
+                peer.suspectedForMs(),
+                terms(peer.terms()),
+                timeRung(peer.timeRung()),
+                peer.ssh(),
+                new VmList(peer.vms(), peer.vmsComplete()),
+                peer.suspectAfterMs(),
+                peer.work() == null ? null : work(peer.work()),
+                text(peer.lastRefusal()),
+                ages(requireNonNullElse(peer.storages(), Map.of())),
+                Boolean.TRUE.equals(peer.power()));
     }
 
-    private static List<HostView.PlaneAge> planes(AnswerFields parent) throws UnreadableAnswer {
-        AnswerFields fields = parent.object("planes");
-        List<HostView.PlaneAge> planes = new ArrayList<>();
-        for (String plane : fields.names()) {
-            planes.add(new HostView.PlaneAge(plane, fields.ageOrNull(plane)));
-        }
-        return planes;
+    private static List<HostView.PlaneAge> ages(Map<String, @Nullable Long> byName) {
+        return byName.entrySet().stream()
+                .map(entry -> new HostView.PlaneAge(entry.getKey(), age(entry.getValue())))
+                .toList();
     }
 
-    private static HostView.RungView timeRung(AnswerFields parent) throws UnreadableAnswer {
-        if (!parent.has("timeRung")) {
-            return new HostView.RungView(false, "no life of it is in the record", null);
-        }
-        AnswerFields fields = parent.object("timeRung");
-        return new HostView.RungView(
-                fields.flag("possible"), fields.textOr("reason", ""), fields.numberOrNull("opensInMs"));
+    /** An age. One that lies in the future by the agent's own reckoning was seen just now. */
+    private static @Nullable Long age(@Nullable Long ms) {
+        return ms == null ? null : Math.max(0, ms);
     }
 
-    private static HostView.@Nullable Work work(AnswerFields parent) throws UnreadableAnswer {
-        if (!parent.has("work")) {
-            return null;
-        }
-        AnswerFields fields = parent.object("work");
-        return new HostView.Work(
-                fields.text("stage"),
-                fields.numberOrNull("sinceMs"),
-                fields.textOrNull("ssh"),
-                fields.has("promises") ? fields.hosts("promises") : List.of(),
-                fields.textOr("detail", ""));
+    private static HostView.RungView timeRung(StatusMessage.@Nullable TimeRung rung) {
+        return rung == null
+                ? new HostView.RungView(false, "no life of it is in the record", null)
+                : new HostView.RungView(rung.possible(), text(rung.reason()), rung.opensInMs());
     }
 
-    private static AgentStatus.Cluster cluster(AnswerFields parent) throws UnreadableAnswer {
-        if (!parent.has("cluster")) {
-            return new AgentStatus.Cluster(0, "unknown");
-        }
-        AnswerFields fields = parent.object("cluster");
-        return new AgentStatus.Cluster((int) fields.numberOr("members", 0), fields.textOr("state", "unknown"));
+    private static HostView.Work work(StatusMessage.Work work) {
+        List<HostId> promises = requireNonNullElse(work.promises(), List.of());
+        return new HostView.Work(work.stage(), work.sinceMs(), work.ssh(), promises, text(work.detail()));
     }
 
-    private static List<AgentStatus.Alert> alerts(List<AnswerFields> list) throws UnreadableAnswer {
-        List<AgentStatus.Alert> alerts = new ArrayList<>();
-        for (AnswerFields fields : list) {
-            alerts.add(new AgentStatus.Alert(
-                    fields.text("code"), fields.textOr("text", ""), fields.numberOr("sinceMs", 0)));
-        }
-        return alerts;
+    private static AgentStatus.Cluster cluster(StatusMessage.@Nullable Cluster cluster) {
+        return cluster == null
+                ? new AgentStatus.Cluster(0, "unknown")
+                : new AgentStatus.Cluster(
+                        requireNonNullElse(cluster.members(), 0),
+                        requireNonNullElse(cluster.state(), "unknown"),
+                        requireNonNullElse(cluster.hosts(), List.of()),
+                        requireNonNullElse(cluster.locksHeld(), List.of()));
+    }
+
+    private static AgentStatus.Alert alert(StatusMessage.Alert alert) {
+        return new AgentStatus.Alert(alert.code(), text(alert.text()), requireNonNullElse(alert.sinceMs(), 0L));
+    }
+
+    private static String text(@Nullable String text) {
+        return requireNonNullElse(text, "");
     }
 }

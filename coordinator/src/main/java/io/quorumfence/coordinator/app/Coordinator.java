@@ -22,6 +22,7 @@ import io.quorumfence.coordinator.store.Remembered;
 import io.quorumfence.coordinator.store.SqliteHistory;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
@@ -87,6 +88,7 @@ public final class Coordinator implements AutoCloseable {
      * @throws CannotListen if the address cannot be served
      */
     public static Coordinator start(CoordinatorConfig config) {
+        Messages.prepare();
         int kept = GatePolicy.standard().requestsMax();
         Coordinator coordinator = new Coordinator(config, SqliteHistory.open(config.history(), kept, OPEN_LIMIT_MS));
         try {

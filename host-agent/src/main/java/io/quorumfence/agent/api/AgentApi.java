@@ -2,6 +2,7 @@ package io.quorumfence.agent.api;
 
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,20 +101,25 @@ public final class AgentApi implements Deployable {
                 // A caller that TLS turns away is the caller's matter; a port scan must not fill the log.
                 .exceptionHandler(e -> LOG.debug("a connection to {} ended: {}", address, e.getMessage()))
                 .listen(settings.port(), address)
-                .onSuccess(server -> bound(address, server))
+                .onSuccess(server -> bound(vertx, address, server))
                 .onFailure(e -> {
                     complain(address, String.valueOf(e.getMessage()));
                     vertx.setTimer(BIND_RETRY_MS, ignored -> bind(vertx, router, address));
                 });
     }
 
-    private void bound(String address, HttpServer server) {
+    private void bound(Vertx vertx, String address, HttpServer server) {
         if (closing) {
             server.close();
             return;
         }
         servers.add(server);
         LOG.info("HTTP on {}:{}", address, server.actualPort());
+        if (servers.size() == 1) {
+            // Not earlier, where it would compete with the first heartbeat.
+            vertx.executeBlocking(Executors.callable(Messages::prepare), false)
+                    .onFailure(e -> LOG.error("the message types cannot be prepared", e));
+        }
         if (servers.size() == settings.addresses().size()) {
             bound.tryComplete();
         }

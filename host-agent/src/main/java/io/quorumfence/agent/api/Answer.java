@@ -1,5 +1,6 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonObject;
 
 /** What goes back to an HTTP caller. */
@@ -10,7 +11,7 @@ record Answer(int status, String contentType, JsonObject body) {
         return new Answer(200, JSON, body);
     }
 
-    static Answer created(JsonObject body) {
-        return new Answer(201, JSON, body);
+    static Answer of(int status, Record message) {
+        return new Answer(status, JSON, new JsonObject(Messages.toMap(message)));
     }
 }

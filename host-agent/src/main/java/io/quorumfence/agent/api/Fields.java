@@ -4,7 +4,6 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -88,10 +87,6 @@ final class Fields {
         return canonicalUuid(value).orElseThrow(() -> fault(name, "must be a UUID", value));
     }
 
-    VmId vm(String name) throws MalformedJson {
-        return new VmId(uuid(name));
-    }
-
     HostId host(String name) throws MalformedJson {
         Object value = present(name);
         try {
@@ -99,19 +94,6 @@ final class Fields {
         } catch (IllegalArgumentException e) {
             throw fault(name, "must be a host id", value);
         }
-    }
-
-    /** A list of 1 to max host ids. */
-    List<HostId> hosts(String name, int max) throws MalformedJson {
-        Object value = present(name);
-        if (!(value instanceof JsonArray array) || array.isEmpty() || array.size() > max) {
-            throw fault(name, "must be a list of 1 to " + max + " host ids", value);
-        }
-        List<HostId> hosts = new ArrayList<>();
-        for (Object one : array) {
-            hosts.add(new Fields(new JsonObject().put(name, one), path).host(name));
-        }
-        return hosts;
     }
 
     <E extends Enum<E>> E choice(String name, Class<E> type) throws MalformedJson {
@@ -130,19 +112,6 @@ final class Fields {
             return new Fields(object, path + name + ".");
         }
         throw fault(name, "must be an object", value);
-    }
-
-    /** A list of 1 to max objects. */
-    List<JsonObject> objects(String name, int max) throws MalformedJson {
-        Object value = present(name);
-        boolean fits = value instanceof JsonArray array
-                && !array.isEmpty()
-                && array.size() <= max
-                && array.stream().allMatch(JsonObject.class::isInstance);
-        if (!fits) {
-            throw fault(name, "must be a list of 1 to " + max + " objects", value);
-        }
-        return ((JsonArray) value).stream().map(JsonObject.class::cast).toList();
     }
 
     /** A list of 0 to max UUIDs of VMs, each once. */

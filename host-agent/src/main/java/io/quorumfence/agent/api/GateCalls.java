@@ -1,16 +1,18 @@
 package io.quorumfence.agent.api;
 
-import io.quorumfence.model.Exemption;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
-import io.quorumfence.model.Permit;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
+import io.quorumfence.wire.api.AgentRequests;
+import io.quorumfence.wire.api.AgentResponses;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
@@ -18,158 +20,124 @@ import java.util.Optional;
 
 /** The gate's calls: what their bodies mean, and how the core's replies read. Pure; any thread. */
 final class GateCalls {
-    private static final int REASON_MAX = 200;
-    private static final int BY_MAX = 64;
-    /** Both stand in the record's line of evidence. */
-    private static final int CONFIRM_BY_MAX = 40;
-
-    private static final int CONFIRM_WHY_MAX = 120;
-    /** So many fit into a body. */
-    private static final int GRANTS_MAX = 128;
-
-    /** As many as a start request may name. */
-    private static final int SIBLINGS_MAX = 64;
-
-    private static final long TTL_MAX_MS = 86_400_000;
-
     private GateCalls() {}
 
     static RequestObservation absence(ReplyId reply, String vm, JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("requestId", "token");
-        if (fields.has("requestId")) {
-            requestId(fields);
-        }
-        if (fields.has("token")) {
-            fields.number("token", 1, Long.MAX_VALUE);
-        }
+        read(body, AgentRequests.Absence.class);
         return new RequestObservation.AbsenceAsked(reply, vmInPath(vm));
     }
 
     /** Answered without a quorum: whoever switches the reaction off may have lost it. */
     static RequestObservation reaction(ReplyId reply, JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("on", "by");
-        return new RequestObservation.ReactionAsked(reply, fields.flag("on"), fields.text("by", BY_MAX));
+        var asked = read(body, AgentRequests.Reaction.class);
+        return new RequestObservation.ReactionAsked(reply, asked.on(), asked.by());
     }
 
     static Optional<Answer> reaction(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyReaction done
-                ? Optional.of(Answer.ok(new JsonObject()
-                        .put("on", done.on())
-                        .put("inForce", done.inForce().word())
-                        .put("owed", done.owed())
-                        .put("kept", done.kept())))
+                ? answer(
+                        200,
+                        new AgentResponses.Reaction(done.on(), done.inForce().word(), done.owed(), done.kept()))
                 : Optional.empty();
     }
 
     static RequestObservation grant(ReplyId reply, JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("requestId", "vm", "lastHost", "destination", "basis", "ttlMs");
+        var asked = read(body, AgentRequests.Grant.class);
         return new RequestObservation.GrantAsked(
                 reply,
-                requestId(fields),
-                fields.vm("vm"),
-                fields.host("lastHost"),
-                fields.host("destination"),
-                basis(fields.object("basis")),
-                fields.number("ttlMs", 1, TTL_MAX_MS));
+                asked.requestId(),
+                asked.vm(),
+                asked.lastHost(),
+                asked.destination(),
+                basis(asked.basis()),
+                asked.ttlMs());
     }
 
     /** The questions of a batch; one that is malformed is answered by itself. */
     static List<Waiting.Question> grants(JsonObject body) throws MalformedJson {
-        List<JsonObject> permits = Fields.of(body).only("permits").objects("permits", GRANTS_MAX);
-        return permits.stream()
-                .map(permit -> (Waiting.Question) reply -> grant(reply, permit))
+        return read(body, AgentRequests.GrantBatch.class).permits().stream()
+                .map(permit -> (Waiting.Question) reply -> grant(reply, new JsonObject(permit)))
                 .toList();
     }
 
     static RequestObservation redeem(ReplyId reply, String permit, JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("vm");
-        return new RequestObservation.RedeemAsked(reply, permitInPath(permit), fields.vm("vm"));
+        var asked = read(body, AgentRequests.Redeem.class);
+        return new RequestObservation.RedeemAsked(reply, permitInPath(permit), asked.vm());
     }
 
     static RequestObservation end(ReplyId reply, String permit, JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("reason", "idle");
-        fields.remark("reason", REASON_MAX);
-        return new RequestObservation.EndAsked(reply, permitInPath(permit), fields.has("idle") && fields.flag("idle"));
+        var asked = read(body, AgentRequests.End.class);
+        return new RequestObservation.EndAsked(reply, permitInPath(permit), Boolean.TRUE.equals(asked.idle()));
     }
 
     static RequestObservation release(ReplyId reply, String caller, JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("by", "why");
-        return new RequestObservation.ReleaseAsked(
-                reply, caller, fields.text("by", REASON_MAX), fields.text("why", REASON_MAX));
+        var asked = read(body, AgentRequests.Release.class);
+        return new RequestObservation.ReleaseAsked(reply, caller, asked.by(), asked.why());
     }
 
     static RequestObservation confirmDead(ReplyId reply, String caller, String host, JsonObject body)
             throws MalformedJson {
-        Fields fields = Fields.of(body).only("host", "by", "why", "counter", "bootId", "overrideStorm");
-        if (!fields.host("host").value().equals(host)) {
-            throw fields.fault("host", "must repeat the host of the path, " + host, fields.host("host"));
-        }
+        var asked = read(body, AgentRequests.ConfirmDead.class);
         return new RequestObservation.ConfirmDeadAsked(
                 reply,
                 caller,
-                fields.text("by", CONFIRM_BY_MAX),
-                fields.text("why", CONFIRM_WHY_MAX),
-                fields.host("host"),
-                new Incarnation(fields.number("counter", 1, Long.MAX_VALUE), fields.uuid("bootId")),
-                fields.has("overrideStorm") && fields.flag("overrideStorm"));
+                asked.by(),
+                asked.why(),
+                repeated(host, asked.host()),
+                new Incarnation(asked.counter(), asked.bootId()),
+                Boolean.TRUE.equals(asked.overrideStorm()));
     }
 
     static Optional<Answer> confirmed(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyConfirmed taken
-                ? Optional.of(new Answer(
+                ? answer(
                         202,
-                        Answer.JSON,
-                        new JsonObject()
-                                .put("host", taken.host().value())
-                                .put("counter", taken.life().counter())))
+                        new AgentResponses.Confirmed(taken.host(), taken.life().counter()))
                 : Optional.empty();
     }
 
     static RequestObservation vmClass(ReplyId reply, String caller, String vm, JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("class", "by", "why");
-        String vmClass = fields.text("class", 20);
-        if (!vmClass.equals("ignore") && !vmClass.equals("protected")) {
-            throw fields.fault("class", "must be ignore or protected", vmClass);
-        }
+        var asked = read(body, AgentRequests.VmClass.class);
         return new RequestObservation.ClassAsked(
-                reply,
-                caller,
-                vmInPath(vm),
-                vmClass.equals("ignore"),
-                fields.text("by", Exemption.BY_MAX),
-                fields.text("why", Exemption.WHY_MAX));
+                reply, caller, vmInPath(vm), asked.vmClass().equals("ignore"), asked.by(), asked.why());
     }
 
     static Optional<Answer> classed(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyClass now
-                ? Optional.of(Answer.ok(new JsonObject()
-                        .put("vm", now.vm().toString())
-                        .put("class", now.vmClass())
-                        .put(
-                                "awaited",
-                                now.awaited().stream().map(HostId::value).toList())))
+                ? answer(200, new AgentResponses.VmClass(now.vm(), now.vmClass(), now.awaited()))
                 : Optional.empty();
     }
 
     static RequestObservation siblings(ReplyId reply, String suspect, JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("host", "siblings");
-        if (!fields.host("host").value().equals(suspect)) {
-            throw fields.fault("host", "must repeat the host of the path, " + suspect, fields.host("host"));
-        }
-        return new RequestObservation.SiblingsNamed(reply, fields.host("host"), fields.hosts("siblings", SIBLINGS_MAX));
+        var asked = read(body, AgentRequests.Siblings.class);
+        return new RequestObservation.SiblingsNamed(reply, repeated(suspect, asked.host()), asked.siblings());
     }
 
     static Optional<Answer> siblings(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplySiblings taken
-                ? Optional.of(
-                        Answer.ok(new JsonObject().put("host", taken.suspect().value())))
+                ? answer(200, new AgentResponses.Siblings(taken.suspect()))
+                : Optional.empty();
+    }
+
+    static RequestObservation member(ReplyId reply, String caller, String host, JsonObject body) throws MalformedJson {
+        var asked = read(body, AgentRequests.Member.class);
+        boolean add = asked.wish().equals("add");
+        boolean off = Boolean.TRUE.equals(asked.off());
+        if (off && add) {
+            throw new MalformedJson("field 'off' goes with wish remove, not 'add'");
+        }
+        return new RequestObservation.MemberAsked(reply, caller, hostInPath(host), add, off, asked.by(), asked.why());
+    }
+
+    static Optional<Answer> member(ReplyCommand reply) {
+        return reply instanceof ReplyCommand.ReplyMember now
+                ? answer(200, new AgentResponses.Member(now.host(), now.state(), now.hosts()))
                 : Optional.empty();
     }
 
     static Optional<Answer> released(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyReleased released
-                ? Optional.of(Answer.ok(
-                        new JsonObject().put("host", released.host().value()).put("released", true)))
+                ? answer(200, new AgentResponses.Released(released.host(), true))
                 : Optional.empty();
     }
 
@@ -177,23 +145,22 @@ final class GateCalls {
         if (!(reply instanceof ReplyCommand.ReplyAbsence said)) {
             return Optional.empty();
         }
-        return Optional.of(Answer.ok(new JsonObject()
-                .put("vm", said.vm().toString())
-                .put("host", said.host().value())
-                .put("counter", said.life().counter())
-                .put("bootId", said.life().bootId().toString())
-                .put("answer", said.answer().name().toLowerCase(Locale.ROOT))
-                .put("reason", said.detail())
-                // Absent is said only from behind the start barrier; of the other answers nothing follows.
-                .put("barrier", said.answer() == ReplyCommand.Absence.ABSENT)));
+        // Absent is said only from behind the start barrier; of the other answers nothing follows.
+        boolean barrier = said.answer() == ReplyCommand.Absence.ABSENT;
+        String word = said.answer().name().toLowerCase(Locale.ROOT);
+        Incarnation life = said.life();
+        return answer(
+                200,
+                new AgentResponses.Absence(
+                        said.vm(), said.host(), life.counter(), life.bootId(), word, said.detail(), barrier));
     }
 
     static Optional<Answer> granted(ReplyCommand reply) {
-        return permit(reply).map(Answer::created);
+        return permit(201, reply);
     }
 
     static Optional<Answer> changed(ReplyCommand reply) {
-        return permit(reply).map(Answer::ok);
+        return permit(200, reply);
     }
 
     /** The end of a redeemed permit was taken, and waits for a list without its VM. Whoever asks again learns of it. */
@@ -201,60 +168,56 @@ final class GateCalls {
         return reply instanceof ReplyCommand.ReplyRefused later
                         && later.retryable()
                         && later.code().equals("permit-redeemed")
-                ? Optional.of(new Answer(
-                        202,
-                        Answer.JSON,
-                        new JsonObject()
-                                .put("code", later.code())
-                                .put("detail", later.detail())
-                                .put("retryable", true)))
+                ? answer(202, new AgentResponses.Problem(null, null, null, later.code(), later.detail(), true))
                 : Optional.empty();
     }
 
     static Optional<Answer> record(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyRecord read
-                ? Optional.of(Answer.ok(new JsonObject().put("version", read.version())))
+                ? answer(200, new AgentResponses.RecordVersion(read.version()))
                 : Optional.empty();
     }
 
-    private static Optional<JsonObject> permit(ReplyCommand reply) {
+    private static Optional<Answer> permit(int status, ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyPermit given
-                ? Optional.of(new JsonObject().put("permit", PermitJson.of(given.permit())))
+                ? answer(status, new AgentResponses.Decided(AgentResponses.PermitBody.of(given.permit())))
                 : Optional.empty();
     }
 
-    /** A host's word is bound to its whole life: the counter alone would also fit another boot. */
-    private static PermitBasis basis(Fields fields) throws MalformedJson {
-        fields.only("kind", "host", "counter", "bootId", "rung", "token");
-        String kind = fields.text("kind", 20);
-        return switch (kind) {
-            case "claim" -> new PermitBasis.ProvenClaim(new FenceToken(fields.number("token", 1, Long.MAX_VALUE)));
-            case "host-says" ->
-                new PermitBasis.HostSays(
-                        fields.host("host"),
-                        new Incarnation(fields.number("counter", 1, Long.MAX_VALUE), fields.uuid("bootId")),
-                        rung(fields));
-            default -> throw fields.fault("kind", "must be host-says or claim", kind);
-        };
+    private static PermitBasis basis(AgentRequests.Basis basis) {
+        if (basis instanceof AgentRequests.HostSays said) {
+            Rung rung = said.rung() == null ? Rung.HOST_SAYS : Rung.ofCode(said.rung());
+            return new PermitBasis.HostSays(said.host(), new Incarnation(said.counter(), said.bootId()), rung);
+        }
+        return new PermitBasis.ProvenClaim(new FenceToken(((AgentRequests.ProvenClaim) basis).token()));
     }
 
-    private static Rung rung(Fields fields) throws MalformedJson {
-        String code = fields.has("rung") ? fields.text("rung", 20) : Rung.HOST_SAYS.code();
-        if (code.equals(Rung.HOST_SAYS.code())) {
-            return Rung.HOST_SAYS;
+    static <T extends Record> T read(JsonObject body, Class<T> type) throws MalformedJson {
+        try {
+            return Messages.readRequest(Messages.parse(body.toBuffer().getBytes()), type);
+        } catch (InvalidMessage e) {
+            throw new MalformedJson(String.valueOf(e.getMessage()));
         }
-        if (code.equals(Rung.REBORN.code())) {
-            return Rung.REBORN;
-        }
-        throw fields.fault("rung", "must be host-says or reborn", code);
     }
 
-    private static String requestId(Fields fields) throws MalformedJson {
-        String id = fields.text("requestId", Permit.REQUEST_ID_MAX);
-        if (id.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-            throw fields.fault("requestId", "must be printable ASCII without blanks", id);
+    private static Optional<Answer> answer(int status, Record message) {
+        return Optional.of(Answer.of(status, message));
+    }
+
+    private static HostId repeated(String inPath, HostId inBody) throws MalformedJson {
+        if (!inBody.value().equals(inPath)) {
+            throw new MalformedJson(
+                    "field 'host' must repeat the host of the path, " + inPath + ", not '" + inBody + "'");
         }
-        return id;
+        return inBody;
+    }
+
+    private static HostId hostInPath(String text) throws MalformedJson {
+        try {
+            return new HostId(text);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedJson("the host in the path: " + e.getMessage());
+        }
     }
 
     private static VmId vmInPath(String text) throws MalformedJson {

@@ -38,7 +38,7 @@ enum GateRoute {
                 GateCalls.confirmDead(id, Routes.caller(request).name(), request.pathParam("host"), body);
             case SIBLINGS -> GateCalls.siblings(id, request.pathParam("host"), body);
             case VM_CLASS -> GateCalls.vmClass(id, Routes.caller(request).name(), request.pathParam("vm"), body);
-            case MEMBER -> MemberCalls.question(id, Routes.caller(request).name(), request.pathParam("host"), body);
+            case MEMBER -> GateCalls.member(id, Routes.caller(request).name(), request.pathParam("host"), body);
         };
     }
 
@@ -53,7 +53,7 @@ enum GateRoute {
             case CONFIRM_DEAD -> GateCalls.confirmed(reply);
             case VM_CLASS -> GateCalls.classed(reply);
             case SIBLINGS -> GateCalls.siblings(reply);
-            case MEMBER -> MemberCalls.answer(reply);
+            case MEMBER -> GateCalls.member(reply);
         };
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.wire.api.AgentResponses;
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonObject;
 
 /**
@@ -59,13 +61,7 @@ record Problem(int status, String code, String title, String detail, boolean ret
     }
 
     Answer answer() {
-        JsonObject body = new JsonObject()
-                .put("type", TYPES + code)
-                .put("title", title)
-                .put("status", status)
-                .put("code", code)
-                .put("detail", detail)
-                .put("retryable", retryable);
-        return new Answer(status, "application/problem+json", body);
+        var body = new AgentResponses.Problem(TYPES + code, title, status, code, detail, retryable);
+        return new Answer(status, "application/problem+json", new JsonObject(Messages.toMap(body)));
     }
 }

@@ -4,12 +4,10 @@ import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.wire.api.AgentResponses;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,17 +74,16 @@ final class Waiting {
             List<Question> questions,
             Rendering rendering,
             BiConsumer<Integer, Answer> beside) {
-        JsonObject[] results = new JsonObject[questions.size()];
+        AgentResponses.Result[] results = new AgentResponses.Result[questions.size()];
         int[] open = {questions.size()};
         for (int i = 0; i < questions.size(); i++) {
             int place = i;
             ask(request.normalizedPath(), deadline, questions.get(i), rendering, answer -> {
                 beside.accept(place, answer);
-                results[place] = new JsonObject().put("status", answer.status()).put("body", answer.body());
+                results[place] =
+                        new AgentResponses.Result(answer.status(), answer.body().getMap());
                 if (--open[0] == 0) {
-                    JsonArray all = new JsonArray();
-                    Arrays.stream(results).forEach(all::add);
-                    Replies.send(request, Answer.ok(new JsonObject().put("results", all)));
+                    Replies.send(request, Answer.of(200, new AgentResponses.Batch(List.of(results))));
                 }
             });
         }

@@ -4,20 +4,25 @@ import io.quorumfence.model.Beat;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.Terms;
+import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.VmTraits;
-import java.util.ArrayList;
+import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.RecordMessage;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code GET /v1/status} shows: the state in plain maps, lists, strings and numbers. Reads a state that was handed
- * out, on any thread; spans are milliseconds, null where nothing is known.
+ * What {@code GET /v1/status} shows. Reads a state that was handed out, on any thread.
  */
 public final class StatusReport {
     private final AgentState s;
@@ -28,47 +33,63 @@ public final class StatusReport {
         this.nowNs = nowNs;
     }
 
-    /** The whole report. */
+    /** The report in plain maps, lists, strings and numbers. */
     public static Map<String, @Nullable Object> of(AgentState state, long nowNs) {
-        return new StatusReport(state, nowNs).all();
+        return Messages.toMap(message(state, null, nowNs));
     }
 
-    private Map<String, @Nullable Object> all() {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("v", 1);
-        json.put("cell", s.config.cell().value());
-        json.put("host", s.self().value());
-        json.put("index", s.config.indexOf(s.self()));
-        json.put("counter", s.life == null ? 0 : s.life.counter());
-        json.put("bootId", s.facts.bootId().toString());
-        json.put("phase", s.life == null ? "STARTING" : s.phase.name());
-        json.put("nowNs", nowNs);
-        json.put("lease", lease());
-        json.put("terms", terms(PublishedTerms.of(s)));
-        json.put("arming", s.arming.state.name());
-        json.put("keeper", keeper());
-        json.put("selfFence", ReactionReport.of(s, nowNs));
-        json.put("storages", storages());
-        json.put("hosts", hosts());
-        json.put("vms", vms());
-        json.put("vmsComplete", s.vmList.complete());
-        json.put("record", s.record().map(RecordReport::of).orElse(null));
-        json.put("alerts", Alerts.of(s, nowNs));
-        return json;
+    /** The report, with the caller's view of the Hazelcast cluster if it has one. */
+    public static StatusMessage message(AgentState state, StatusMessage.@Nullable Cluster cluster, long nowNs) {
+        return new StatusReport(state, nowNs).all(cluster);
     }
 
-    private Map<String, @Nullable Object> lease() {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("live", s.leaseLives(nowNs));
-        json.put("remainingMs", s.isJoined() ? ms(s.leaseEndNs() - nowNs) : 0);
-        json.put("storageRenewalAgeMs", age(s.lease.storageNs));
-        json.put("networkRenewalAgeMs", age(s.lease.networkNs));
-        json.put("firstRenewalAgeMs", age(s.lease.firstNs));
-        json.put("lengthMs", ms(s.selfNs()));
-        json.put("lastBy", lastBy());
-        json.put("warnedPercent", EarlyWarning.level(s, nowNs));
-        json.put("then", EarlyWarning.then(s));
-        return json;
+    private StatusMessage all(StatusMessage.@Nullable Cluster cluster) {
+        return new StatusMessage(
+                StatusMessage.VERSION,
+                s.config.cell().value(),
+                s.self().value(),
+                s.config.indexOf(s.self()),
+                counter(),
+                s.facts.bootId(),
+                phase(),
+                nowNs,
+                lease(),
+                terms(PublishedTerms.of(s)),
+                s.arming.state.name(),
+                keeper(),
+                selfFence(),
+                s.lanes.values().stream().map(this::storage).toList(),
+                s.hosts.stream()
+                        .map(host -> host.equals(s.self()) ? self() : other(host))
+                        .toList(),
+                s.vms.stream().map(this::vm).toList(),
+                s.vmList.complete(),
+                s.record().map(RecordMessage::of).orElse(null),
+                Alerts.standing(s, nowNs).stream()
+                        .map(alert -> new StatusMessage.Alert(alert.code(), alert.text(), null))
+                        .toList(),
+                cluster);
+    }
+
+    private long counter() {
+        return s.life == null ? 0 : s.life.counter();
+    }
+
+    private String phase() {
+        return s.life == null ? "STARTING" : s.phase.name();
+    }
+
+    private StatusMessage.Lease lease() {
+        return new StatusMessage.Lease(
+                s.leaseLives(nowNs),
+                s.isJoined() ? ms(s.leaseEndNs() - nowNs) : 0,
+                age(s.lease.storageNs),
+                age(s.lease.networkNs),
+                age(s.lease.firstNs),
+                ms(s.selfNs()),
+                lastBy(),
+                EarlyWarning.level(s, nowNs),
+                EarlyWarning.then(s));
     }
 
     /** The plane that renewed last; null when none has since the lease began. */
@@ -79,183 +100,171 @@ public final class StatusReport {
         return s.lease.storageNs >= s.lease.networkNs ? "storage" : "network";
     }
 
-    static Map<String, @Nullable Object> terms(Terms terms) {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("action", word(terms.action()));
-        json.put("selfMs", ms(terms.selfNs()));
-        json.put("actMs", ms(terms.actNs()));
-        json.put("watchdogMs", ms(terms.watchdogNs()));
-        json.put("watchdog", word(terms.watchdog()));
-        json.put("armed", terms.armed());
-        json.put("suspectMs", ms(terms.suspectNs()));
-        return json;
+    private static StatusMessage.Terms terms(Terms terms) {
+        return new StatusMessage.Terms(
+                word(terms.action()),
+                ms(terms.selfNs()),
+                ms(terms.actNs()),
+                ms(terms.watchdogNs()),
+                word(terms.watchdog()),
+                terms.armed(),
+                ms(terms.suspectNs()));
     }
 
     private static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private Map<String, @Nullable Object> keeper() {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("alive", s.keeperFeeding);
-        json.put("watchdogOpen", s.keeperFeeding);
-        json.put("watchdog", watchdog());
+    private StatusMessage.Keeper keeper() {
         boolean bounded = s.isJoined() && s.arming.bounded();
-        json.put("expiryInMs", bounded ? ms(s.leaseEndNs() + s.timing.actNs() - nowNs) : null);
-        json.put("latched", s.phase == io.quorumfence.model.HostPhase.LATCHED);
-        return json;
+        return new StatusMessage.Keeper(
+                s.keeperFeeding,
+                s.keeperFeeding,
+                watchdog(),
+                bounded ? ms(s.leaseEndNs() + s.timing.actNs() - nowNs) : null,
+                s.phase == HostPhase.LATCHED);
     }
 
-    private Map<String, @Nullable Object> watchdog() {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("identity", s.watchdog.identity());
-        json.put("askedMs", s.watchdog.askedMs());
-        json.put("timeoutMs", ms(s.keeperWatchdogNs));
-        json.put("nowayout", s.watchdog.nowayout());
-        json.put("lastResetByWatchdog", s.watchdog.lastResetByWatchdog());
-        json.put("trouble", s.watchdog.trouble());
-        return json;
+    private StatusMessage.Watchdog watchdog() {
+        return new StatusMessage.Watchdog(
+                s.watchdog.identity(),
+                s.watchdog.askedMs(),
+                ms(s.keeperWatchdogNs),
+                s.watchdog.nowayout(),
+                s.watchdog.lastResetByWatchdog(),
+                s.watchdog.trouble());
     }
 
-    private List<Map<String, @Nullable Object>> storages() {
-        List<Map<String, @Nullable Object>> list = new ArrayList<>();
-        for (Lane lane : s.lanes.values()) {
-            Map<String, @Nullable Object> json = new LinkedHashMap<>();
-            boolean stuck = lane.busy && nowNs - lane.opStartedNs > s.timing.beatNs();
-            json.put("id", lane.id.value());
-            json.put("state", !lane.open ? "shut" : stuck ? "busy" : lane.detail.isEmpty() ? "ok" : "failed");
-            json.put("lastOkAgeMs", age(lane.okEndNs));
-            json.put("lastLatencyMs", ms(lane.latencyNs));
-            json.put("busyForMs", lane.busy ? ms(nowNs - lane.opStartedNs) : 0);
-            json.put("detail", lane.detail);
-            list.add(json);
-        }
-        return list;
+    private StatusMessage.SelfFence selfFence() {
+        SelfFenceAction inForce = s.inForce();
+        long unrenewedNs = s.isJoined() ? Math.max(0, nowNs - s.lease.lastRenewalNs()) : 0;
+        return new StatusMessage.SelfFence(
+                s.config.action().word(),
+                inForce.word(),
+                inForce.isConfigurable() ? null : ReactionRules.why(s, nowNs),
+                s.arming.bounded(),
+                s.reacting.storing.disarmed() ? s.reacting.storing.by() : null,
+                s.reacting.storing.actions(),
+                s.reacting.cooling ? Math.max(0, ms(s.reacting.cooldownUntilNs - nowNs)) : 0,
+                Math.max(0, unrenewedNs / s.timing.beatNs() - 1),
+                s.reacting.undelivered.isEmpty() ? null : s.reacting.undelivered);
     }
 
-    private List<Map<String, @Nullable Object>> hosts() {
-        List<Map<String, @Nullable Object>> list = new ArrayList<>();
-        for (HostId host : s.hosts) {
-            list.add(host.equals(s.self()) ? self() : other(host));
-        }
-        return list;
+    private StatusMessage.Storage storage(Lane lane) {
+        boolean stuck = lane.busy && nowNs - lane.opStartedNs > s.timing.beatNs();
+        return new StatusMessage.Storage(
+                lane.id.value(),
+                !lane.open ? "shut" : stuck ? "busy" : lane.detail.isEmpty() ? "ok" : "failed",
+                age(lane.okEndNs),
+                ms(lane.latencyNs),
+                lane.busy ? ms(nowNs - lane.opStartedNs) : 0,
+                lane.detail);
     }
 
-    private Map<String, @Nullable Object> self() {
-        Map<String, @Nullable Object> json = identity(s.self(), Optional.ofNullable(s.life));
-        json.put("phase", s.life == null ? "STARTING" : s.phase.name());
-        json.put("self", true);
-        json.put("storageAgeMs", age(s.lease.storageNs));
-        json.put("networkAgeMs", age(s.lease.networkNs));
-        json.put("suspected", false);
-        json.put("terms", terms(PublishedTerms.of(s)));
-        json.put("vms", s.vmList.vms().stream().map(Object::toString).toList());
-        json.put("vmsComplete", s.vmList.complete());
-        return json;
+    private StatusMessage.Host self() {
+        return new StatusMessage.Self(
+                s.self(),
+                s.config.indexOf(s.self()),
+                counter(),
+                s.life == null ? null : s.life.bootId(),
+                phase(),
+                /* self= */ true,
+                age(s.lease.storageNs),
+                age(s.lease.networkNs),
+                /* suspected= */ false,
+                terms(PublishedTerms.of(s)),
+                s.vmList.vms(),
+                s.vmList.complete());
     }
 
-    private Map<String, @Nullable Object> identity(HostId host, Optional<Incarnation> life) {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("host", host.value());
-        json.put("index", s.config.indexOf(host));
-        json.put("counter", life.map(Incarnation::counter).orElse(0L));
-        json.put("bootId", life.map(l -> l.bootId().toString()).orElse(null));
-        return json;
-    }
-
-    private Map<String, @Nullable Object> other(HostId host) {
+    private StatusMessage.Host other(HostId host) {
         Optional<Incarnation> life = s.record().flatMap(r -> r.host(host)).map(HostEntry::incarnation);
         Optional<Beat> beat = GrantRules.newestBeat(s, host);
-        Map<String, @Nullable Object> json = identity(host, life);
-        json.put("phase", beat.map(b -> b.phase().name()).orElse(null));
-        json.put("self", false);
-        json.put("storageAgeMs", life.map(l -> seenAge(host, l)).orElse(null));
         PeerView peer = s.peers.get(host);
-        json.put("networkAgeMs", peer == null ? null : age(peer.lastSeenNs()));
-        json.put("planes", planes(peer));
+        Map<String, @Nullable Long> storages = storageAges(host, life.orElse(null));
         Long since = s.suspectedNs.get(host);
-        json.put("suspected", since != null);
-        json.put("suspectedForMs", since == null ? 0 : ms(nowNs - since));
-        json.put("suspectAfterMs", ms(Suspicion.suspectNs(s, host)));
-        json.put("terms", beat.map(b -> terms(b.terms())).orElse(null));
-        json.put("timeRung", life.map(l -> timeRung(host, l)).orElse(null));
-        json.put("ssh", Ladder.hasSsh(s, host));
-        json.put("power", s.config.ladder().of(host).powered());
-        json.put("obeyed", beat.flatMap(Beat::obeyed).map(FenceToken::value).orElse(null));
-        json.put("beatCounter", beat.map(b -> b.incarnation().counter()).orElse(0L));
-        json.put(
-                "beatBootId", beat.map(b -> b.incarnation().bootId().toString()).orElse(null));
-        json.put(
-                "vms",
-                beat.map(b -> b.vms().vms().stream().map(Object::toString).toList())
-                        .orElse(List.of()));
-        json.put("vmsComplete", beat.map(b -> b.vms().complete()).orElse(false));
-        json.put("work", work(host));
-        json.put("lastRefusal", s.lastRefusal.get(host));
-        return json;
+        return new StatusMessage.Peer(
+                host,
+                s.config.indexOf(host),
+                life.map(Incarnation::counter).orElse(0L),
+                life.map(Incarnation::bootId).orElse(null),
+                beat.map(b -> b.phase().name()).orElse(null),
+                /* self= */ false,
+                storages.values().stream()
+                        .filter(Objects::nonNull)
+                        .min(Long::compare)
+                        .orElse(null),
+                peer == null ? null : age(peer.lastSeenNs()),
+                planes(peer),
+                storages,
+                since != null,
+                since == null ? 0 : ms(nowNs - since),
+                ms(Suspicion.suspectNs(s, host)),
+                beat.map(b -> terms(b.terms())).orElse(null),
+                life.map(l -> timeRung(host, l)).orElse(null),
+                Ladder.hasSsh(s, host),
+                s.config.ladder().of(host).powered(),
+                beat.flatMap(Beat::obeyed).map(FenceToken::value).orElse(null),
+                beat.map(b -> b.incarnation().counter()).orElse(0L),
+                beat.map(b -> b.incarnation().bootId()).orElse(null),
+                beat.map(b -> b.vms().vms()).orElse(List.of()),
+                beat.map(b -> b.vms().complete()).orElse(false),
+                work(host),
+                s.lastRefusal.get(host));
     }
 
-    private @Nullable Object seenAge(HostId host, Incarnation life) {
-        long newest = Timing.NEVER;
+    private Map<String, @Nullable Long> storageAges(HostId host, @Nullable Incarnation life) {
+        Map<String, @Nullable Long> ages = new LinkedHashMap<>();
         for (Lane lane : s.lanes.values()) {
             Sighting sighting = lane.sighting(host);
-            newest = Math.max(newest, sighting == null ? Timing.NEVER : sighting.seenNs(life));
+            ages.put(lane.id.value(), sighting == null || life == null ? null : age(sighting.seenNs(life)));
         }
-        return age(newest);
+        return ages;
     }
 
-    private Map<String, @Nullable Object> planes(@Nullable PeerView peer) {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        s.config.planes().forEach(plane -> json.put(plane.value(), peer == null ? null : age(peer.seenNs.on(plane))));
-        return json;
+    private Map<String, @Nullable Long> planes(@Nullable PeerView peer) {
+        Map<String, @Nullable Long> ages = new LinkedHashMap<>();
+        s.config.planes().forEach(plane -> ages.put(plane.value(), peer == null ? null : age(peer.seenNs.on(plane))));
+        return ages;
     }
 
-    private Map<String, @Nullable Object> timeRung(HostId host, Incarnation life) {
+    private StatusMessage.TimeRung timeRung(HostId host, Incarnation life) {
         FenceWork work = s.works.get(host);
         TimeProof.Judgement judged = work != null && work.stage.ordinal() >= FenceWork.Stage.CLIMBING.ordinal()
                 ? TimeProof.judge(s, work, nowNs)
                 : TimeProof.outlook(s, host, life);
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("possible", judged.possible());
-        json.put("reason", judged.reason());
-        json.put("opensInMs", judged.possible() ? Math.max(0, ms(judged.opensNs() - nowNs)) : null);
-        return json;
+        return new StatusMessage.TimeRung(
+                judged.possible(),
+                judged.reason(),
+                judged.possible() ? Math.max(0, ms(judged.opensNs() - nowNs)) : null);
     }
 
-    private @Nullable Map<String, @Nullable Object> work(HostId host) {
+    private StatusMessage.@Nullable Work work(HostId host) {
         FenceWork work = s.works.get(host);
         if (work == null) {
             return null;
         }
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("stage", word(work.stage));
-        json.put("sinceMs", ms(nowNs - work.sinceNs));
-        json.put("token", work.token == null ? 0 : work.token.value());
-        json.put(
-                "promises",
-                work.promises.keySet().stream().map(HostId::value).sorted().toList());
-        json.put("ssh", work.sshVerdict == null ? null : work.sshVerdict.name());
-        json.put("power", work.power.detail);
-        json.put("detail", work.detail);
-        return json;
+        return new StatusMessage.Work(
+                word(work.stage),
+                ms(nowNs - work.sinceNs),
+                work.token == null ? 0 : work.token.value(),
+                work.promises.keySet().stream().sorted().toList(),
+                work.sshVerdict == null ? null : work.sshVerdict.name(),
+                work.power.detail,
+                work.detail);
     }
 
-    private List<Map<String, @Nullable Object>> vms() {
-        List<Map<String, @Nullable Object>> list = new ArrayList<>();
-        s.vms.forEach(vm -> {
-            Map<String, @Nullable Object> json = new LinkedHashMap<>();
-            json.put("vm", vm.vm().toString());
-            json.put("name", vm.name());
-            json.put("pid", vm.pid());
-            json.put("state", vm.state());
-            VmTraits traits = s.permits.traits.get(vm.vm());
-            json.put("declared", traits == null ? "" : traits.declared().word());
-            list.add(json);
-        });
-        return list;
+    private StatusMessage.Vm vm(VmSeen vm) {
+        VmTraits traits = s.permits.traits.get(vm.vm());
+        return new StatusMessage.Vm(
+                vm.vm(),
+                vm.name(),
+                vm.pid(),
+                vm.state(),
+                traits == null ? "" : traits.declared().word());
     }
 
-    private @Nullable Object age(long sinceNs) {
+    private @Nullable Long age(long sinceNs) {
         return sinceNs <= Timing.NEVER / 2 ? null : ms(nowNs - sinceNs);
     }
 

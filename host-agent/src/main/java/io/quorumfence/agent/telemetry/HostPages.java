@@ -3,7 +3,8 @@ package io.quorumfence.agent.telemetry;
 import io.quorumfence.agent.effect.local.HookAnswers;
 import io.quorumfence.agent.effect.local.HookPlace;
 import io.quorumfence.agent.effect.power.PowerFencer;
-import io.vertx.core.json.JsonArray;
+import io.quorumfence.wire.api.AgentResponses;
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,37 +17,28 @@ public final class HostPages {
     private HostPages() {}
 
     public static JsonObject hook(HookPlace.Found found, HookAnswers.Sum sum, long nowNs) {
-        JsonArray refusals = new JsonArray();
-        for (HookAnswers.Refusal refusal : sum.refusals()) {
-            refusals.add(new JsonObject()
-                    .put("vm", refusal.vm().toString())
-                    .put("why", refusal.why())
-                    .put("agoMs", (nowNs - refusal.atNs()) / MILLI));
-        }
-        return new JsonObject()
-                .put("v", 1)
-                .put("mode", found.mode().name().toLowerCase(Locale.ROOT))
-                .put("enforces", found.enforces())
-                .put(
-                        "installed",
-                        new JsonArray(
-                                found.installed().stream().map(Path::toString).toList()))
-                .put("trouble", found.trouble().orElse(""))
-                .put("allowed", sum.allowed())
-                .put("refused", sum.refused())
-                .put("refusals", refusals);
+        return new JsonObject(Messages.toMap(new AgentResponses.Hook(
+                1,
+                found.mode().name().toLowerCase(Locale.ROOT),
+                found.enforces(),
+                found.installed().stream().map(Path::toString).toList(),
+                found.trouble().orElse(""),
+                sum.allowed(),
+                sum.refused(),
+                sum.refusals().stream()
+                        .map(no -> new AgentResponses.HookRefusal(no.vm(), no.why(), (nowNs - no.atNs()) / MILLI))
+                        .toList())));
     }
 
     public static JsonObject power(List<PowerFencer.Look> looks, long nowNs) {
-        JsonArray hosts = new JsonArray();
-        for (PowerFencer.Look look : looks) {
-            hosts.add(new JsonObject()
-                    .put("host", look.seen().host().value())
-                    .put("ok", look.seen().ok())
-                    .put("power", look.seen().answer().name().toLowerCase(Locale.ROOT))
-                    .put("detail", look.seen().detail())
-                    .put("agoMs", (nowNs - look.atNs()) / MILLI));
-        }
-        return new JsonObject().put("v", 1).put("devices", hosts);
+        List<AgentResponses.PowerDevice> devices = looks.stream()
+                .map(look -> new AgentResponses.PowerDevice(
+                        look.seen().host(),
+                        look.seen().ok(),
+                        look.seen().answer().name().toLowerCase(Locale.ROOT),
+                        look.seen().detail(),
+                        (nowNs - look.atNs()) / MILLI))
+                .toList();
+        return new JsonObject(Messages.toMap(new AgentResponses.Power(1, devices)));
     }
 }

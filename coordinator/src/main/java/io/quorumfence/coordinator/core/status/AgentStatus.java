@@ -65,8 +65,17 @@ public record AgentStatus(
             @Nullable Long lastLatencyMs,
             String detail) {}
 
-    /** The Hazelcast cluster: hints only. */
-    public record Cluster(int members, String state) {}
+    /** The Hazelcast cluster: hints only. {@code locksHeld} names the suspects whose fencing lock this host holds. */
+    public record Cluster(int members, String state, List<String> hosts, List<HostId> locksHeld) {
+        public Cluster {
+            hosts = List.copyOf(hosts);
+            locksHeld = List.copyOf(locksHeld);
+        }
+
+        public Cluster(int members, String state) {
+            this(members, state, List.of(), List.of());
+        }
+    }
 
     /** Something an operator should know. */
     public record Alert(String code, String text, long sinceMs) {}

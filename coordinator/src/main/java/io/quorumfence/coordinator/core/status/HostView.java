@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param suspectAfterMs silence after which the observer suspects the host
  * @param hasSsh whether a sibling may reach the host by ssh; null when the agent does not say
  * @param lastRefusal code and reason why the observer's last attempt on the host ended, empty if none did
+ * @param storages age of the last beat on each storage; empty when the agent does not say
+ * @param hasPower whether a power fencing device is configured for the host
  */
 public record HostView(
         HostId host,
@@ -36,9 +38,52 @@ public record HostView(
         VmList vms,
         @Nullable Long suspectAfterMs,
         @Nullable Work work,
-        String lastRefusal) {
+        String lastRefusal,
+        List<PlaneAge> storages,
+        boolean hasPower) {
     public HostView {
         planes = List.copyOf(planes);
+        storages = List.copyOf(storages);
+    }
+
+    public HostView(
+            HostId host,
+            long counter,
+            @Nullable UUID bootId,
+            @Nullable AgentPhase phase,
+            boolean self,
+            @Nullable Long storageAgeMs,
+            @Nullable Long networkAgeMs,
+            List<PlaneAge> planes,
+            boolean suspected,
+            @Nullable Long suspectedForMs,
+            @Nullable HostTerms terms,
+            RungView timeRung,
+            @Nullable Boolean hasSsh,
+            VmList vms,
+            @Nullable Long suspectAfterMs,
+            @Nullable Work work,
+            String lastRefusal) {
+        this(
+                host,
+                counter,
+                bootId,
+                phase,
+                self,
+                storageAgeMs,
+                networkAgeMs,
+                planes,
+                suspected,
+                suspectedForMs,
+                terms,
+                timeRung,
+                hasSsh,
+                vms,
+                suspectAfterMs,
+                work,
+                lastRefusal,
+                List.of(),
+                false);
     }
 
     /** Age of the last acknowledgement on one network plane. */

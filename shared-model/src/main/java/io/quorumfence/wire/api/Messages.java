@@ -1,0 +1,89 @@
+package io.quorumfence.wire.api;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Binds messages to JSON with Jackson. Safe on any thread; does no I/O. */
+public final class Messages {
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .addMixIn(HostId.class, AsItsValue.class)
+            .addMixIn(VmId.class, AsItsValue.class)
+            .build();
+    private static final TypeReference<Map<String, @Nullable Object>> MAP = new TypeReference<>() {};
+
+    /** Keeps Jackson's annotations out of the id types. */
+    interface AsItsValue {
+        @JsonValue
+        Object value();
+    }
+
+    private Messages() {}
+
+    /** Inspects the message types ahead of their first use. That is too slow for an event loop. */
+    public static void prepare() {
+        for (Class<?> group :
+                List.of(AgentRequests.class, AgentResponses.class, StatusMessage.class, RecordMessage.class)) {
+            Arrays.stream(group.getNestMembers()).filter(Class::isRecord).forEach(type -> {
+                MAPPER.readerFor(type);
+                MAPPER.writerFor(type);
+                MessageValidator.prepare(type);
+            });
+        }
+    }
+
+    /** The message as nested maps, lists, strings, numbers and booleans, in wire order. */
+    public static Map<String, @Nullable Object> toMap(Record message) {
+        return MAPPER.convertValue(message, MAP);
+    }
+
+    /** Parses a body that must be one JSON object. */
+    public static JsonNode parse(byte[] body) throws InvalidMessage {
+        try {
+            JsonNode json = MAPPER.readTree(body);
+            if (json.isObject()) {
+                return json;
+            }
+        } catch (IOException e) {
+            throw new InvalidMessage("the body is not a JSON object");
+        }
+        throw new InvalidMessage(body.length == 0 ? "the body is empty" : "the body is not a JSON object");
+    }
+
+    /** The tree of a JSON object that is held as nested maps and lists. */
+    public static JsonNode tree(Map<String, ?> json) {
+        return MAPPER.valueToTree(json);
+    }
+
+    /** Reads a request. An unknown field is refused, so that a misspelt one is not overlooked. */
+    public static <T extends Record> T readRequest(JsonNode json, Class<T> type) throws InvalidMessage {
+        MessageValidator.REQUEST.validate(json, type);
+        return bind(json, type);
+    }
+
+    /** Reads a response. An unknown field is ignored, because agents are upgraded before their coordinators. */
+    public static <T extends Record> T readResponse(JsonNode json, Class<T> type) throws InvalidMessage {
+        MessageValidator.RESPONSE.validate(json, type);
+        return bind(json, type);
+    }
+
+    private static <T> T bind(JsonNode json, Class<T> type) throws InvalidMessage {
+        try {
+            return MAPPER.treeToValue(json, type);
+        } catch (JsonProcessingException e) {
+            throw new InvalidMessage("the body cannot be read: " + e.getOriginalMessage());
+        }
+    }
+}

@@ -1,0 +1,15 @@
+package io.quorumfence.wire.api;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** The allowed values of a whole number. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.RECORD_COMPONENT)
+public @interface Range {
+    long min();
+
+    long max() default Long.MAX_VALUE;
+}

@@ -1,0 +1,199 @@
+package io.quorumfence.wire.api;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An agent's answer to {@code GET /v1/status}. Durations are milliseconds on the agent's clock; a null age means never.
+ *
+ * @param counter the incarnation counter, 0 before the agent has one
+ * @param record the newest cell record that the agent has read
+ */
+public record StatusMessage(
+        int v,
+        String cell,
+        String host,
+        @Nullable Integer index,
+        long counter,
+        UUID bootId,
+        String phase,
+        @Nullable Long nowNs,
+        Lease lease,
+        @Nullable Terms terms,
+        @Nullable String arming,
+        Keeper keeper,
+        @Nullable SelfFence selfFence,
+        List<Storage> storages,
+        List<Host> hosts,
+        List<Vm> vms,
+        boolean vmsComplete,
+        @Nullable RecordMessage record,
+        List<Alert> alerts,
+        @JsonInclude(NON_NULL) @Nullable Cluster cluster) {
+    public static final int VERSION = 1;
+
+    /** The host's own lease; {@code then} describes what happens when it expires. */
+    public record Lease(
+            boolean live,
+            long remainingMs,
+            @Nullable Long storageRenewalAgeMs,
+            @Nullable Long networkRenewalAgeMs,
+            @Nullable Long firstRenewalAgeMs,
+            @Nullable Long lengthMs,
+            @Nullable String lastBy,
+            @Nullable Integer warnedPercent,
+            @Nullable String then) {}
+
+    /** How and when a host has promised to fence itself. */
+    public record Terms(
+            String action, long selfMs, long actMs, long watchdogMs, String watchdog, boolean armed, long suspectMs) {}
+
+    /** The process that feeds the watchdog. */
+    public record Keeper(
+            boolean alive,
+            boolean watchdogOpen,
+            @Nullable Watchdog watchdog,
+            @Nullable Long expiryInMs,
+            boolean latched) {}
+
+    public record Watchdog(
+            String identity,
+            long askedMs,
+            long timeoutMs,
+            boolean nowayout,
+            boolean lastResetByWatchdog,
+            String trouble) {}
+
+    /** The configured self-fence action, the one in force, and why they differ. */
+    public record SelfFence(
+            String action,
+            String inForce,
+            @Nullable String why,
+            boolean promised,
+            @Nullable String disarmedBy,
+            long actions,
+            long cooldownLeftMs,
+            long failedRounds,
+            @Nullable String undelivered) {}
+
+    /** One quorum storage as this host reaches it. The state is ok, busy, failed or shut. */
+    public record Storage(
+            String id,
+            String state,
+            @Nullable Long lastOkAgeMs,
+            @Nullable Long lastLatencyMs,
+            @Nullable Long busyForMs,
+            @Nullable String detail) {}
+
+    /** One member of the cell. */
+    @JsonTypeInfo(
+            use = JsonTypeInfo.Id.NAME,
+            include = JsonTypeInfo.As.EXISTING_PROPERTY,
+            property = "self",
+            visible = true)
+    @JsonSubTypes({
+        @JsonSubTypes.Type(name = "true", value = Self.class),
+        @JsonSubTypes.Type(name = "false", value = Peer.class)
+    })
+    public sealed interface Host {}
+
+    /** The reporting host. Repeats top-level fields for callers that read only the list of hosts. */
+    public record Self(
+            HostId host,
+            @Nullable Integer index,
+            @Nullable Long counter,
+            @Nullable UUID bootId,
+            @Nullable String phase,
+            boolean self,
+            @Nullable Long storageAgeMs,
+            @Nullable Long networkAgeMs,
+            @Nullable Boolean suspected,
+            @Nullable Terms terms,
+            @Nullable List<VmId> vms,
+            @Nullable Boolean vmsComplete)
+            implements Host {}
+
+    /**
+     * Another host as the reporting one sees it.
+     *
+     * @param counter the incarnation in the record
+     * @param planes the age of the last datagram on each network
+     * @param storages the age of the last heartbeat on each storage
+     * @param beatCounter the incarnation in the newest heartbeat, to which phase, terms and VMs belong
+     */
+    public record Peer(
+            HostId host,
+            @Nullable Integer index,
+            long counter,
+            @Nullable UUID bootId,
+            @Nullable String phase,
+            boolean self,
+            @Nullable Long storageAgeMs,
+            @Nullable Long networkAgeMs,
+            Map<String, @Nullable Long> planes,
+            @JsonInclude(NON_NULL) @Nullable Map<String, @Nullable Long> storages,
+            boolean suspected,
+            @Nullable Long suspectedForMs,
+            @Nullable Long suspectAfterMs,
+            @Nullable Terms terms,
+            @Nullable TimeRung timeRung,
+            @Nullable Boolean ssh,
+            @Nullable Boolean power,
+            @Nullable Long obeyed,
+            @Nullable Long beatCounter,
+            @Nullable UUID beatBootId,
+            List<VmId> vms,
+            boolean vmsComplete,
+            @Nullable Work work,
+            @Nullable String lastRefusal)
+            implements Host {}
+
+    /** Whether lease expiry can prove a host fenced, and when. */
+    public record TimeRung(
+            boolean possible,
+            @Nullable String reason,
+            @Nullable Long opensInMs) {}
+
+    /** The reporting host's progress in fencing another. */
+    public record Work(
+            String stage,
+            @Nullable Long sinceMs,
+            @Nullable Long token,
+            @Nullable List<HostId> promises,
+            @Nullable String ssh,
+            @Nullable String power,
+            @Nullable String detail) {}
+
+    /** A VM on the reporting host; {@code declared} is the class that its definition asks for. */
+    public record Vm(
+            VmId vm,
+            @Nullable String name,
+            @Nullable Long pid,
+            @Nullable String state,
+            @Nullable String declared) {}
+
+    @JsonInclude(NON_NULL)
+    public record Alert(
+            String code, @Nullable String text, @Nullable Long sinceMs) {}
+
+    /**
+     * The Hazelcast cluster as this host sees it. Informational: no decision rests on it.
+     *
+     * @param hosts the members by host id, or by address where the configuration does not name one
+     * @param locksHeld the suspects whose fencing lock this host holds
+     */
+    public record Cluster(
+            @Nullable Integer members,
+            @Nullable String state,
+            @Nullable List<String> hosts,
+            @Nullable List<HostId> locksHeld) {}
+}
