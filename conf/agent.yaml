@@ -128,9 +128,9 @@ hook:
   # enforce   a VM starts here only under a claim or permit of this host; no answer is a no. It comes by a migration
   #           only from the host that holds it
   mode: off
-  # libvirt waits no longer, 1s to 10s. Too low: starts are refused while storages are slow or the host arms. Too high: a
-  # start of a VM, and who lists it, waits that long while the agent hangs. Default: 2s.
-  deadline: 2s
+  # libvirt waits no longer, 1s to 1m. Too low: starts are refused while storages are slow or the host arms. Too high: a
+  # start of a VM, and who lists it, waits that long while the agent hangs. Default: 15s.
+  deadline: 15s
   # Where the hook reads the above, for a boot in which no agent runs yet too; on a local disk. It looks at the default,
   # another path needs `qf-hook --conf PATH`. Default: /var/lib/quorumfence/hook.
   file: /var/lib/quorumfence/hook
@@ -249,6 +249,10 @@ ssh:
   # commandTimeout must not exceed T_takeover when it is longer than the default. Nothing waits for it but the next
   # attempt: the rungs are raced. Default: 6s; 10s in the profile patient.
   commandTimeout: 6s
+  # off: siblings fence a silent host only after its lease, so an outage shorter than the lease minus two beats costs no
+  # VM. on: they stop its VMs over SSH after deadlines.suspect, so failover is quicker and a short outage can cost VMs.
+  # Default: off.
+  early: off
 
 libvirt:
   # libvirt, or process: VMs are plain processes of this machine, for `./qf demo` without root or libvirt. Default:
@@ -267,8 +271,9 @@ libvirt:
 
 # How many hosts may be claimed without an operator's word.
 storm:
-  # 0 for the published share, a third of the members and at least one; else at most one less than the members. Too
-  # high: a fault of the network core or of a storage can fence most of a cell. Default: 0.
+  # 0: a third of the members, at least one, counting only what can hurt a running host. A host that fences itself is
+  # always proven after its lease. Above 0: every fenced host counts; at most one less than the members. Too high: a
+  # fault of the network core or of a storage can fence most of a cell. Default: 0.
   limit: 0
   # Within this time, 1s to 24h. Default: 10m.
   window: 10m

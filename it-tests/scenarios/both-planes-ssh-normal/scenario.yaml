@@ -14,7 +14,7 @@ steps:
 expect:
   decision: ALLOW
   reason: sibling-ssh
-  within: {seconds: 10, of: cut}
+  within: {seconds: 20, of: cut}
   rung: sibling-ssh
   fenced: h1
   tokens: 1

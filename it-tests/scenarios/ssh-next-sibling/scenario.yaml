@@ -1,6 +1,7 @@
 tier: nightly
 hosts: 4
 storages: 3
+settings: {ssh: {early: true}}
 vms:
   - {name: v1, on: h1}
 steps:

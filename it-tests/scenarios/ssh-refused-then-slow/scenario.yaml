@@ -2,6 +2,7 @@ tier: nightly
 hosts: 3
 storages: 3
 profile: patient
+settings: {ssh: {early: true}}
 vms:
   - {name: v1, on: h1}
 steps:

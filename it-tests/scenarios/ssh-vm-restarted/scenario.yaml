@@ -3,6 +3,7 @@ hosts: 3
 storages: 3
 profile: fast
 watchdog-action: off
+settings: {ssh: {early: true}}
 vms:
   - {name: v1, on: h1}
 steps:

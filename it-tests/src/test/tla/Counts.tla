@@ -68,8 +68,15 @@ BallotsRead == /\ known < Len(counts) /\ known' = known + 1
                /\ UNCHANGED <<counts, acks, evidence, machines, claimVars>>
 
 (* S's next process goes on with the record that its predecessor showed. *)
-AgentStarted == /\ acks' = {} /\ known' = (IF Off("RecordSurvives") THEN 1 ELSE known)
-                /\ UNCHANGED <<counts, evidence, machines, claimVars>>
+SuspectStarted == /\ acks' = {} /\ known' = (IF Off("RecordSurvives") THEN 1 ELSE known)
+                  /\ UNCHANGED <<counts, evidence, machines, claimVars>>
+
+(* An idle host does not latch while its agent is stopped. Its next agent acknowledges only after a renewal, and the
+   claim that proved it rules that out. *)
+IdleStarted(o) == /\ o \in (up \cap ended) \ joined /\ Off("NoFreshLease") /\ joined' = joined \cup {o}
+                  /\ UNCHANGED <<counts, suspect, evidence, up, claimVars>>
+
+AgentStarted == SuspectStarted \/ \E o \in Others : IdleStarted(o)
 
 ---------------------------------------------------------------------------
 (* The other hosts. *)
@@ -97,7 +104,8 @@ HostJoined(o) ==
 HostLeft(o) == /\ Room /\ o \in Counted \ joined /\ counts' = Append(counts, Counted \ {o}) /\ ended' = ended \ {o}
                /\ UNCHANGED <<suspect, evidence, machines, claim, bound, promised>>
 
-(* By time, or by its own word. What a shell says ends VMs and no life (H1a). *)
+(* By time, by its own word, or by an operator who is right.
+   What a shell says ends VMs and no life (H1a). *)
 OtherProven(o) == /\ Open /\ o \in Counted \ ended /\ (o \notin joined \/ Off("OnlyEndedLives"))
                   /\ ended' = ended \cup {o}
                   /\ UNCHANGED <<counts, suspect, evidence, machines, claim, bound, promised>>

@@ -164,7 +164,13 @@ ByPower(k) ==
     /\ claims[k].stage = "POWER_INTENT" /\ Works(k) /\ Dead(k) /\ (Landed(k) \/ Off("FlightTime"))
     /\ Proven(k, "HOST_GONE") /\ UNCHANGED <<machine, flight>>
 
-AbsenceProven(k) == ByTime(k) \/ ByPower(k)
+(* An idle host may be up, and may have armed and started the VM since its last beat. Only the record tells. *)
+ByIdleTime(k) ==
+    /\ "idle" \in Rungs /\ claims[k].stage = "CLAIMED" /\ Works(k)
+    /\ Off("IdleHoldsNothing") \/ ~\E p \in Permits : permits[p].stage = "REDEEMED" /\ permits[p].on = claims[k].suspect
+    /\ Proven(k, "VMS_GONE") /\ UNCHANGED <<machine, flight>>
+
+AbsenceProven(k) == ByTime(k) \/ ByPower(k) \/ ByIdleTime(k)
 
 (* ABANDONED is written when no child that could still send is left: children hold the process lock. A join of the
    holder says the same of its old life, after the flight time. *)
@@ -231,6 +237,16 @@ RedeemAsked(h, p) ==
     /\ hook' = [hook EXCEPT ![h] = p] /\ barrier' = [barrier EXCEPT ![h] = FALSE]
     /\ UNCHANGED <<up, boot, runs, arm, joined, gone, claims, flight>>
 
+(* The hook takes a permit itself, granted and redeemed in one version, when every other holder is proven gone. *)
+StartAsked(h) ==
+    /\ "hook" \in Rungs /\ Len(permits) < MaxPermits /\ Member(h) /\ Free(h) /\ arm[h] = "published"
+    /\ \A p \in Permits : PermitOpen(p) => \/ ProvenGone(permits[p].on)
+                                           \/ Off("HookNeedsProof") /\ Barred(permits[p].on)
+    /\ permits' = Append([p \in Permits |-> [permits[p] EXCEPT !.stage = "ENDED"]],
+                         [on |-> h, life |-> boot[h], basis |-> 0, stage |-> "REDEEMED"])
+    /\ hook' = [hook EXCEPT ![h] = Len(permits')] /\ barrier' = [barrier EXCEPT ![h] = FALSE]
+    /\ UNCHANGED <<up, boot, runs, arm, joined, gone, claims, flight>>
+
 (* The hook's last look before the process starts, at any time later. *)
 VmStarted(h) ==
     /\ up[h] /\ hook[h] # 0 /\ hook' = [hook EXCEPT ![h] = 0]
@@ -278,6 +294,7 @@ VmsListed(h) ==
 Next ==
     \/ \E h \in Hosts : \/ PowerLost(h) \/ HostBoots(h) \/ HostJoined(h) \/ ArmedChanged(h) \/ HostSaid(h) \/ GoingDown(h)
                         \/ GrantAsked(h) \/ ArrivalAsked(h) \/ VmStarted(h) \/ VmStopped(h) \/ VmsListed(h)
+                        \/ StartAsked(h)
                         \/ \E s \in Hosts : ClaimDecided(h, s) \/ VmMoved(s, h)
                         \/ \E k \in Claims : ClaimTakenOver(h, k)
                         \/ \E p \in Permits : RedeemAsked(h, p)

@@ -39,6 +39,7 @@ class ModelTest {
                 "LeaseRestart",
                 "PermitMoves",
                 "PermitThreeHosts",
+                "PermitHook",
                 "PermitShutdown",
                 "CountsFourHosts",
                 "TermsThreeStorages"
@@ -105,6 +106,9 @@ class ModelTest {
                 arguments("CountsFourHosts", Set.of("EpochOfTheAcknowledged"), "RenewedBeforeLastSeen"),
                 arguments("CountsThreeHosts", Set.of("EndedUntilItJoins"), "RenewedBeforeLastSeen"),
                 arguments("CountsThreeHosts", Set.of("OnlyEndedLives"), "RenewedBeforeLastSeen"),
+                arguments("PermitHook", Set.of("IdleHoldsNothing"), "NeverTwice"),
+                arguments("PermitHook", Set.of("HookNeedsProof"), "NeverTwice"),
+                arguments("CountsThreeHosts", Set.of("NoFreshLease"), "RenewedBeforeLastSeen"),
                 arguments("PermitShutdown", Set.of("DownIsEmpty"), "NeverTwice"),
                 arguments("PermitShutdown", Set.of("ClaimedMayNotStart"), "NeverTwice"),
                 arguments("TermsThreeStorages", Set.of("KeeperFirst"), "ProvenHeldAnExpiry"),

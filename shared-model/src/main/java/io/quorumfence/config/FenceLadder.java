@@ -12,9 +12,14 @@ import java.util.Map;
  * @param powerFlight longest time a power command may still work after the process that gave it has ended
  * @param powerTimeout longest time one call of a host's fence devices may take
  * @param shellTimeout longest time from the decision to send a shell until nothing of it works any more
+ * @param waitsForLease whether a suspect keeps its renewals and its VMs until its own lease is over
  */
 public record FenceLadder(
-        Map<HostId, Rungs> hosts, Duration powerFlight, Duration powerTimeout, Duration shellTimeout) {
+        Map<HostId, Rungs> hosts,
+        Duration powerFlight,
+        Duration powerTimeout,
+        Duration shellTimeout,
+        boolean waitsForLease) {
     /** Two connection times, eight addresses 200 ms apart, a moment of grace, and the command, by their defaults. */
     public static final Duration SHELL_TIMEOUT = Duration.ofMillis(11_100);
 
@@ -26,8 +31,17 @@ public record FenceLadder(
         this(hosts, powerFlight, powerTimeout, SHELL_TIMEOUT);
     }
 
+    /** Early fencing: a suspect is fenced as soon as it is claimed. */
+    public FenceLadder(Map<HostId, Rungs> hosts, Duration powerFlight, Duration powerTimeout, Duration shellTimeout) {
+        this(hosts, powerFlight, powerTimeout, shellTimeout, false);
+    }
+
     public FenceLadder shelling(Duration timeout) {
-        return new FenceLadder(hosts, powerFlight, powerTimeout, timeout);
+        return new FenceLadder(hosts, powerFlight, powerTimeout, timeout, waitsForLease);
+    }
+
+    public FenceLadder waitingForLease(boolean waits) {
+        return new FenceLadder(hosts, powerFlight, powerTimeout, shellTimeout, waits);
     }
 
     public FenceLadder {

@@ -11,7 +11,7 @@ public record Hook(HookMode mode, Duration deadline) {
     /** Of the deadline this much is left for the way there and back, so that an answer finds somebody who waits. */
     private static final Duration WAY = Duration.ofMillis(300);
 
-    public static final Hook OFF = new Hook(HookMode.OFF, Duration.ofSeconds(2));
+    public static final Hook OFF = new Hook(HookMode.OFF, Duration.ofSeconds(15));
 
     public boolean isAsked() {
         return mode != HookMode.OFF;

@@ -9,7 +9,8 @@ package io.quorumfence.model;
  * @param watchdogNs the watchdog's real timeout T_wd
  * @param armed whether the keeper holds a finite expiry on an open watchdog (rule 12)
  * @param suspectNs silence below this must not make the host a suspect (rule 16)
- * @param marginNs reset time plus flight time of I/O already handed to the fabric
+ * @param marginNs reset time plus flight time of I/O already handed to the fabric; its lowest bit is the idle
+ *     promise, because format 1 has no spare field and older agents pass the value on unchanged
  */
 public record Terms(
         SelfFenceAction action,
@@ -34,7 +35,22 @@ public record Terms(
 
     /** Level that a proof by time reaches under these terms (rule 1). */
     public ProofLevel timeLevel() {
-        return action.isReset() ? ProofLevel.HOST_GONE : ProofLevel.VMS_GONE;
+        return action.isReset() && !promisesIdleEnd() ? ProofLevel.HOST_GONE : ProofLevel.VMS_GONE;
+    }
+
+    /**
+     * Whether an unarmed host promises that it has no protected VM, starts none without a permit, and acknowledges no
+     * peer once its lease is over, even after a restart of its agent. Time then proves it absent without a watchdog.
+     */
+    public boolean promisesIdleEnd() {
+        return !armed && (marginNs & 1) == 1;
+    }
+
+    /** Sets or clears the idle promise; the margin grows by a nanosecond at most. */
+    public Terms withIdlePromise(boolean promised) {
+        return armed || promised == promisesIdleEnd()
+                ? this
+                : new Terms(action, selfNs, actNs, watchdogNs, watchdog, false, suspectNs, marginNs + 1);
     }
 
     public Terms withArmed(boolean nowArmed) {
@@ -44,13 +60,14 @@ public record Terms(
     /** The same promise, and of every span the longer one. */
     public Terms withSpansOf(Terms other) {
         return new Terms(
-                action,
-                Math.max(selfNs, other.selfNs),
-                Math.max(actNs, other.actNs),
-                Math.max(watchdogNs, other.watchdogNs),
-                watchdog,
-                armed,
-                Math.max(suspectNs, other.suspectNs),
-                Math.max(marginNs, other.marginNs));
+                        action,
+                        Math.max(selfNs, other.selfNs),
+                        Math.max(actNs, other.actNs),
+                        Math.max(watchdogNs, other.watchdogNs),
+                        watchdog,
+                        armed,
+                        Math.max(suspectNs, other.suspectNs),
+                        Math.max(marginNs, other.marginNs))
+                .withIdlePromise(promisesIdleEnd());
     }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
  * or by their own word that they are latched, as they obeyed a claim or were shut down. Such a life acknowledges nobody
  * and sees nobody, and a later one joins by the record, where open claims bind it. So they count as promised, and
  * nobody has to reach or to ask them; in the majorities they stay (decision 0196). What a shell says of a host's VMs
- * does not end its life (H1a).
+ * does not end its life (H1a). A host that an operator confirmed dead counts as ended too.
  */
 public final class EndedLives {
     private EndedLives() {}
@@ -30,7 +30,7 @@ public final class EndedLives {
     private static boolean isPromisedEnd(Claim claim) {
         return claim.proof()
                 .map(Proof::rung)
-                .filter(rung -> rung == Rung.TIME || rung == Rung.PILL)
+                .filter(rung -> rung == Rung.TIME || rung == Rung.PILL || rung == Rung.OPERATOR)
                 .isPresent();
     }
 

@@ -1,8 +1,8 @@
 package io.quorumfence.record;
 
 /**
- * When to go on, so that proposers part. Safety needs none of this. The waits do not grow with the time the storages
- * take: that was tried in the simulated cell, where it made everybody slower and nobody luckier.
+ * When to go on, so that proposers part. Safety needs none of this. On slow storage the waits are counted in
+ * rounds: a proposer that retries before the winner has finished would overtake it, and be overtaken in turn.
  */
 final class Pace {
     private static final long MILLI = 1_000_000L;
@@ -15,6 +15,7 @@ final class Pace {
 
     private final int index;
     private long retryAtNs = Long.MIN_VALUE;
+    private long roundNs;
     private int lost;
     private boolean graceSpent;
 
@@ -25,8 +26,13 @@ final class Pace {
     Pace(Pace from) {
         index = from.index;
         retryAtNs = from.retryAtNs;
+        roundNs = from.roundNs;
         lost = from.lost;
         graceSpent = from.graceSpent;
+    }
+
+    void roundTakes(long ns) {
+        roundNs = ns;
     }
 
     boolean isDue(long nowNs) {
@@ -48,15 +54,16 @@ final class Pace {
             return false;
         }
         graceSpent = true;
-        retryAtNs = nowNs + GRACE_NS;
+        retryAtNs = nowNs + Math.max(GRACE_NS, roundNs);
         return true;
     }
 
     /** The wait after a lost ballot is drawn from a window that doubles; the draw is a function of host and attempt. */
     void backOff(long generation, long nowNs) {
         lost = Math.min(lost + 1, DOUBLINGS);
-        long window = STEP_NS << lost;
-        retryAtNs = nowNs + STEP_NS / 2 + Math.floorMod(scatter(index + 1_000_003L * generation), window);
+        long stepNs = Math.max(STEP_NS, roundNs / 2);
+        long window = stepNs << lost;
+        retryAtNs = nowNs + stepNs / 2 + Math.floorMod(scatter(index + 1_000_003L * generation), window);
     }
 
     /** The finaliser of SplitMix64: spreads neighbouring numbers over all longs. */

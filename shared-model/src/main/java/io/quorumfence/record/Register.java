@@ -37,6 +37,7 @@ public final class Register {
     private static final long MISFIT_PAUSE_NS = 1_000_000_000L;
 
     private final Seat seat;
+    private final MembershipCheck membership;
     private BlockRoom room;
     private final Requests requests;
     private final OwnBallot own;
@@ -54,9 +55,6 @@ public final class Register {
     private long heardOf;
 
     private long owedToPass;
-    private @Nullable String obstacle;
-    /** The newest version that the obstacle, or its absence, was judged on. */
-    private long judgedVersion;
 
     private long misfitAskedNs = Long.MIN_VALUE / 2;
 
@@ -69,6 +67,7 @@ public final class Register {
     public Register(HostId self, List<HostId> hosts, Collection<StorageId> storages, BlockRoom room) {
         seat = new Seat(self, hosts, Set.copyOf(storages));
         this.room = room;
+        membership = new MembershipCheck(seat);
         requests = new Requests();
         own = new OwnBallot(seat.index());
         writes = new OwnWrites();
@@ -91,8 +90,7 @@ public final class Register {
         heardOf = from.heardOf;
         owedToPass = from.owedToPass;
         proposal = from.proposal;
-        obstacle = from.obstacle;
-        judgedVersion = from.judgedVersion;
+        membership = new MembershipCheck(from.membership);
         misfitAskedNs = from.misfitAskedNs;
     }
 
@@ -108,7 +106,7 @@ public final class Register {
         if (decided != null || poll.generation() != Poll.NOBODY_ASKS) {
             throw new IllegalStateException("the register of " + seat.self() + " is seeded after it began");
         }
-        if (judge(stored)) {
+        if (membership.judge(stored)) {
             adopt(stored);
         }
     }
@@ -119,6 +117,11 @@ public final class Register {
      */
     public void blockHolds(int bytes) {
         room = room.atMost(bytes);
+    }
+
+    /** How long a round takes on the storage that answers next, 0 on a fast one: waits for other hosts follow it. */
+    public void roundTakes(long ns) {
+        pace.roundTakes(ns);
     }
 
     /** The newest decided record known; it may be older than what is decided in the cell. */
@@ -150,7 +153,7 @@ public final class Register {
 
     /** Why no storage counts: the record has other members or storages than this host, or does not have this host. */
     public Optional<String> obstacle() {
-        return Optional.ofNullable(obstacle);
+        return membership.obstacle();
     }
 
     /** Whether this host is configured with the storages of a record, and with its members before any others. */
@@ -176,7 +179,7 @@ public final class Register {
             // Whoever cannot write, for want of a journal say, can still learn what others decided meanwhile.
             nextPass(nowNs);
         }
-        if (obstacle == null || nowNs - misfitAskedNs >= MISFIT_PAUSE_NS) {
+        if (obstacle().isEmpty() || nowNs - misfitAskedNs >= MISFIT_PAUSE_NS) {
             misfitAskedNs = nowNs; // a host may wait for days until the cell takes it in
             poll.askFailedAgain();
         }
@@ -248,7 +251,7 @@ public final class Register {
 
     /** A record that another host calls decided, by whatever way; it answers no question (decision 0194). */
     public void shown(CellRecord there, long nowNs) {
-        if (judge(there)) {
+        if (membership.judge(there)) {
             learn(there, nowNs);
         }
     }
@@ -257,25 +260,8 @@ public final class Register {
         boolean lostAWrite = Picture.own(seat.self(), blocks)
                 .filter(mine -> writes.isOlderThanWritten(storage, mine))
                 .isPresent();
-        return lostAWrite ? Optional.empty() : Picture.of(seat.self(), blocks).filter(this::fits);
-    }
-
-    /** A candidate may have been chosen: if it takes in a host whose votes are not read here, nothing counts. */
-    private boolean fits(Picture picture) {
-        boolean fits = judge(picture.newest());
-        for (BallotBlock block : picture.all()) {
-            fits &= block.candidate().isEmpty() || seat.covers(block.candidate().get());
-        }
-        return fits;
-    }
-
-    /** An older record on another storage does not bring this register back into the vote; a newer one may. */
-    private boolean judge(CellRecord record) {
-        if (record.version() > judgedVersion) {
-            judgedVersion = record.version();
-            obstacle = seat.whyUnfit(record).orElse(null);
-        }
-        return obstacle == null;
+        membership.noteUnknownMembers(blocks.values());
+        return lostAWrite ? Optional.empty() : Picture.of(seat.self(), blocks).filter(membership::fits);
     }
 
     /** Rule 7: adopts a newer decided version. True if that ends a vote of this host: it was for an older one. */

@@ -28,8 +28,10 @@ final class VmClaimRules {
             return unfit.get();
         }
         List<Permit> open = record.openPermits(wish.vm());
-        Optional<Permit> elsewhere =
-                open.stream().filter(permit -> !isOwn(permit, wish)).findFirst();
+        Optional<Permit> elsewhere = open.stream()
+                .filter(permit -> !isOwn(permit, wish))
+                .filter(permit -> !isCoveredByProof(permit, record))
+                .findFirst();
         if (elsewhere.isPresent()) {
             return new Rejected(
                     "permit-exists",
@@ -49,6 +51,14 @@ final class VmClaimRules {
         open.forEach(old -> draft.replace(old.at(PermitStage.ENDED)));
         draft.add(claim(draft.takeNumber(), wish.claim(), wish.vm(), wish.host(), wish.host(), wish.life()));
         return new Applied(draft.next());
+    }
+
+    /** Whether the permit's host is proven gone, by a proof that speaks of this VM (I2). */
+    private static boolean isCoveredByProof(Permit permit, CellRecord record) {
+        return record.host(permit.destination())
+                .flatMap(entry -> record.standingClaimOn(entry.host(), entry.incarnation()))
+                .filter(claim -> claim.isProven() && record.speaksOf(claim, permit.vm()))
+                .isPresent();
     }
 
     /** What a wish of this name came to before. */

@@ -145,7 +145,7 @@ class MoveRulesTest {
         cell.fence(C, A, Rung.TIME, ProofLevel.VMS_GONE).fence(C, B, Rung.TIME, ProofLevel.VMS_GONE);
 
         assertThat(holders()).containsExactly(B);
-        assertThat(cell.result(start("2", C))).isEqualTo("permit-exists");
+        assertThat(cell.result(start("2", C))).isEqualTo("applied");
         assertThat(cell.result(cell.grantByClaim("r1", B, C))).isEqualTo("applied");
     }
 

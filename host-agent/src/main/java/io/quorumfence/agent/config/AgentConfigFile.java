@@ -120,8 +120,12 @@ public final class AgentConfigFile {
         boolean loopback = vms.driver() == AgentConfig.Driver.PROCESS;
         CellRules.check(plain.climbing(power.ladder()), loopback);
         TimeBudget budget = DeadlineRules.check(plain.climbing(power.ladder()), profile);
-        AgentConfig.Ssh ssh = top.in("ssh", section -> ssh(section, profile, budget, own));
-        CellConfig cell = plain.climbing(power.ladder().shelling(ssh.attempt()));
+        SshSection sshSection = top.in(
+                "ssh",
+                section -> new SshSection(
+                        ssh(section, profile, budget, own), section.choice("early", false, SelfFenceSection.SWITCH)));
+        AgentConfig.Ssh ssh = sshSection.client();
+        CellConfig cell = plain.climbing(power.ladder().shelling(ssh.attempt()).waitingForLease(!sshSection.early()));
         AgentConfig config = new AgentConfig(
                 cell,
                 run(top, hook.hook),
@@ -191,7 +195,7 @@ public final class AgentConfigFile {
         return new HookSection(
                 new Hook(
                         s.choice("mode", HookMode.OFF, HOOK_MODES),
-                        s.duration("deadline", Hook.OFF.deadline(), SECOND, Duration.ofSeconds(10))),
+                        s.duration("deadline", Hook.OFF.deadline(), SECOND, MINUTE)),
                 s.absolute("file", Path.of("/var/lib/quorumfence/hook")));
     }
 
@@ -279,6 +283,8 @@ public final class AgentConfigFile {
                                 tls.needAbsolute("certificate"),
                                 tls.needAbsolute("key"))));
     }
+
+    private record SshSection(AgentConfig.Ssh client, boolean early) {}
 
     /** Where disks are slow to let go of a VM (the patient profile's storages), so is its death. */
     private static AgentConfig.Ssh ssh(YamlSection s, Profile profile, TimeBudget budget, ProfileSection own) {

@@ -23,7 +23,7 @@ final class Acknowledging {
 
     /** Rule 3: only after the own JOIN is decided and applied. */
     private static boolean mayAcknowledge(AgentState s) {
-        return s.mayCountPeers()
+        return mayCountPeers(s)
                 && s.record()
                         .filter(record -> record.isJoined(s.self(), s.requireLife()))
                         .isPresent();
@@ -50,5 +50,13 @@ final class Acknowledging {
             }
         }
         return 0;
+    }
+
+    /**
+     * Whether the known record may be counted with on the network: read by this process, or left by the last one beside
+     * intact promises (H18b). A promise binds without the record, so an older one acknowledges nobody it must not.
+     */
+    static boolean mayCountPeers(AgentState s) {
+        return s.recordRead || s.promises.intact;
     }
 }

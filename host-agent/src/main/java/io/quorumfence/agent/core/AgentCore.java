@@ -58,6 +58,7 @@ public final class AgentCore implements Core<AgentState> {
         Joining.progress(s, nowNs, out);
         ReactionRules.progress(s, nowNs, out);
         ArmingRules.progress(s, nowNs, out);
+        IdlePromise.progress(s, nowNs, out);
         Rounds.progress(s, nowNs, out);
         Suspicion.progress(s, nowNs, out);
         Declaration.progress(s, nowNs, out);

@@ -71,6 +71,7 @@ public final class AgentState {
     final Register register;
     final Lease lease;
     final Arming arming;
+    final IdlePromise idle;
     final Map<HostId, FenceWork> works = new LinkedHashMap<>();
     /** When a suspicion of a host was last cleared. */
     final Map<HostId, Long> clearedNs = new HashMap<>();
@@ -78,6 +79,10 @@ public final class AgentState {
     final Map<HostId, Long> suspectedNs = new LinkedHashMap<>();
     final Map<HostId, Long> nextAttemptNs = new HashMap<>();
     final Map<HostId, String> lastRefusal = new HashMap<>();
+    /** By suspect: when a peer last said that it sees it. */
+    final Map<HostId, Long> seenByPeerNs = new HashMap<>();
+    /** By suspect: since when another host holds the lock without a claim. */
+    final Map<HostId, Long> lockRefusedNs = new HashMap<>();
     /** What operators have said of suspects. */
     final Map<HostId, OperatorWord> words = new LinkedHashMap<>();
 
@@ -155,6 +160,7 @@ public final class AgentState {
         register = new Register(config.host(), hosts, storages, BlockRoom.unknown(StorageBlocks::bytesOf));
         lease = new Lease();
         arming = new Arming();
+        idle = IdlePromise.of(facts);
         promises = new PromiseWork();
         permits = new PermitWork();
         lost = LostStorages.of(config);
@@ -170,6 +176,7 @@ public final class AgentState {
         Resume.promises(this);
         promises.intact = facts.promisesIntact() && facts.stored().isPresent();
         permits.barriers.addAll(facts.barriers());
+        permits.barriers.removeIf(IdlePromise::isMarker);
         facts.record().filter(this::isOfThisCell).ifPresent(register::seed);
         storedEpoch = register.known().map(CellRecord::epoch).orElse(0L);
         boolean strange = facts.storedJoined()
@@ -190,6 +197,7 @@ public final class AgentState {
         register = from.register.copy();
         lease = from.lease.copy();
         arming = from.arming.copy();
+        idle = from.idle.copy();
         promises = from.promises.copy();
         permits = from.permits.copy();
         lost = from.lost.copy();
@@ -230,6 +238,8 @@ public final class AgentState {
         twin.nextAttemptNs.putAll(nextAttemptNs);
         twin.lastRefusal.putAll(lastRefusal);
         twin.words.putAll(words);
+        twin.seenByPeerNs.putAll(seenByPeerNs);
+        twin.lockRefusedNs.putAll(lockRefusedNs);
         twin.vetted.putAll(vetted);
         twin.pending.putAll(pending);
         twin.claimSeenNs.putAll(claimSeenNs);
@@ -262,14 +272,6 @@ public final class AgentState {
     /** Whether the record speaks of the cell as configured here. */
     boolean isOfThisCell(CellRecord record) {
         return register.isFor(record) && record.cell().equals(config.cell());
-    }
-
-    /**
-     * Whether the known record may be counted with on the network: read by this process, or left by the last one beside
-     * intact promises (H18b). A promise binds without the record, so an older one acknowledges nobody it must not.
-     */
-    boolean mayCountPeers() {
-        return recordRead || promises.intact;
     }
 
     HostId self() {
@@ -350,7 +352,7 @@ public final class AgentState {
 
     /** The lease's length in force. */
     long selfNs() {
-        return arming.longerHeld ? timing.restartNs() : timing.selfNs();
+        return arming.longerHeld ? timing.restartNs() : idle.limit(timing.selfNs());
     }
 
     long leaseEndNs() {

@@ -71,7 +71,7 @@ public final class Alerts {
             alerts.add(new Alert("host-suspected", "host " + host + " is silent on both planes"));
         }
         s.lastRefusal.forEach((host, why) -> {
-            if (why.startsWith("storm-guard")) {
+            if (why.startsWith("storm-guard") && s.suspectedNs.containsKey(host)) {
                 alerts.add(new Alert("storm-guard", "host " + host + ": " + why));
             }
         });
@@ -83,7 +83,12 @@ public final class Alerts {
         if (s.phase == HostPhase.LATCHED) {
             alerts.add(new Alert("lease-lost", "this life of host " + s.self() + " is latched; it acts no more"));
         }
-        s.register.obstacle().ifPresent(why -> alerts.add(new Alert("record-misfit", why)));
+        s.register
+                .obstacle()
+                .ifPresent(why -> alerts.add(new Alert(
+                        "record-misfit",
+                        why + "; copy members and storages from the agent.yaml of a joined host and restart"
+                                + " this agent, or admit a new host with `qf cell add-host`")));
         s.record().ifPresent(record -> {
             if (record.retired().contains(s.self())) {
                 boolean out = record.gone().contains(s.self());
@@ -179,7 +184,8 @@ public final class Alerts {
         List<String> silent = new ArrayList<>();
         List<String> told = new ArrayList<>();
         for (StorageSpec storage : s.config.storages()) {
-            long silentNs = nowNs - Objects.requireNonNull(s.lanes.get(storage.id())).okEndNs;
+            Lane lane = Objects.requireNonNull(s.lanes.get(storage.id()));
+            long silentNs = nowNs - lane.okEndNs - lane.slowRoundNs;
             if (silentNs > window) {
                 silent.add(storage.id().value());
                 long warnNs = storage.care().warnAfter().map(Duration::toNanos).orElse(window);

@@ -57,7 +57,7 @@ final class ArmingRules {
     }
 
     /** The next beat and round carry the new terms at once; the keeper got its expiry in this very step. */
-    private static void tell(AgentState s) {
+    static void tell(AgentState s) {
         s.arming.termsVersion++;
         s.lanes.values().forEach(lane -> lane.nextBeatNs = Timing.NEVER);
         s.lease.nextRoundNs = Timing.NEVER;
@@ -106,7 +106,7 @@ final class ArmingRules {
     }
 
     /** Whether a storage majority carries the present terms. */
-    private static boolean onStorages(AgentState s) {
+    static boolean onStorages(AgentState s) {
         long version = s.arming.termsVersion;
         int lanes = 0;
         for (Lane lane : s.lanes.values()) {

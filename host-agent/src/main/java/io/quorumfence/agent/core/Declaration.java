@@ -4,6 +4,7 @@ import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.LockAnswer;
 import io.quorumfence.model.Opinion;
 import io.quorumfence.model.command.LocalCommand;
@@ -60,6 +61,11 @@ final class Declaration {
         HostEntry entry = record.host(suspect).orElseThrow();
         Optional<Claim> standing = record.standingClaimOn(suspect, entry.incarnation());
         if (standing.isPresent() && !isFree(s, standing.get(), record, nowNs)) {
+            s.lockRefusedNs.remove(suspect);
+            s.lastRefusal.computeIfPresent(suspect, (host, why) -> why.startsWith(StormLimit.CODE) ? null : why);
+            return;
+        }
+        if (isStormBound(s, entry, nowNs)) {
             return;
         }
         Optional<String> unfit = Suspicion.unfit(s, suspect, nowNs);
@@ -81,6 +87,18 @@ final class Declaration {
         out.command(new LocalCommand.TakeLock(work.id, suspect));
     }
 
+    /** Once the storm guard has refused, the next attempt waits until it would pass. The alert stands meanwhile. */
+    private static boolean isStormBound(AgentState s, HostEntry entry, long nowNs) {
+        boolean refused = s.lastRefusal
+                .getOrDefault(entry.host(), "")
+                .startsWith(stormCode(s, entry.host(), entry.incarnation()));
+        return refused && s.isJoined() && StormLimit.refuses(s, entry.host(), entry.incarnation(), nowNs);
+    }
+
+    private static String stormCode(AgentState s, HostId suspect, Incarnation life) {
+        return StormLimit.endsWithLease(s, suspect, life) ? "lease-running" : StormLimit.CODE;
+    }
+
     /** An open claim is taken up by its own claimer's next process, or when its claimer went silent or lives anew. */
     static boolean isFree(AgentState s, Claim claim, CellRecord record, long nowNs) {
         if (claim.stage() != ClaimStage.CLAIMED) {
@@ -89,6 +107,7 @@ final class Declaration {
         // A claimer that lost its storages can end nothing, though its peers hear it. One that restarts asks for more
         // than a lease of patience with its VMs, not with its claims.
         long patienceNs = Math.min(Suspicion.suspectNs(s, claim.claimer()), s.timing.selfNs());
+        patienceNs += StorageLatency.sightingDelayNs(s);
         boolean silent = s.suspectedNs.containsKey(claim.claimer())
                 || Suspicion.storageAge(s, claim.claimer(), claim.claimerIncarnation(), nowNs) >= patienceNs;
         boolean mine = claim.claimer().equals(s.self());
@@ -117,6 +136,7 @@ final class Declaration {
             Withdrawal.seen(s, work, "not fit to judge for too long", nowNs, out);
             return;
         }
+        renewLock(s, work, nowNs, out);
         switch (work.stage) {
             case LOCK -> {
                 if (nowNs - work.sinceNs >= LOCK_WAIT_NS) {
@@ -130,6 +150,22 @@ final class Declaration {
         }
     }
 
+    /** The lock stays with a claimer for as long as its storages and peers answer it. */
+    private static void renewLock(AgentState s, FenceWork work, long nowNs, Out out) {
+        boolean due = work.locked && nowNs - work.lockedNs >= s.timing.suspectNs();
+        if (due && Suspicion.unfit(s, work.suspect, nowNs).isEmpty()) {
+            work.lockedNs = nowNs;
+            out.command(new LocalCommand.TakeLock(work.id, work.suspect));
+        }
+    }
+
+    /** Whether the lock's holder has had the time to decide a claim in this suspicion, and has not. */
+    private static boolean isLockStuck(AgentState s, HostId suspect, long nowNs) {
+        long suspectedNs = s.suspectedNs.getOrDefault(suspect, nowNs);
+        long sinceNs = s.lockRefusedNs.merge(suspect, nowNs, (first, now) -> first < suspectedNs ? now : first);
+        return nowNs - sinceNs > s.timing.suspectNs() + OPINION_WAIT_NS + StorageLatency.sightingDelayNs(s);
+    }
+
     static void lockAnswered(AgentState s, EffectObservation.LockAnswered answered, long nowNs, Out out) {
         byId(s, answered.work()).ifPresent(work -> {
             if (work.stage == FenceWork.Stage.LOCK) {
@@ -140,11 +176,12 @@ final class Declaration {
 
     /** The lock saves work and carries no safety: without an answer the attempt goes on, and the claim decides. */
     private static void locked(AgentState s, FenceWork work, LockAnswer answer, long nowNs, Out out) {
-        if (answer == LockAnswer.HELD_ELSEWHERE) {
+        if (answer == LockAnswer.HELD_ELSEWHERE && !isLockStuck(s, work.suspect, nowNs)) {
             end(s, work, "lock-held", "another sibling works on it", nowNs, out);
             return;
         }
         work.locked = answer == LockAnswer.ACQUIRED;
+        work.lockedNs = nowNs;
         work.enter(FenceWork.Stage.OPINIONS, nowNs);
         for (HostId peer : others(s, work)) {
             out.command(new PeerCommand.AskOpinion(peer, work.id, work.suspect, work.life));
@@ -171,6 +208,7 @@ final class Declaration {
 
     private static void opinionsDue(AgentState s, FenceWork work, long nowNs, Out out) {
         if (work.opinions.containsValue(Opinion.SEEN)) {
+            s.seenByPeerNs.put(work.suspect, nowNs);
             end(s, work, "seen-by-peer", "a peer sees the suspect", nowNs, out);
             OperatorWord.drop(s, work.suspect, "host-seen", "another host sees it", out);
             return;
@@ -185,7 +223,8 @@ final class Declaration {
         if (!allAnswered && !timeUp) {
             return;
         }
-        int needed = Quorum.blocking(EndedLives.living(record).size());
+        int needed =
+                Quorum.blocking(OperatorWord.witnesses(s, work.suspect, record).size());
         if (silent < needed) {
             end(s, work, "too-few-opinions", silent + " of " + needed + " needed hosts judge it silent", nowNs, out);
             return;
@@ -204,22 +243,10 @@ final class Declaration {
             }
             change = new RecordChange.TakeOver(open.get().token(), work.takeOverFrom, s.self(), s.requireLife());
         } else {
-            int limit = stormLimit(s, work);
-            change = new RecordChange.OpenClaim(
-                    work.suspect, work.life, s.self(), s.requireLife(), RecordDesk.aged(s, nowNs), limit);
+            change = StormLimit.claim(s, work.suspect, work.life, nowNs);
         }
         work.enter(FenceWork.Stage.CLAIMING, nowNs);
         RecordDesk.submit(s, change, new Pending.ClaimWanted(work.suspect, work.id), nowNs);
-    }
-
-    /** I6: an operator's word may pass the storm guard, if it says so. */
-    private static int stormLimit(AgentState s, FenceWork work) {
-        if (OperatorWord.of(s, work).filter(OperatorWord::overridesStorm).isPresent()) {
-            return Integer.MAX_VALUE;
-        }
-        return s.config.stormLimit() > 0
-                ? s.config.stormLimit()
-                : Quorum.stormShare(s.record().orElseThrow().size());
     }
 
     static void claimed(AgentState s, Pending.ClaimWanted wanted, CellRecord record, long nowNs, Out out) {
@@ -239,11 +266,19 @@ final class Declaration {
                         ? new JournalEvent.ClaimDecided(work.token, work.suspect, work.life)
                         : new JournalEvent.ClaimTakenOver(work.token, work.suspect, work.takeOverFrom));
         work.enter(FenceWork.Stage.MAILING, nowNs);
+        if (!SuspectLease.mayFence(s, work, nowNs)) {
+            work.detail = "waits for the end of its lease";
+        }
     }
 
     static void claimRefused(
             AgentState s, Pending.ClaimWanted wanted, RegisterOutcome.Refused refused, long nowNs, Out out) {
-        byId(s, wanted.work()).ifPresent(work -> end(s, work, refused.code(), refused.detail(), nowNs, out));
+        byId(s, wanted.work()).ifPresent(work -> {
+            String code =
+                    refused.code().equals(StormLimit.CODE) ? stormCode(s, work.suspect, work.life) : refused.code();
+            String why = code.equals(refused.code()) ? refused.detail() : "it is claimed when its lease is over";
+            end(s, work, code, why, nowNs, out);
+        });
     }
 
     static void callFailed(AgentState s, PeerObservation.PeerCallFailed failed, long nowNs) {

@@ -30,7 +30,11 @@ final class EffectDesk {
         } else if (observation instanceof EffectObservation.PromiseStored stored) {
             PromiseRules.stored(s, stored, nowNs, out);
         } else if (observation instanceof EffectObservation.BarrierStored stored) {
-            PermitDesk.barrierStored(s, stored, nowNs, out);
+            if (IdlePromise.isMarker(stored.vm())) {
+                s.idle.stored(stored.ok());
+            } else {
+                PermitDesk.barrierStored(s, stored, nowNs, out);
+            }
         } else if (observation instanceof EffectObservation.RecordStored stored) {
             PermitDesk.recordStored(s, stored, nowNs, out);
         } else if (observation instanceof EffectObservation.VmsStopped stopped) {

@@ -43,6 +43,8 @@ final class FenceWork {
     Stage stage = Stage.LOCK;
     long sinceNs;
     boolean locked;
+    /** When the lock was last taken or renewed. */
+    long lockedNs;
     /**
      * The suspect gave a sign since this work began. Opinions and promises are of the silence before, so nothing more
      * is begun against it, also if it is silent again: the work only waits for its shells, to withdraw then (I5).
@@ -105,6 +107,7 @@ final class FenceWork {
         FenceWork twin = new FenceWork(id, suspect, life, sinceNs);
         twin.stage = stage;
         twin.locked = locked;
+        twin.lockedNs = lockedNs;
         twin.wasSeen = wasSeen;
         twin.takeOverFrom = takeOverFrom;
         twin.token = token;

@@ -165,7 +165,11 @@ final class HookDesk {
                 ? GrantRules.heldSince(s, granted.get(), nowNs)
                 : GrantRules.heldElsewhere(s, vm, ground(s, own));
         if (held.isPresent()) {
-            refuse(s, wait, held.get().code(), held.get().detail(), out);
+            // A newer record, which is being read, may show the proof that the caller already knows of.
+            String advice = RetryAdvice.of(s, vm, nowNs);
+            if (advice.isEmpty() || s.tidings.version() <= record.version()) {
+                refuse(s, wait, held.get().code(), held.get().detail() + advice, out);
+            }
             return;
         }
         s.permits.starts.put(wait.reply(), wait.asDeciding());
@@ -279,10 +283,11 @@ final class HookDesk {
         out.command(new LocalCommand.ListVms(question));
     }
 
-    static void refused(AgentState s, Pending.StartWanted wanted, RegisterOutcome.Refused refused, Out out) {
+    static void refused(
+            AgentState s, Pending.StartWanted wanted, RegisterOutcome.Refused refused, long nowNs, Out out) {
         StartWait wait = s.permits.starts.get(wanted.reply());
         if (wait != null) {
-            refuse(s, wait, refused.code(), refused.detail(), out);
+            refuse(s, wait, refused.code(), refused.detail() + RetryAdvice.of(s, wait.vm(), nowNs), out);
         }
     }
 

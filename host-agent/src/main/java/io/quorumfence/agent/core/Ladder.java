@@ -43,11 +43,15 @@ final class Ladder {
         Optional<String> unfit = Suspicion.unfit(s, work.suspect, nowNs);
         if (unfit.isPresent()) {
             work.detail = "waits: " + unfit.get();
+            if (needsOnlyTime(s, work, nowNs)) {
+                byTime(s, work, nowNs);
+            }
             return;
         }
         // Who was found alive is asked until he is not: nothing else would take that back.
         boolean inTime = s.config.ladder().of(work.suspect).shell().holdsAt(nowNs - work.climbedNs)
                 || work.sshVerdict == SshVerdict.STILL_ALIVE;
+        inTime &= SuspectLease.mayFence(s, work, nowNs);
         boolean wanted = inTime && hasSsh(s, work.suspect) && !work.wasSeen;
         NextSibling.progress(s, work, wanted, nowNs, out);
         boolean free = !work.sshRunning && !work.round.isOn() && !LentShells.isOut(s, work.suspect);
@@ -88,6 +92,21 @@ final class Ladder {
             work.sshReading = false;
             work.sshReadNs = work.stage == FenceWork.Stage.CLIMBING ? read.askedNs() : Timing.NEVER;
         });
+    }
+
+    /**
+     * Whether the proof by time has all its promises and only waits. It touches no host, so it also completes when the
+     * promisers have failed since.
+     */
+    static boolean needsOnlyTime(AgentState s, FenceWork work, long nowNs) {
+        if (work.stage != FenceWork.Stage.CLIMBING || work.outlived || work.sshVerdict == SshVerdict.STILL_ALIVE) {
+            return false;
+        }
+        TimeProof.Judgement time = TimeProof.judge(s, work, nowNs);
+        return s.leaseLives(nowNs)
+                && Suspicion.seesWell(s, work.suspect, nowNs)
+                && time.possible()
+                && time.opensNs() >= work.climbedNs;
     }
 
     private static void byTime(AgentState s, FenceWork work, long nowNs) {
@@ -194,7 +213,7 @@ final class Ladder {
     }
 
     /**
-     * Rule 10: a start that libvirt has not forked yet leaves no process to find. What was redeemed for that life and
+     * Rule 10: a start that libvirt has not forked yet leaves no process to find. What was redeemed in that boot and
      * is neither among the processes that were ended nor in its last list may still come up there. Of a claim that was
      * taken for one start the list says nothing: it may be from the run before that start.
      */
@@ -206,7 +225,6 @@ final class Ladder {
         return s.permitsInRecord().stream()
                 .filter(permit -> permit.stage() == PermitStage.REDEEMED
                         && permit.destination().equals(work.suspect)
-                        && permit.destinationIncarnation().equals(work.life)
                         && !permit.isMove()
                         && !work.ended.contains(permit.vm())
                         && !work.spared.contains(permit.vm())

@@ -57,6 +57,17 @@ final class Lane {
     long okObeyed;
     long okEndNs = Timing.NEVER;
     long latencyNs;
+    /** Whether the operation in flight writes. */
+    boolean writes;
+    /** Duration of the last writing operation that succeeded. */
+    long lastWriteNs;
+    /** What a writing operation takes on a slow storage; 0 on a fast one. See {@link StorageLatency}. */
+    long slowRoundNs;
+    /** Operations started since the last beat. */
+    int opsSinceBeat;
+    /** When the beats of the other hosts were last read here. */
+    long beatsReadNs = Timing.NEVER;
+
     /** When the last operation ended that failed, or took so long that the storage may have hung. */
     long unsteadyNs = Timing.NEVER;
 
@@ -97,6 +108,11 @@ final class Lane {
         twin.okObeyed = okObeyed;
         twin.okEndNs = okEndNs;
         twin.latencyNs = latencyNs;
+        twin.writes = writes;
+        twin.lastWriteNs = lastWriteNs;
+        twin.slowRoundNs = slowRoundNs;
+        twin.opsSinceBeat = opsSinceBeat;
+        twin.beatsReadNs = beatsReadNs;
         twin.unsteadyNs = unsteadyNs;
         twin.nextBeatNs = nextBeatNs;
         twin.wasHeld = wasHeld;
@@ -111,7 +127,8 @@ final class Lane {
 
     /** Whether a write and a read after it ended well here within the window. */
     boolean serves(long windowNs, long nowNs) {
-        return open && nowNs - cleanStartNs <= windowNs && nowNs - okEndNs <= windowNs;
+        long limitNs = windowNs + StorageLatency.BEAT_GAP_ROUNDS * slowRoundNs;
+        return open && nowNs - cleanStartNs <= limitNs && nowNs - okEndNs <= limitNs;
     }
 
     @Nullable

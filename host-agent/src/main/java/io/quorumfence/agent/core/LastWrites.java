@@ -145,7 +145,7 @@ final class LastWrites {
      */
     private static Stream<Due> left(AgentState s, Lane lane, Due due, boolean ok, long nowNs) {
         boolean quick = ok && lane.latencyNs < QUICK_NS;
-        boolean silent = !ok || lane.latencyNs >= s.timing.suspectNs();
+        boolean silent = !ok || lane.latencyNs >= s.timing.suspectNs() + lane.slowRoundNs;
         boolean after = lane.opStartedNs >= due.fromNs();
         if (after && (quick || (due.answered() && !silent))) {
             return Stream.empty();

@@ -38,6 +38,7 @@ final class Latch {
      */
     private static boolean hasNotBegun(AgentState s) {
         return !s.facts.endPromised()
+                && !s.idle.binds()
                 && s.lease.toldExpiryNs == Timing.NEVER
                 && s.lease.floorNs == s.facts.processStartNs();
     }
@@ -115,7 +116,7 @@ final class Latch {
     }
 
     /** Whoever is found cleared speaks for the lives before it, too, whose permits may not have ended yet. */
-    private static boolean mayOlderStart(AgentState s) {
+    static boolean mayOlderStart(AgentState s) {
         return s.ownPermits().stream()
                 .anyMatch(
                         permit -> mayStart(s, permit) && s.requireLife().isLaterThan(permit.destinationIncarnation()));
@@ -158,7 +159,7 @@ final class Latch {
      * none is, nothing would, and the permit stands in the record whoever joins.
      */
     private static boolean isStartUnderWay(AgentState s) {
-        return (s.arming.bounded() || s.reacting.owed) && mayStartUnseen(s);
+        return (s.arming.bounded() || s.reacting.owed) && (mayStartUnseen(s) || mayOlderStart(s));
     }
 
     /**

@@ -70,7 +70,7 @@ final class LocalDesk {
      * Then what has no process yet has a claim in the record, and libvirt's word adds nothing that siblings have to
      * know: one libvirtd that hangs would bar the starts of the whole cell (decision 0201).
      */
-    private static boolean asksForEachStart(AgentState s) {
+    static boolean asksForEachStart(AgentState s) {
         return s.config.hook().mode() == HookMode.ENFORCE;
     }
 

@@ -28,6 +28,9 @@ final class Mailing {
                             ? MailStage.EXECUTE
                             : null;
             Set<StorageId> there = stage == MailStage.HOLD ? work.held : work.raised;
+            if (stage == MailStage.HOLD && !SuspectLease.mayFence(s, work, nowNs)) {
+                continue;
+            }
             if (stage != null && work.token != null && !there.contains(lane.id)) {
                 lane.mailToken = work.token;
                 lane.mailStage = stage;

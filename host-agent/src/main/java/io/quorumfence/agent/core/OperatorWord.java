@@ -12,8 +12,11 @@ import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.RequestObservation.ConfirmDeadAsked;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.EndedLives;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An operator's word that one life of a host is dead. It takes the place of the proof alone (rung operator, VMS_GONE):
@@ -102,7 +105,7 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
                 s.words.remove(word.host);
             } else if (!s.suspectedNs.containsKey(word.host)) {
                 drop(s, word.host, "host-seen", "this host sees it", out);
-            } else if (nowNs - word.sinceNs > KEPT_NS) {
+            } else if (nowNs - word.sinceNs > KEPT_NS + 2 * StorageLatency.decisionDelayNs(s)) {
                 drop(s, word.host, "no-proof-in-time", "nothing was decided with it in 60 s", out);
             }
         }
@@ -115,6 +118,21 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
             s.lastRefusal.put(host, code + ": the word of operator " + word.by + " is dropped: " + why);
             out.event(new JournalEvent.ConfirmationDropped(host, word.life, word.by, code, why));
         }
+    }
+
+    /**
+     * Whether another host need not agree that the suspect is silent: an operator confirmed the suspect dead, and the
+     * other host is silent on both planes too. So the last host of a cell needs only a storage majority.
+     */
+    static boolean waives(AgentState s, HostId suspect, HostId other) {
+        return s.words.containsKey(suspect) && !other.equals(suspect) && s.suspectedNs.containsKey(other);
+    }
+
+    /** The hosts of which half have to agree before the suspect is fenced (I5). */
+    static Set<HostId> witnesses(AgentState s, HostId suspect, CellRecord record) {
+        Set<HostId> hosts = new HashSet<>(EndedLives.living(record));
+        hosts.removeIf(other -> waives(s, suspect, other));
+        return hosts;
     }
 
     static Optional<OperatorWord> of(AgentState s, FenceWork work) {

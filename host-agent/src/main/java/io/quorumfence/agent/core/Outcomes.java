@@ -71,7 +71,7 @@ final class Outcomes {
         } else if (why instanceof Pending.PowerWanted wanted) {
             PowerRung.refused(s, wanted, refused, nowNs);
         } else if (why instanceof Pending.StartWanted wanted) {
-            HookDesk.refused(s, wanted, refused, out);
+            HookDesk.refused(s, wanted, refused, nowNs, out);
         } else if (why instanceof Pending.RunWanted wanted) {
             HookDesk.runningRefused(s, wanted, refused, nowNs);
         } else if (ClassDesk.isOwn(why)) {

@@ -208,7 +208,7 @@ final class PermitDesk {
             // Its hook would refuse the start, and the redeemed permit every other host.
             s.permits.redeems.remove(wait.reply());
             refuse(wait.reply(), "agent-unfit", "host " + s.self() + " is being shut down", true, out);
-        } else if (nowNs - wait.sinceNs() > REDEEM_WAIT_NS) {
+        } else if (nowNs - wait.sinceNs() > REDEEM_WAIT_NS + StorageLatency.decisionDelayNs(s)) {
             s.permits.redeems.remove(wait.reply());
             String why = s.arming.state == Arming.State.ARMED
                     ? wait.storing() > 0 ? "tmpfs did not answer" : "the record did not answer"

@@ -24,7 +24,8 @@ final class PermitExpiry {
         s.permits.grantedNs.keySet().retainAll(unused.stream().map(Permit::id).toList());
         for (Permit permit : unused) {
             long since = s.permits.grantedNs.computeIfAbsent(permit.id(), id -> nowNs);
-            boolean over = nowNs - since > permit.ttlMs() * Timing.MILLI && s.leaseLives(nowNs);
+            boolean over = nowNs - since > permit.ttlMs() * Timing.MILLI + StorageLatency.decisionDelayNs(s)
+                    && s.leaseLives(nowNs);
             if (over && permit.stage() == PermitStage.REDEEMED) {
                 if (s.permits.seenRunning.add(permit.id())) {
                     out.command(new LocalCommand.ListVms(s.nextId()));

@@ -58,6 +58,7 @@ final class Pill {
                 && s.vmsComplete
                 && !s.vmsInFlight
                 && s.record().isPresent()
+                && !Latch.mayOlderStart(s)
                 && !Latch.mayStartUnseen(s);
         return gone ? told(s).filter(token -> knows(s, token)) : Optional.empty();
     }

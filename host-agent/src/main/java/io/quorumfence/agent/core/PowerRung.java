@@ -17,7 +17,6 @@ import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -105,23 +104,11 @@ final class PowerRung {
             work.power.detail = "power: its device says off of a host that is heard, so it is not used";
             return false;
         }
-        return saysOff(s, work) || isLeaseOver(s, work, nowNs);
+        return saysOff(s, work) || (SuspectLease.isOver(s, work, nowNs) && StormLimit.mayHurt(s, work, nowNs));
     }
 
     static boolean saysOff(AgentState s, FenceWork work) {
         return work.power.offSeenNs > Timing.NEVER && s.powerLooks.isBelieved(work.suspect);
-    }
-
-    /** By the longest lease that anybody was told, on either plane, from the last sign that any of them saw. */
-    private static boolean isLeaseOver(AgentState s, FenceWork work, long nowNs) {
-        long selfNs = Math.max(s.timing.selfNs(), spanOf(Suspicion.terms(s, work.suspect, work.life)));
-        long silentNs = Math.min(
-                Suspicion.storageAge(s, work.suspect, work.life, nowNs), Suspicion.networkAge(s, work.suspect, nowNs));
-        for (HeldPromise promise : work.promises.values()) {
-            selfNs = Math.max(selfNs, spanOf(promise.terms()));
-            silentNs = Math.min(silentNs, nowNs - promise.lastSeenNs());
-        }
-        return silentNs >= selfNs + selfNs / 1_000_000 * 2 * s.config.rhoPpm();
     }
 
     private static long timeoutNs(AgentState s) {
@@ -193,10 +180,6 @@ final class PowerRung {
                         terms.action().isEnforceable() && terms.watchdog().isCounted());
     }
 
-    private static long spanOf(Optional<ShownTerms> shown) {
-        return shown.map(known -> known.terms().selfNs()).orElse(0L);
-    }
-
     /** Without an intent the claim is taken back; one that is open is abandoned by {@link PowerIntents}. */
     private static void leave(AgentState s, FenceWork work, String why, long nowNs, Out out) {
         PowerWork p = work.power;
@@ -262,7 +245,8 @@ final class PowerRung {
                 return;
             }
         }
-        if (nowNs - p.freshNs > s.timing.suspectNs() / 2) {
+        long freshNs = p.freshNs + StorageLatency.BEAT_GAP_ROUNDS * StorageLatency.slowRoundNs(s);
+        if (nowNs - freshNs > s.timing.suspectNs() / 2) {
             if (!p.reading) {
                 p.reading = true;
                 p.readAskedNs = nowNs;
@@ -272,7 +256,7 @@ final class PowerRung {
         }
         p.offs++;
         out.event(new JournalEvent.PowerAsked(work.requireToken(), work.suspect, p.attempt + 1));
-        run(work, PowerAction.OFF, Math.min(p.freshNs + s.timing.suspectNs(), s.leaseEndNs()), deadline, out);
+        run(work, PowerAction.OFF, Math.min(freshNs + s.timing.suspectNs(), s.leaseEndNs()), deadline, out);
     }
 
     /**

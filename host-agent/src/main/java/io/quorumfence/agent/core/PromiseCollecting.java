@@ -7,7 +7,6 @@ import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
-import io.quorumfence.record.EndedLives;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +40,7 @@ final class PromiseCollecting {
 
     /** Those that have ended promise nothing of their own: some that live have to be silent about the suspect, too. */
     private static boolean isAgreed(AgentState s, FenceWork work, CellRecord record) {
-        Set<HostId> living = EndedLives.living(record);
+        Set<HostId> living = OperatorWord.witnesses(s, work.suspect, record);
         Set<HostId> agreed = new HashSet<>(work.promises.keySet());
         agreed.add(s.self());
         agreed.remove(work.suspect);
@@ -64,11 +63,12 @@ final class PromiseCollecting {
         }
     }
 
-    /** Whoever writes to no storage may read none either, and cannot learn of the claim there (decision 0200). */
+    /** A peer on silent or slow storages cannot read the claim in time, so it gets the record (decision 0200). */
     private static Optional<CellRecord> unseen(AgentState s, CellRecord record, HostId peer, long nowNs) {
         return record.host(peer)
                 .filter(entry ->
-                        Suspicion.storageAge(s, peer, entry.incarnation(), nowNs) >= Suspicion.suspectNs(s, peer))
+                        Suspicion.storageAge(s, peer, entry.incarnation(), nowNs) >= Suspicion.suspectNs(s, peer)
+                                || StorageLatency.slowRoundNs(s) > 0)
                 .map(silent -> record);
     }
 

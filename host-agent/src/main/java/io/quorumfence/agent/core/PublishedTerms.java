@@ -15,7 +15,7 @@ final class PublishedTerms {
         boolean counted = s.config.watchdog().isCounted() && s.keeperFeeding;
         // A successor that finds a latched life has armed nothing, and that life owes what it has promised.
         boolean promised = s.arming.published() || (s.phase == HostPhase.LATCHED && s.reacting.owed);
-        return new Terms(
+        Terms terms = new Terms(
                 promised ? s.config.action() : s.inForce(),
                 selfNs(s),
                 s.timing.actNs(),
@@ -24,6 +24,7 @@ final class PublishedTerms {
                 counted && promised,
                 suspectNs(s),
                 s.timing.marginNs());
+        return terms.withIdlePromise(!promised && IdlePromise.isPublished(s));
     }
 
     /** A longer lease is told before it is used. */
@@ -37,7 +38,7 @@ final class PublishedTerms {
         int open = 0;
         for (Lane lane : s.lanes.values()) {
             if (lane.open) {
-                latencies[open++] = lane.latencyNs;
+                latencies[open++] = Math.max(lane.latencyNs, lane.slowRoundNs);
             }
         }
         Arrays.sort(latencies, 0, open);

@@ -107,7 +107,9 @@ final class ReactionRules {
      * a promise only a lease that was lost while the action was in force.
      */
     static boolean endsLife(AgentState s) {
-        return s.arming.bounded() || (s.inForce().isEnforceable() && !s.leaseLossTold);
+        // An idle host's lease that ran out during a restart of the agent is renewed, or ended by a claim.
+        boolean inherited = s.idle.binds() && s.lease.lastRenewalNs() <= s.facts.processStartNs();
+        return s.arming.bounded() || (s.inForce().isEnforceable() && !s.leaseLossTold && !inherited);
     }
 
     static boolean stopsVms(AgentState s) {

@@ -49,13 +49,13 @@ final class Resume {
         }
         s.phase = HostPhase.JOINED;
         s.lease.floorNs = s.facts.processStartNs();
-        if (s.facts.endPromised()) {
+        if (s.facts.endPromised() || s.idle.binds()) {
             // A process that left for this one may have had a longer lease. What is left of it is cut to the ordinary
             // length here: the shorter term reaches the keeper before anybody hears of it (rule 4).
-            s.lease.floorNs = Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.timing.selfNs());
+            s.lease.floorNs = Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.selfNs());
         }
         // The last process may have been armed; until a complete list says otherwise the terms stay armed.
-        boolean armed = s.facts.endPromised() || (s.canArm() && ReactionRules.isArmedHere(s));
+        boolean armed = s.facts.endPromised() || (s.canArm() && ReactionRules.isArmedHere(s) && !s.idle.binds());
         s.arming.state = armed ? Arming.State.ARMING : Arming.State.UNARMED;
     }
 }

@@ -88,10 +88,14 @@ final class StorageDesk {
         }
         lane.detail = "";
         lane.okEndNs = io.endNs();
+        if (lane.writes) {
+            StorageLatency.measure(s, lane);
+        }
         return true;
     }
 
     private static void readBeats(AgentState s, Lane lane, Map<HostId, Slot<Beat>> beats, IoResult io) {
+        lane.beatsReadNs = io.endNs();
         for (Map.Entry<HostId, Slot<Beat>> entry : beats.entrySet()) {
             Optional<Beat> beat = entry.getValue().value();
             if (beat.isPresent() && !entry.getKey().equals(s.self())) {
@@ -168,6 +172,7 @@ final class StorageDesk {
         if (lane.purpose == Lane.Purpose.LOOK) {
             looked(s, lane, done.blocks().values(), nowNs);
         } else if (ok) {
+            s.register.roundTakes(lane.slowRoundNs);
             s.register.laneRead(lane.id, lane.ballotGeneration, done.blocks(), nowNs);
             Tidings.spread(s, done, nowNs);
         } else {
@@ -189,7 +194,8 @@ final class StorageDesk {
         // A host that wakes under a claim may have little left of its lease when that is taken back.
         boolean freed = lane.wasHeld && s.isJoined() && !Rounds.isHeld(s, lane);
         boolean owed = freed || Pill.isBeatOwed(s, lane, nowNs) || LastWrites.isBeatOwed(s, lane, nowNs);
-        if (mayWrite && s.isShown() && (nowNs >= lane.nextBeatNs || owed)) {
+        boolean beatDue = mayWrite && s.isShown() && (nowNs >= lane.nextBeatNs || owed);
+        if (beatDue && !mayDelayBeat(s, lane, owed, nowNs)) {
             beat(s, lane, nowNs, out);
             return;
         }
@@ -206,12 +212,29 @@ final class StorageDesk {
         } else if (look != null) {
             start(lane, Lane.Purpose.LOOK, look.op(), nowNs);
             out.command(look);
+        } else if (beatDue) {
+            beat(s, lane, nowNs, out);
         } else if (nowNs >= lane.nextScanNs) {
             lane.nextScanNs = nowNs + s.timing.scanNs();
             long op = s.nextId();
             start(lane, Lane.Purpose.SCAN, op, nowNs);
             out.command(new StorageCommand.ScanBeats(lane.id, op));
         }
+    }
+
+    /**
+     * On slow storage a beat is due most of the time, so mailbox and record operations get a fixed share of the lane. A
+     * beat with news waits for one of them at most. No beat waits when the lease would not survive that.
+     */
+    private static boolean mayDelayBeat(AgentState s, Lane lane, boolean owed, long nowNs) {
+        int share = owed || lane.nextBeatNs == Timing.NEVER ? 1 : StorageLatency.OPS_BETWEEN_BEATS;
+        if (lane.slowRoundNs == 0 || lane.opsSinceBeat >= share) {
+            return false;
+        }
+        boolean renewedByPeers = nowNs - s.lease.networkNs <= 2 * s.timing.beatNs();
+        boolean beatRenews = s.leaseLives(nowNs) && !Rounds.isHeld(s);
+        long beatEndNs = nowNs + 2 * Math.max(lane.slowRoundNs, lane.lastWriteNs) + s.timing.scanNs();
+        return renewedByPeers || !beatRenews || beatEndNs < s.leaseEndNs();
     }
 
     private static void beat(AgentState s, Lane lane, long nowNs, Out out) {
@@ -246,6 +269,7 @@ final class StorageDesk {
         long op = s.nextId();
         start(lane, Lane.Purpose.BALLOT, op, nowNs);
         lane.ballotGeneration = want.generation();
+        lane.writes = want instanceof RegisterWant.Round;
         out.command(
                 want instanceof RegisterWant.Round round
                         ? new StorageCommand.BallotRound(lane.id, op, round.block())
@@ -257,5 +281,7 @@ final class StorageDesk {
         lane.op = op;
         lane.opStartedNs = nowNs;
         lane.purpose = purpose;
+        lane.writes = purpose == Lane.Purpose.BEAT || purpose == Lane.Purpose.MAIL;
+        lane.opsSinceBeat = purpose == Lane.Purpose.BEAT ? 0 : lane.opsSinceBeat + 1;
     }
 }

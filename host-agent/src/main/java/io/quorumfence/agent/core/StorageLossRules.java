@@ -168,7 +168,7 @@ final class StorageLossRules {
     }
 
     private static boolean isAnswering(AgentState s, Lane lane, long nowNs) {
-        return lane.open && nowNs - lane.okEndNs <= s.timing.suspectNs();
+        return lane.open && nowNs - lane.okEndNs <= s.timing.suspectNs() + lane.slowRoundNs;
     }
 
     private static void end(AgentState s, Watched watched, List<VmId> doomed, long nowNs, Out out) {

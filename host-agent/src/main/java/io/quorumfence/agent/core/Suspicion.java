@@ -41,11 +41,21 @@ final class Suspicion {
                 clear(s, host, "seen", nowNs, out);
             } else {
                 s.storageless.ask(s, host, nowNs, out);
-                if (!s.suspectedNs.containsKey(host) && seesWell(s, host, nowNs)) {
+                if (!s.suspectedNs.containsKey(host) && seesWell(s, host, nowNs) && hasReadSilence(s, entry)) {
                     suspect(s, entry, nowNs, out);
                 }
             }
         }
+    }
+
+    /** A slow lane reads beats rarely. The time since its last read is no silence of the host. */
+    private static boolean hasReadSilence(AgentState s, HostEntry entry) {
+        long limitNs = suspectNs(s, entry.host()) - s.timing.beatNs();
+        long lanes = s.lanes.values().stream()
+                .filter(lane -> lane.slowRoundNs == 0
+                        || storageAge(s, entry.host(), entry.incarnation(), lane.beatsReadNs) >= limitNs)
+                .count();
+        return lanes >= Quorum.majority(s.lanes.size());
     }
 
     /** Who is shut down is silent for a reason that everybody knows (decision 0202). */
@@ -140,7 +150,7 @@ final class Suspicion {
     }
 
     /** Whether the view of a majority of lanes is proven alive: only then their silence counts. */
-    private static boolean seesWell(AgentState s, HostId host, long nowNs) {
+    static boolean seesWell(AgentState s, HostId host, long nowNs) {
         long window = suspectNs(s, host);
         int proven = 0;
         for (Lane lane : s.lanes.values()) {
@@ -213,7 +223,7 @@ final class Suspicion {
             Sighting sighting = lane.sighting(other);
             if (!other.equals(suspect)
                     && sighting != null
-                    && nowNs - sighting.joinedSinceNs() <= windowNs
+                    && nowNs - sighting.joinedSinceNs() <= windowNs + StorageLatency.sightingDelayNs(s)
                     && isOtherLive(s, other, windowNs, nowNs)) {
                 return true;
             }
@@ -261,7 +271,7 @@ final class Suspicion {
         int reached = 0;
         for (PeerView peer : s.peers.values()) {
             boolean there = RecordDesk.isPresent(record, peer.host) && !EndedLives.isEnded(record, peer.host);
-            if (there && !peer.host.equals(suspect)) {
+            if (there && !peer.host.equals(suspect) && !OperatorWord.waives(s, suspect, peer.host)) {
                 others++;
                 reached += nowNs - peer.lastAckFromNs() <= window ? 1 : 0;
             }

@@ -3,6 +3,7 @@ package io.quorumfence.agent.core;
 import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ShownTerms;
 import io.quorumfence.model.Terms;
 import io.quorumfence.quorum.Quorum;
@@ -40,7 +41,7 @@ final class TimeProof {
     /** For the gate and for people: whether this rung exists for a host, before any work on it. */
     static Judgement outlook(AgentState s, HostId host, Incarnation life) {
         Optional<Terms> terms = Suspicion.terms(s, host, life).map(ShownTerms::terms);
-        Optional<String> missing = missing(terms);
+        Optional<String> missing = missing(s, host, terms);
         if (missing.isPresent()) {
             return Judgement.no(missing.get(), terms);
         }
@@ -51,7 +52,7 @@ final class TimeProof {
     /** For the claimer, with the promises it holds. */
     static Judgement judge(AgentState s, FenceWork work, long nowNs) {
         Optional<Terms> terms = terms(s, work);
-        Optional<String> missing = missing(terms);
+        Optional<String> missing = missing(s, work.suspect, terms);
         if (missing.isPresent()) {
             return Judgement.no(missing.get(), terms);
         }
@@ -70,7 +71,7 @@ final class TimeProof {
         return shown.map(ShownTerms::terms);
     }
 
-    private static Optional<String> missing(Optional<Terms> terms) {
+    private static Optional<String> missing(AgentState s, HostId host, Optional<Terms> terms) {
         if (terms.isEmpty()) {
             return Optional.of("terms-unknown: no beat of this life was seen");
         }
@@ -81,7 +82,18 @@ final class TimeProof {
         if (!t.watchdog().isCounted() || t.watchdogNs() == 0) {
             return Optional.of("no-watchdog: the host promised no watchdog");
         }
+        if (t.promisesIdleEnd() && !holdsProtectedVm(s, host)) {
+            return Optional.empty();
+        }
         return t.armed() ? Optional.empty() : Optional.of("unarmed: the host's last beat promised no expiry");
+    }
+
+    /** An enforcing host starts a VM only under a permit in the record, and gets none while it is claimed. */
+    private static boolean holdsProtectedVm(AgentState s, HostId host) {
+        return s.permitsInRecord().stream()
+                .anyMatch(permit -> permit.stage() == PermitStage.REDEEMED
+                        && permit.destination().equals(host)
+                        && !s.spares(permit.vm()));
     }
 
     private static long wait(AgentState s, Terms terms) {
@@ -109,6 +121,11 @@ final class TimeProof {
         Set<HostId> promised = promised(s, work);
         promised.addAll(record.gone());
         promised.addAll(EndedLives.of(record));
+        if (!strict) {
+            s.hosts.stream()
+                    .filter(other -> OperatorWord.waives(s, work.suspect, other))
+                    .forEach(promised::add);
+        }
         return isBlockedBy(promised, s, work, record, strict);
     }
 

@@ -38,7 +38,8 @@ final class Withdrawal {
     static boolean isUseless(AgentState s, FenceWork work, long nowNs) {
         boolean unfit = work.token != null
                 && !work.power.running
-                && Suspicion.unfit(s, work.suspect, nowNs).isPresent();
+                && Suspicion.unfit(s, work.suspect, nowNs).isPresent()
+                && !Ladder.needsOnlyTime(s, work, nowNs);
         work.unfitNs = unfit ? Math.min(work.unfitNs, nowNs) : Long.MAX_VALUE;
         return unfit && nowNs - work.unfitNs > UNFIT_SUSPICIONS * Suspicion.suspectNs(s, work.suspect);
     }

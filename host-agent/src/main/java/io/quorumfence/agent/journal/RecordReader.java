@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reads back what {@link RecordWriter} wrote. Fields that this version does not know are passed over; a field that is
- * missing is an {@link IllegalArgumentException} unless it is optional.
+ * missing is an {@link IllegalArgumentException} unless it is optional or a flag.
  */
 final class RecordReader {
     private static final Map<Class<?>, Map<String, Class<?>>> MEMBERS = new ConcurrentHashMap<>();
@@ -35,6 +35,9 @@ final class RecordReader {
             return node.isNull() || node.isMissingNode()
                     ? Optional.empty()
                     : Optional.of(read(node, RecordWriter.argument(type, 0)));
+        }
+        if (raw == boolean.class && node.isMissingNode()) {
+            return false; // a flag that the writing version did not have
         }
         if (node.isMissingNode() || node.isNull()) {
             throw new IllegalArgumentException("no value for a " + raw.getSimpleName());

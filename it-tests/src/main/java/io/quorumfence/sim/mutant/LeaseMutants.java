@@ -188,7 +188,7 @@ final class LeaseMutants {
                 .core("Resume.java", "if (latched || expired) {", "if (s.life == null) {")
                 .core(
                         "Resume.java",
-                        "s.lease.floorNs = Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.timing.selfNs());",
+                        "s.lease.floorNs = Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.selfNs());",
                         "")
                 .shownBy("H19c");
     }
@@ -208,7 +208,7 @@ final class LeaseMutants {
                 .core("Resume.java", "if (latched || expired) {", "if (s.life == null) {")
                 .core(
                         "Resume.java",
-                        "s.lease.floorNs = Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.timing.selfNs());",
+                        "s.lease.floorNs = Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.selfNs());",
                         "")
                 .core(
                         "LocalDesk.java",
@@ -228,7 +228,7 @@ final class LeaseMutants {
 
     private static Mutant restartWaitsForTheRecord() {
         return Mutant.of("restart-waits-for-the-record", "16")
-                .core("AgentState.java", "return recordRead || promises.intact;", "return recordRead;")
+                .core("Acknowledging.java", "return s.recordRead || s.promises.intact;", "return s.recordRead;")
                 .shownBy("H18b");
     }
 }

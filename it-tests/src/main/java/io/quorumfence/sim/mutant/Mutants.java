@@ -28,7 +28,9 @@ public final class Mutants {
                         ClassMutants.all(),
                         StorageMutants.all(),
                         StorageMutants.ofLastWrites(),
-                        MemberMutants.all())
+                        MemberMutants.all(),
+                        FailoverMutants.all(),
+                        FailoverMutants.ofIdleHosts())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -120,7 +120,7 @@ final class PowerMutants {
 
     private static Mutant offOfWhoIsPaused() {
         return Mutant.of("off-while-a-lease-may-live", "I5")
-                .core("PowerRung.java", "return saysOff(s, work) || isLeaseOver(s, work, nowNs);", "return nowNs > 0;")
+                .core("PowerRung.java", "SuspectLease.isOver(s, work, nowNs)", "true")
                 .shownBy("POWERPAUSE");
     }
 

@@ -50,8 +50,8 @@ final class RestartMutants {
         return Mutant.of("heir-keeps-the-longer-lease", "4")
                 .core(
                         "Resume.java",
-                        "Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.timing.selfNs());",
-                        "s.facts.leaseEndNs() - s.timing.selfNs();")
+                        "Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.selfNs());",
+                        "s.facts.leaseEndNs() - s.selfNs();")
                 .shownBy("UPGRADEHEIR");
     }
 

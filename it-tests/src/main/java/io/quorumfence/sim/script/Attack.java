@@ -64,7 +64,11 @@ public record Attack(String name, String what, Supplier<String> script) {
                         ClassAttacks.all(),
                         StorageAttacks.all(),
                         MemberAttacks.all(),
-                        ShutdownAttacks.all())
+                        ShutdownAttacks.all(),
+                        SlowStorageAttacks.all(),
+                        SecondFailureAttacks.all(),
+                        IdleHostAttacks.all(),
+                        OutageAttacks.all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -48,13 +48,13 @@ final class MemberAttacks {
     }
 
     /** The first ones make up the cell and know of nobody else; the others know of all, and wait. */
-    private static Stage growing(int old, int all) {
+    static Stage growing(int old, int all) {
         List<CellConfig> configs = new ArrayList<>(configs(old));
         configs.addAll(configs(all).subList(old, all));
         return new Stage(configs, 42);
     }
 
-    private static void reload(Stage stage, int host, int members) {
+    static void reload(Stage stage, int host, int members) {
         List<Member> list = configs(members).get(0).members();
         stage.h(host).listMembers(list, 200 * SimCell.MILLI);
         stage.run(1_500);

@@ -249,7 +249,7 @@ final class ProofAttacks {
 
     /** The record counts the claims of a window, and the guard is a condition of the next one. */
     private static String h17() {
-        List<CellConfig> configs = Schedule.configs(6, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 0, false);
+        List<CellConfig> configs = Schedule.configs(6, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 2, false);
         Stage stage = new Stage(configs, 42);
         for (int host = 3; host <= 6; host++) {
             stage.h(host).adopt(new VmId(new UUID(8, host)));
@@ -261,7 +261,7 @@ final class ProofAttacks {
         }
         stage.run(40_000);
         long proven = stage.record().claims().stream().filter(Claim::isProven).count();
-        stage.must(proven == 2, "I6", proven + " hosts of six proven, two are the share");
+        stage.must(proven == 2, "I6", proven + " hosts of six proven, two are the limit");
         return stage.verdict();
     }
 

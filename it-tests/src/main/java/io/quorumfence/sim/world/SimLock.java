@@ -11,7 +11,10 @@ import java.util.Set;
 
 /** The distributed lock: saves work as a rule, and at times has two holders, none, or gives no answer. */
 public final class SimLock {
+    private record Asker(SimHost host, int process, HostId suspect) {}
+
     private final SimCell cell;
+    private final Map<Asker, Long> asked = new HashMap<>();
     private final Map<HostId, SimHost> holders = new HashMap<>();
     private final Set<HostId> kept = new HashSet<>();
     public boolean lies;
@@ -23,6 +26,10 @@ public final class SimLock {
     }
 
     void take(SimHost host, LocalCommand.TakeLock command) {
+        if (command.work() == asked.getOrDefault(new Asker(host, host.agent.process(), command.suspect()), 0L)) {
+            return; // a renewal: this lock has no lease
+        }
+        asked.put(new Asker(host, host.agent.process(), command.suspect()), command.work());
         if (lies && cell.chance(0.3)) {
             return;
         }

@@ -5,10 +5,15 @@ import io.quorumfence.model.FenceToken;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** I6: of the claims that were decided within any one window, no more than the limit end as a fence. */
 final class StormWatch {
+    /** A host when it was claimed. */
+    private record Suspect(boolean powered, boolean keepsVms) {}
+
     private final SimCell cell;
+    private final Map<FenceToken, Suspect> suspects = new HashMap<>();
     /** In true time, when the first host knew of each. */
     private final Map<FenceToken, Long> claimedNs = new HashMap<>();
 
@@ -19,11 +24,18 @@ final class StormWatch {
     }
 
     void seen(Claim claim) {
-        claimedNs.putIfAbsent(claim.token(), cell.time.nowNs());
+        if (claimedNs.putIfAbsent(claim.token(), cell.time.nowNs()) == null) {
+            SimHost host = cell.host(claim.suspect());
+            boolean protectedVms = host.vms.all().stream().anyMatch(vm -> !host.spares(vm));
+            suspects.put(claim.token(), new Suspect(host.powered, protectedVms && !cell.arms(host)));
+        }
     }
 
     /** The claim is proven by a rung that counts, and no operator has passed the guard for it. */
     void fenced(Claim claim, SimHost suspect) {
+        if (suspect.config.stormLimit() == 0 && !hurts(claim, suspect)) {
+            return;
+        }
         fencesClaimedNs.put(claim.token(), claimedNs.getOrDefault(claim.token(), cell.time.nowNs()));
         int limit = cell.stormLimit(suspect);
         // As the fastest clock measures it.
@@ -36,5 +48,19 @@ final class StormWatch {
                         "I6", (limit + 1) + " fences within " + spanNs / SimCell.MILLI + " ms, limit " + limit);
             }
         }
+    }
+
+    /** The default limit counts only a power-off, and SSH fencing of VMs that their host would have kept running. */
+    private boolean hurts(Claim claim, SimHost host) {
+        Suspect then = Objects.requireNonNull(suspects.get(claim.token()));
+        boolean leaseRuns = host.powered
+                && host.keeper.isBounded()
+                && host.nowNs()
+                        < host.keeper.expiryNs() - host.config.deadlines().act().toNanos();
+        return switch (claim.proof().orElseThrow().rung()) {
+            case POWER -> then.powered();
+            case SIBLING_SSH -> then.keepsVms() || leaseRuns;
+            default -> false;
+        };
     }
 }

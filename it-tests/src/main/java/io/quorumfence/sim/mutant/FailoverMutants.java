@@ -1,0 +1,67 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What lets a failover complete on slow storage and after another failure, and what spares a short outage. */
+final class FailoverMutants {
+    private FailoverMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("beats-starve-the-record", "I7")
+                        .core("StorageDesk.java", "if (lane.slowRoundNs == 0 ||", "if (lane.slowRoundNs >= 0 ||")
+                        .shownBy("failover-at-1s"),
+                Mutant.of("record-starves-the-lease", "I5")
+                        .core("StorageDesk.java", "return renewedByPeers ||", "return nowNs > 0 ||")
+                        .shownBy("slow-lease-comes-first"),
+                Mutant.of("fences-within-the-lease", "I5")
+                        .core("SuspectLease.java", "return silentNs >= selfNs +", "return silentNs >=")
+                        .shownBy("short-outages"),
+                Mutant.of("holds-within-the-lease", "I5")
+                        .core("Mailing.java", "stage == MailStage.HOLD && !", "nowNs < 0 && !")
+                        .shownBy("short-outage-network-returns"),
+                Mutant.of("peer-sighting-forgotten", "I5")
+                        .core("SuspectLease.java", "silentNs = Math.min(silentNs, nowNs - peerSignNs);", "")
+                        .shownBy("short-outage-after-partition"),
+                Mutant.of("storm-blocks-self-fenced", "I7")
+                        .core("StormLimit.java", "passes ? Integer.MAX_VALUE :", "")
+                        .shownBy("second-after-reboot"),
+                Mutant.of("storm-passes-log-only", "15")
+                        .core("StormLimit.java", "shown.terms().withArmed(true).isEndEnforced()", "true")
+                        .shownBy("storm-spares-log-only"),
+                Mutant.of("storm-powers-off-all", "15")
+                        .core("StormLimit.java", "return earlier <", "return 0 <")
+                        .shownBy("storm-limits-power"),
+                Mutant.of("storm-alert-flaps", "15")
+                        .core("Declaration.java", "return refused &&", "return nowNs < 0 &&")
+                        .shownBy("storm-spares-log-only"),
+                Mutant.of("lock-waited-for-ever", "I7")
+                        .core("Declaration.java", "return nowNs - sinceNs >", "return 0 >")
+                        .shownBy("lock-holder-stuck"),
+                Mutant.of("time-needs-living-promisers", "I7")
+                        .core("Ladder.java", "time.opensNs() >= work.climbedNs", "false")
+                        .shownBy("second-during-proof"),
+                Mutant.of("confirmation-needs-the-silent", "I7")
+                        .core("OperatorWord.java", "!other.equals(suspect)", "false")
+                        .shownBy("blackout-one-returns"));
+    }
+
+    static List<Mutant> ofIdleHosts() {
+        return List.of(
+                Mutant.of("idle-gets-a-fresh-lease", "4")
+                        .core("Resume.java", " || s.idle.binds()", "")
+                        .shownBy("idle-agent-returns"),
+                Mutant.of("idle-without-a-hook", "4")
+                        .core("IdlePromise.java", "LocalDesk.asksForEachStart(s)", "true")
+                        .shownBy("spare-confirmed-late"),
+                Mutant.of("idle-restart-latches", "I5")
+                        .core("ReactionRules.java", "&& !inherited", "")
+                        .shownBy("idle-agents-all-stopped"),
+                Mutant.of("idle-stays-claimed", "I7")
+                        .core("IdlePromise.java", "Rounds.isHeld(s)", "false")
+                        .shownBy("idle-claimer-dies"),
+                Mutant.of("pill-forgets-older-start", "10")
+                        .core("Pill.java", "&& !Latch.mayOlderStart(s)", "")
+                        .shownBy("DOWNHUNG"));
+    }
+}

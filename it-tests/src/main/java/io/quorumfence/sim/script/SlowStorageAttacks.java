@@ -1,0 +1,88 @@
+package io.quorumfence.sim.script;
+
+import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
+
+import io.quorumfence.config.Profile;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.record.PermitBasis;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/** Failovers and starts while every storage request is slow. */
+final class SlowStorageAttacks {
+    private static final long BUDGET_MS = 30_000;
+
+    private SlowStorageAttacks() {}
+
+    static List<Attack> all() {
+        return List.of(
+                new Attack("failover-at-100ms", "a host dies while each request takes 100 ms", () -> failover(3, 100)),
+                new Attack("failover-at-1s", "the same at 1 s", () -> failover(3, 1_000)),
+                new Attack("failover-at-4s", "the same at 4 s, with five hosts", () -> failover(5, 4_000)),
+                new Attack("failover-of-two-at-500ms", "the survivor renews by storage alone", () -> failover(2, 500)),
+                new Attack(
+                        "slow-lease-comes-first",
+                        "a host without peers gets record work",
+                        SlowStorageAttacks::leaseFirst),
+                new Attack("starts-at-250ms", "three hosts start a VM each at once", SlowStorageAttacks::starts));
+    }
+
+    private static void slowDown(Stage stage, long latencyMs) {
+        for (SimHost host : stage.cell.hosts()) {
+            for (int storage = 0; storage < host.config.storages().size(); storage++) {
+                stage.cell.faults.ioFloor(host.index, storage, latencyMs * SimCell.MILLI);
+            }
+        }
+        stage.run(5_000);
+    }
+
+    private static String failover(int hosts, long latencyMs) {
+        Stage stage = DefaultCell.withVms(DefaultCell.enforcing(hosts, Profile.NORMAL, STOP_VMS), 1, 2);
+        slowDown(stage, latencyMs);
+        stage.powerOff(1);
+        long endNs = stage.cell.time.nowNs() + (BUDGET_MS + (latencyMs > 1_000 ? 120 : 60) * latencyMs) * SimCell.MILLI;
+        DefaultCell.mustBeProven(stage, 1, (endNs - stage.cell.time.nowNs()) / SimCell.MILLI);
+        while (stage.isProven(1) && !hasPermit(stage) && stage.cell.time.nowNs() < endNs) {
+            PermitBasis proof =
+                    new PermitBasis.ProvenClaim(stage.claimOn(1).orElseThrow().token());
+            stage.ask(
+                    2,
+                    id -> new RequestObservation.GrantAsked(
+                            id, "failover", DefaultCell.vmOf(1), stage.h(1).id, stage.h(2).id, proof, 30_000));
+        }
+        stage.must(hasPermit(stage), "I7", "the VM of h1 has no permit in time");
+        stage.must(stage.h(2).vms.isRunning(DefaultCell.vmOf(2)), "I5", "the failover cost the survivor its VM");
+        return stage.verdict();
+    }
+
+    private static boolean hasPermit(Stage stage) {
+        return stage.record().permits().stream()
+                .anyMatch(permit -> permit.requestId().equals("failover"));
+    }
+
+    private static String leaseFirst() {
+        Stage stage = DefaultCell.enforcing(3, Profile.NORMAL, STOP_VMS).vmOn(1);
+        slowDown(stage, 1_000);
+        stage.part(1, 2, 1);
+        stage.part(1, 3, 1);
+        for (int vm = 0; vm < 10; vm++) {
+            DefaultCell.start(stage, 1 + vm % 3, new VmId(new UUID(9, vm)));
+            stage.run(6_000);
+        }
+        stage.must(stage.vmRunsOn(1), "I5", "a slow storage and a cut cable cost a VM");
+        return stage.verdict();
+    }
+
+    private static String starts() {
+        Stage stage = DefaultCell.enforcing(3, Profile.NORMAL, STOP_VMS);
+        slowDown(stage, 250);
+        IntStream.rangeClosed(1, 3).forEach(host -> DefaultCell.start(stage, host, DefaultCell.vmOf(host)));
+        boolean all = stage.await(20_000, () -> stage.cell.hosts().stream().noneMatch(host -> host.vms.isEmpty()));
+        stage.must(all, "I7", "a start is refused on slow storage");
+        return stage.verdict();
+    }
+}
