@@ -73,12 +73,13 @@ units() {
   for unit in "$@"; do cp "$home/conf/systemd/quorumfence-$unit.service" "$root/lib/systemd/system"; done
 }
 
-finish() {
+finish() { # [FURTHER-PROGRAM]...
   local scripts=$here/${package#quorumfence-} size
   find "$root" -type d -exec chmod 755 {} +
   find "$root" -type f -exec chmod 644 {} +
   find "$root/usr/bin" "$root/usr/sbin" "$root/usr/libexec" -type f -exec chmod 755 {} + 2>/dev/null || true
   chmod 755 "$root/usr/share/doc/$package/docs/integrations"/*.sh # they call each other
+  [ $# = 0 ] || chmod 755 "$@"
   size=$(find "$root" -type f -printf '%s\n' | awk '{ k += int(($1 + 1023) / 1024) } END { print k }')
   (cd "$root" && find . -path ./DEBIAN -prune -o -type f -printf '%P\n' | sort | xargs -d '\n' md5sum) >"$work/md5sums"
   mv "$work/md5sums" "$root/DEBIAN/md5sums"
@@ -125,8 +126,21 @@ coordinator() {
   finish
 }
 
+integrations() {
+  begin quorumfence-integrations
+  local programs=$root/usr/share/quorumfence/integrations program
+  mkdir -p "${programs%/*}" "$root/usr/sbin" "$root/etc/quorumfence-client" "$root/usr/share/doc/$package/examples"
+  cp -r "$home/integrations" "$programs"
+  mv "$programs/client.conf" "$root/usr/share/doc/$package/examples"
+  for program in cloudstack/qf-cloudstack zstack/qf-zstack-fence pacemaker/fence_quorumfence; do
+    ln -s "../share/quorumfence/integrations/$program" "$root/usr/sbin"
+  done
+  finish "$programs"/*/{kvm,qf-,fence_}*
+}
+
 mkdir -p "$out"
 rm -f "$out"/quorumfence-*.deb
 agent
 coordinator
+integrations
 ls "$out"/quorumfence-*.deb

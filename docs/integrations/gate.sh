@@ -7,7 +7,8 @@ usage() {
   cat >&2 <<'USAGE'
 usage: gate.sh --vm UUID --last-host HOST --destination HOST [--sibling HOST]... [--request-id ID] [--cell CELL]
                [--patience SECONDS]
-environment: QF_COORDINATOR (http://127.0.0.1:8080), QF_CA, QF_CERTIFICATE, QF_KEY (files, for the destination's agent)
+environment: QF_COORDINATOR (http://127.0.0.1:8080), QF_CA, QF_TOKEN_FILE or QF_TOKEN;
+             with QF_CERTIFICATE and QF_KEY it redeems at the destination's agent, else through the coordinator
 exit codes: 0 ALLOW and redeemed; 3 REFUSE; 4 still PENDING; 5 redeemed by an earlier call with this id;
             6 LAST-HOST is no host of Quorumfence; 64 wrong call; 69 no answer; 70 an answer that is none
 USAGE
@@ -31,25 +32,34 @@ while [ $# -gt 0 ]; do
 done
 [ -n "$vm" ] && [ -n "$last" ] && [ -n "$destination" ] || usage
 case "$patience" in '' | *[!0-9]*) usage ;; esac
-vm=$(printf '%s' "$vm" | tr A-F a-f) # as the answers spell it
-[ -n "$request" ] || request="fence-$vm-$(date +%s)-$$" # at most 64 characters, with a process id of seven
+# As the answers spell it; empty when the VM was given by name.
+uuid=$(printf '%s\n' "$vm" | tr A-F a-f | tr -d - | sed -nE '/^[0-9a-f]{32}$/s/(.{8})(.{4})(.{4})(.{4})/\1-\2-\3-\4-/p')
+vm=${uuid:-$vm}
+[ -n "$request" ] || request="fence-$uuid-$(date +%s)-$$" # at most 64 characters, with a process id of seven
 case "$request" in *[!A-Za-z0-9._:-]*) usage ;; esac
 coordinator=${QF_COORDINATOR:-http://127.0.0.1:8080}
 for program in curl jq; do
   command -v "$program" >/dev/null 2>&1 || { echo "gate.sh: $program is missing; install it" >&2; exit 69; }
 done
-for file in "${QF_CA:-}" "${QF_CERTIFICATE:-}" "${QF_KEY:-}"; do
-  [ -r "$file" ] || {
-    echo "gate.sh: QF_CA, QF_CERTIFICATE and QF_KEY must name readable files, not '$file'" >&2
+for file in "${QF_CA:-}" "${QF_CERTIFICATE:-}" "${QF_KEY:-}" "${QF_TOKEN_FILE:-}"; do
+  [ -z "$file" ] || [ -r "$file" ] || {
+    echo "gate.sh: QF_CA, QF_CERTIFICATE, QF_KEY and QF_TOKEN_FILE must name readable files, not '$file'" >&2
     exit 64
   }
 done
 
 say() { echo "[pre-fence vm=$vm suspect=$last peer=$destination] $*" >&2; }
 
+# curl with the coordinator's credentials. The token goes through a pipe, so that it is in no argument list.
+authorised_curl() {
+  token=${QF_TOKEN:-$(tr -d '[:space:]' <"${QF_TOKEN_FILE:-/dev/null}")}
+  { [ -z "$token" ] || printf 'header = "Authorization: Bearer %s"\n' "$token"; } |
+    curl -sS -K - ${QF_CA:+--cacert "$QF_CA"} ${QF_KEY:+--cert "${QF_CERTIFICATE:-}" --key "$QF_KEY"} "$@"
+}
+
 # Calls curl; the status goes to $status (000: no answer), the body to $body.
 call() {
-  answer=$(curl -sS --max-time 40 -H 'Content-Type: application/json' -w '\n%{http_code}' "$@" 2>/dev/null)
+  answer=$(authorised_curl --max-time 40 -H 'Content-Type: application/json' -w '\n%{http_code}' "$@" 2>/dev/null)
   status=$(printf '%s' "$answer" | tail -n 1)
   body=$(printf '%s' "$answer" | sed '$d')
 }
@@ -100,10 +110,18 @@ while :; do
     000 | 429 | 5??)
       [ "$(date +%s)" -lt "$until" ] || { say "no answer from $coordinator (status $status)"; exit 69; }
       sleep 1 ;;
-    400 | 404 | 415) say "refused as a request ($status): $(field .detail)"; exit 64 ;;
+    400 | 401 | 403 | 404 | 415) say "refused as a request ($status): $(field .detail)"; exit 64 ;;
     *) say "status $status is no answer that is known here"; exit 70 ;;
   esac
 done
+
+# The permit has ids where the caller may have used a name, an address or an alias.
+[ -n "$uuid" ] || vm=$(field .request.vm)
+if [ "$(field .permit.destination)" != "$destination" ]; then
+  known=$(authorised_curl -f --max-time 10 "$coordinator/v1/hosts/$destination${cell:+?cell=$cell}" 2>/dev/null |
+    jq -r '.host // empty' 2>/dev/null)
+  destination=${known:-$destination}
+fi
 
 permit=$(field .permit.id)
 url=$(field .permit.redeemUrl)
@@ -123,9 +141,17 @@ at=${url#https://}
 at=${at%%/*}
 port=${at##*:}
 mine=$(jq -nc --arg vm "$vm" '{vm: $vm}') || exit 70
+redeem() { # the agent ends its own wait, which grows with the storage latency
+  set -- --connect-timeout 10 --max-time 600 --data-binary "$mine"
+  if [ -n "${QF_CERTIFICATE:-}" ]; then
+    QF_TOKEN='' QF_TOKEN_FILE='' call "$@" --connect-to "$destination:$port:${at%:*}:$port" \
+      "https://$destination:$port/v1/permits/$permit/redeem"
+  else
+    call "$@" "$coordinator/v1/permits/$permit/redeem"
+  fi
+}
 for attempt in 1 2 3; do # redeeming again what is redeemed for this VM is harmless
-  call --cacert "$QF_CA" --cert "$QF_CERTIFICATE" --key "$QF_KEY" --connect-to "$destination:$port:${at%:*}:$port" \
-    --data-binary "$mine" "https://$destination:$port/v1/permits/$permit/redeem"
+  redeem
   case "$status" in 000 | 503) [ "$attempt" -lt 3 ] || break ;; *) break ;; esac # 503: not now, says a busy host
   sleep 1
 done

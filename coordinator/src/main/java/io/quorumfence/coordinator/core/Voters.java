@@ -25,8 +25,9 @@ record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<Host
         List<HostId> counted =
                 record.members().stream().filter(host -> counts(host, record)).toList();
         List<HostId> fit = counted.stream().filter(host -> isFit(host, view)).toList();
-        List<HostId> unprovable =
-                fit.stream().filter(host -> !isProvable(host, view)).toList();
+        List<HostId> unprovable = fit.stream()
+                .filter(host -> !isProvable(host, view) && !hasPower(host, view))
+                .toList();
         boolean canProve = !fit.isEmpty() && fit.size() >= Quorum.blocking(counted.size());
         List<HostId> stuck = counted.stream()
                 .filter(host -> isSilent(host, view))
@@ -105,6 +106,11 @@ record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<Host
     private static boolean isProvable(HostId host, CellView view) {
         return view.sightsOf(host).stream()
                 .anyMatch(sight -> sight.view().timeRung().possible());
+    }
+
+    /** Counted only beforehand: the device of a host that stays unproven has probably lost its power too. */
+    private static boolean hasPower(HostId host, CellView view) {
+        return view.sightsOf(host).stream().anyMatch(sight -> sight.view().hasPower());
     }
 
     private static boolean isIdle(HostId host, CellView view) {

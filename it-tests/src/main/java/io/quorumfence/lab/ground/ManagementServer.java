@@ -41,6 +41,28 @@ public final class ManagementServer {
         return recipe(start, script, lab.plan().uuidOf(vm), lastHost, destination);
     }
 
+    /** A program of integrations/, without this machine's own client settings. */
+    public Command integration(String path, Object... words) {
+        return Command.of(client(), checkout.home().resolve("integrations").resolve(path))
+                .with(words);
+    }
+
+    /** Starts a Pacemaker of one member there and has it fence the host. */
+    public Command pacemaker(String host, boolean vmsOnly) {
+        Path agent = checkout.home().resolve("integrations/pacemaker/fence_quorumfence");
+        return Command.of(client(), checkout.scripts().resolve("pacemaker.sh"), agent, host, vmsOnly);
+    }
+
+    public String addressOf(String host) {
+        return AgentFiles.address(host, 1);
+    }
+
+    private List<String> client() {
+        List<String> words = new ArrayList<>(network());
+        words.addAll(List.of("env", "QF_CLIENT_CONF=/dev/null"));
+        return words;
+    }
+
     private Command recipe(List<String> more, String script, Object... words) {
         List<Object> all = new ArrayList<>(List.of("env"));
         all.add("QF_CA=" + lab.tlsDir().resolve("ca.pem"));

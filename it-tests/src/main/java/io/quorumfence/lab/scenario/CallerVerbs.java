@@ -25,6 +25,7 @@ final class CallerVerbs {
         verbs.put("kill-coordinator", CallerVerbs::killCoordinator);
         verbs.put("confirm-dead", CallerVerbs::confirmDead);
         verbs.put("recipe", RecipeVerb::read);
+        verbs.put("cloud", CloudVerb::read);
     }
 
     /** SIGKILL, and a new start on the same history; with {@code at} the new one is killed when it gets there. */

@@ -255,4 +255,30 @@ class GateScriptTest {
                 .replace("$VM", VM)
                 .replace('\'', '"');
     }
+
+    @Test
+    void withATokenAloneItRedeemsThroughTheCoordinatorUnderAnyName() {
+        answer(201, filledIn("{'verdict':'ALLOW','request':{'vm':'$VM'},'permit':$GRANTED}"));
+        answer("/v1/hosts/10.0.0.2", 200, filledIn("{'host':'h2'}"));
+        server.createContext(
+                "/v1/permits/9/redeem",
+                exchange -> send(
+                        exchange,
+                        "Bearer planted".equals(exchange.getRequestHeaders().getFirst("Authorization")) ? 200 : 401,
+                        filledIn("{'permit':$REDEEMED}")));
+
+        recipe.with("QF_CERTIFICATE", "")
+                .with("QF_KEY", "")
+                .with("QF_TOKEN", "planted")
+                .run("", "virsh-failover.sh", "Web-A", "h1", "10.0.0.2");
+
+        assertThat(started).hasContent("Web-A 10.0.0.2");
+    }
+
+    @Test
+    void anInvestigatorDoesNotSayDownOnAProofThatLeavesAVmRunning() {
+        answer(200, filledIn("{'state':'proven-gone'}"));
+        answer("/v1/fence-requests", 409, filledIn("{'code':'vm-not-protected'}"));
+        assertThat(recipe.run("", "cloudstack-investigate.sh", "h1").code()).isEqualTo(2);
+    }
 }

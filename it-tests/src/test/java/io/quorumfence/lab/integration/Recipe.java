@@ -28,6 +28,12 @@ final class Recipe {
         environment.put("QF_KEY", tls.resolve("coordinator-lab.key").toString());
     }
 
+    /** Without credentials or a settings file. */
+    Recipe(String coordinator) {
+        environment.put("QF_COORDINATOR", coordinator);
+        environment.put("QF_CLIENT_CONF", "/dev/null");
+    }
+
     Recipe with(String name, String value) {
         environment.put(name, value);
         return this;
