@@ -12,13 +12,22 @@ cells:
   - cell: lab1          # the cell id of the agents' agent.yaml
     agents:
       # The certificate behind the address must name the host id; the address itself may be anything that is reachable.
-      # Callers may name a host by id, by this address, or by one of the optional aliases: [kvm1.example, 10.0.0.1].
+      # Callers may name a host by id, by this address, or by an optional alias:
+      #   aliases: [kvm1.example, 10.0.0.1]
       - {host: h1, url: "https://10.77.1.1:7443"}
       - {host: h2, url: "https://10.77.1.2:7443"}
       - {host: h3, url: "https://10.77.1.3:7443"}
     # required: a request without a list of vetted siblings is refused (siblings-required). For clouds that always name
     # them, so that a caller who forgot is told so. optional: the siblings are picked among the fit hosts of the cell.
     siblings: optional
+    # Automatic recovery on plain libvirt (docs/recovery.md). Leave it off where a cloud restarts VMs itself.
+    recovery:
+      mode: "off"                # restart; or manual, which plans and drains but restarts nothing
+      reserveMemoryMiB: 512      # of each host, not given to VMs
+      memoryCommitPercent: 100   # of the rest. Too low: VMs stay down. Too high: hosts run out of memory
+      slowStorage: 500ms         # from this storage latency on, starts are spaced out
+      migrationTransport: ssh    # between libvirt daemons in a drain: ssh, tls or tcp
+      # migrationPlane: storage  # default: the first plane of agent.yaml
 
 # Mutual TLS towards the agents; no default. Agents accept the gate's calls from certificates whose common name begins
 # with "coordinator". PEM files, the key as PKCS8. The key stays in its file: it is in no log, message or answer.

@@ -205,6 +205,120 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/recovery:
+    get:
+      operationId: showRecovery
+      x-role: read
+      summary: What automatic recovery does about each VM
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The current state
+          content: {application/json: {schema: {$ref: "#/components/schemas/Recovery"}}}
+  /v1/plan:
+    get:
+      operationId: planLoss
+      x-role: read
+      summary: Where the VMs of a host would restart
+      parameters:
+        - {name: lose, in: query, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The current state
+          content: {application/json: {schema: {$ref: "#/components/schemas/LossPlan"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/hosts/{host}/drain:
+    post:
+      operationId: drainHost
+      x-role: operate
+      summary: Live-migrate a host's VMs away and keep the host out of placement
+      parameters:
+        - {name: host, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/DrainChange"}}}
+      responses:
+        "200":
+          description: An agent has the change
+          content: {application/json: {schema: {$ref: "#/components/schemas/DrainState"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/hosts/{host}/resume:
+    post:
+      operationId: resumeHost
+      x-role: operate
+      summary: Put a drained host back into placement
+      parameters:
+        - {name: host, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/DrainChange"}}}
+      responses:
+        "200":
+          description: An agent has the change
+          content: {application/json: {schema: {$ref: "#/components/schemas/DrainState"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}/policy:
+    get:
+      operationId: showVmPolicy
+      x-role: read
+      summary: A VM's recovery policy
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The current state
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmWithPolicy"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: setVmPolicy
+      x-role: operate
+      summary: Change the given fields of a VM's recovery policy
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/VmPolicy"}}}
+      responses:
+        "200":
+          description: An agent has the change
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmWithPolicy"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}/retry:
+    post:
+      operationId: retryVm
+      x-role: operate
+      summary: Forget a VM's crashes and failed starts
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {type: object, additionalProperties: false}}}
+      responses:
+        "200":
+          description: An agent has the change
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmWithPolicy"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
   /v1/hosts/{host}/evacuations:
     parameters:
       - name: host
@@ -594,6 +708,72 @@ components:
       type: string
       description: A whole number and ms, s or m; at most 60s
       examples: [20s]
+    VmPolicy:
+      type: object
+      additionalProperties: false
+      properties:
+        restart: {type: boolean}
+        priority: {type: integer, minimum: -1000, maximum: 1000}
+        hosts: {type: array, items: {type: string}, description: Allowed hosts; empty for any}
+        apart: {type: array, items: {type: string}, description: Keep-apart groups}
+        maxRestarts: {type: integer, minimum: 0, maximum: 1000}
+        reset: {type: boolean, writeOnly: true, description: First drop what operators have set}
+    VmWithPolicy:
+      type: object
+      required: [vm]
+      properties:
+        vm: {$ref: "#/components/schemas/VmId"}
+        policy: {$ref: "#/components/schemas/VmPolicy"}
+    VmOutlook:
+      type: object
+      required: [vm, name, host, state, code, detail]
+      properties:
+        vm: {$ref: "#/components/schemas/VmId"}
+        name: {type: string}
+        host: {$ref: "#/components/schemas/HostId"}
+        state: {type: string, enum: [running, waiting, starting, migrating, blocked, held, left-alone]}
+        destination: {$ref: "#/components/schemas/HostId"}
+        code: {type: string}
+        detail: {type: string}
+        memoryMiB: {type: integer}
+        policy: {$ref: "#/components/schemas/VmPolicy"}
+    Recovery:
+      type: object
+      required: [cells]
+      properties:
+        cells:
+          type: array
+          items:
+            type: object
+            required: [cell, mode, current, drained, vms]
+            properties:
+              cell: {$ref: "#/components/schemas/CellId"}
+              mode: {type: string, enum: ["off", manual, restart]}
+              current: {type: boolean, description: False while the planner waits for the agents}
+              drained:
+                type: array
+                items: {type: object, properties: {host: {type: string}, by: {type: string}, why: {type: string}}}
+              vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
+    LossPlan:
+      type: object
+      required: [lose, fits, vms]
+      properties:
+        lose: {$ref: "#/components/schemas/HostId"}
+        fits: {type: boolean}
+        vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
+    DrainChange:
+      type: object
+      additionalProperties: false
+      properties:
+        by: {type: string, minLength: 1, maxLength: 200}
+        why: {type: string, maxLength: 200}
+    DrainState:
+      type: object
+      required: [cell, host, drained]
+      properties:
+        cell: {$ref: "#/components/schemas/CellId"}
+        host: {$ref: "#/components/schemas/HostId"}
+        drained: {type: boolean}
     MemberWish:
       type: object
       additionalProperties: false

@@ -12,4 +12,8 @@ int64_t blows_read(const char *run);
 /* To be called before the blow. Failing only forgets: no VM shall live on because a file cannot be written. */
 void blows_add(const char *run);
 
+/* Writes the pid to fenced/UUID, also before the blow. libvirt reports our destroy like an owner's, and recovery
+ * restarts only what an owner did not stop. */
+void blows_mark(const char *run, const char *uuid, long pid);
+
 #endif

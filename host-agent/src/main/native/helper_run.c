@@ -102,6 +102,8 @@ static bool strike(const struct fence_plan *plan, bool first, int64_t *until, st
     if (!late_watch(plan->run, &targets, known))
         return give_up(report, "late-unknown");
     sockets_discard(&targets, known);
+    for (unsigned i = known; i < targets.count; i++)
+        blows_mark(plan->run, targets.items[i].identity.uuid, targets.items[i].identity.pid);
     if (targets.count > known)
         blows_add(plan->run);
     if (first) {

@@ -282,6 +282,14 @@ public final class HttpAgentCalls implements AgentCalls {
         return sent.timeout(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
+    /** Posts a body and returns the answer's body; anything but HTTP 200 fails. */
+    public Future<byte[]> post(AgentAddress agent, String uri, Record body, long timeoutMs) {
+        return send(agent, HttpMethod.POST, uri, timeoutMs, body)
+                .compose(response -> response.statusCode() == 200
+                        ? Future.succeededFuture(response.body().getBytes())
+                        : Future.failedFuture("HTTP " + response.statusCode()));
+    }
+
     /** Ends all calls. */
     public void close() {
         client.close();

@@ -8,12 +8,14 @@ import io.quorumfence.coordinator.api.AccessControl;
 import io.quorumfence.coordinator.api.ApiDocument;
 import io.quorumfence.coordinator.api.GateApi;
 import io.quorumfence.coordinator.api.PermitRedemption;
+import io.quorumfence.coordinator.api.RecoveryApi;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.config.TlsCheck;
 import io.quorumfence.coordinator.core.GatePolicy;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.StartRequest;
+import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.DecisionLog;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.shell.GateMetrics;
@@ -144,6 +146,7 @@ public final class Coordinator implements AutoCloseable {
             GateApi api = new GateApi(vertx, gate, history, registry::scrape, document);
             Router router = api.router();
             new PermitRedemption(gate, calls).mount(router);
+            new RecoveryApi(gate, RecoveryLoop.startAll(vertx, gate, config, registry)).mount(router);
             HttpServerOptions options = new HttpServerOptions()
                     .setHost(config.listen().address())
                     .setPort(config.listen().port())

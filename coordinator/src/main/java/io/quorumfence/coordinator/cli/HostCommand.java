@@ -18,7 +18,9 @@ import picocli.CommandLine.Spec;
             HostCommand.Show.class,
             HostCommand.Release.class,
             ConfirmDeadCommand.class,
-            EvacuateCommand.class
+            EvacuateCommand.class,
+            DrainCommands.Drain.class,
+            DrainCommands.Resume.class
         })
 final class HostCommand implements Runnable {
     @ParentCommand
@@ -32,7 +34,8 @@ final class HostCommand implements Runnable {
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(), "say what to do with the host: show, release, confirm-dead or evacuate");
+                spec.commandLine(),
+                "say what to do with the host: show, drain, resume, release, confirm-dead or evacuate");
     }
 
     /** Everything that is known of one host, and who knows it. */

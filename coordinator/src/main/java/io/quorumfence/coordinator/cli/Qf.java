@@ -26,6 +26,8 @@ import picocli.CommandLine.Spec;
             HostCommand.class,
             CellCommand.class,
             VmCommand.class,
+            PlanCommand.class,
+            RecoveryStatusCommand.class,
             HookCommand.class,
             PowerCommand.class,
             StartRequestCommand.class,

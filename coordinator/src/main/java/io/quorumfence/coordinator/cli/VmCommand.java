@@ -19,7 +19,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "vm",
         description = "Classes of VMs.",
-        subcommands = {VmCommand.ListClasses.class, VmCommand.SetClass.class})
+        subcommands = {
+            VmCommand.ListClasses.class,
+            VmCommand.SetClass.class,
+            VmRecoveryCommands.Policy.class,
+            VmRecoveryCommands.Retry.class
+        })
 final class VmCommand implements Runnable {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -31,7 +36,7 @@ final class VmCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do: list or class");
+        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do: list, class, policy or retry");
     }
 
     private static String awaited(JsonObject entry) {

@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Listen;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Polling;
 import io.quorumfence.coordinator.config.CoordinatorConfig.Throttle;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.yaml.Dialect;
@@ -46,9 +47,10 @@ public final class ConfigReader {
 
     private static CoordinatorConfig all(YamlSection top) {
         Set<CellId> siblingsRequired = new LinkedHashSet<>();
+        Map<CellId, RecoverySettings> recovery = new LinkedHashMap<>();
         return new CoordinatorConfig(
                 top.in("listen", ConfigReader::listen),
-                cells(top, siblingsRequired),
+                cells(top, siblingsRequired, recovery),
                 siblingsRequired,
                 top.in("security", ConfigReader::tls),
                 top.in("history", ConfigReader::history),
@@ -56,14 +58,16 @@ public final class ConfigReader {
                 top.in("throttle", ConfigReader::throttle),
                 top.in("polling", ConfigReader::polling),
                 top.in("timeouts", ConfigReader::limits),
-                top.in("access", AccessSection::read));
+                top.in("access", AccessSection::read),
+                recovery);
     }
 
     private static Listen listen(YamlSection section) {
         return new Listen(section.text("address").orElse("127.0.0.1"), section.number("port", 8080, 0, 65_535));
     }
 
-    private static Map<CellId, List<AgentAddress>> cells(YamlSection top, Set<CellId> siblingsRequired) {
+    private static Map<CellId, List<AgentAddress>> cells(
+            YamlSection top, Set<CellId> siblingsRequired, Map<CellId, RecoverySettings> recovery) {
         Map<CellId, List<AgentAddress>> cells = new LinkedHashMap<>();
         top.list("cells", section -> {
             CellId cell = section.need("cell", CellId::new);
@@ -73,6 +77,7 @@ public final class ConfigReader {
             if (section.choice("siblings", false, SIBLINGS)) {
                 siblingsRequired.add(cell);
             }
+            section.in("recovery", RecoverySection::read).ifPresent(settings -> recovery.put(cell, settings));
             return cell;
         });
         if (cells.isEmpty()) {

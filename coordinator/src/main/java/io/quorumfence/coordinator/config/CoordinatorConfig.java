@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,8 @@ public record CoordinatorConfig(
         Throttle throttle,
         Polling polling,
         AgentLimits limits,
-        AccessConfig access) {
+        AccessConfig access,
+        Map<CellId, RecoverySettings> recovery) {
     public CoordinatorConfig {
         siblingsRequired = Set.copyOf(siblingsRequired);
     }
@@ -45,12 +47,29 @@ public record CoordinatorConfig(
             Throttle throttle,
             Polling polling,
             AgentLimits limits) {
-        this(listen, cells, siblingsRequired, tls, history, permitTtl, throttle, polling, limits, AccessConfig.OPEN);
+        this(
+                listen,
+                cells,
+                siblingsRequired,
+                tls,
+                history,
+                permitTtl,
+                throttle,
+                polling,
+                limits,
+                AccessConfig.OPEN,
+                Map.of());
     }
 
     public CoordinatorConfig with(AccessConfig changed) {
         return new CoordinatorConfig(
-                listen, cells, siblingsRequired, tls, history, permitTtl, throttle, polling, limits, changed);
+                listen, cells, siblingsRequired, tls, history, permitTtl, throttle, polling, limits, changed, recovery);
+    }
+
+    /** With automatic recovery in these cells. */
+    public CoordinatorConfig recovering(Map<CellId, RecoverySettings> settings) {
+        return new CoordinatorConfig(
+                listen, cells, siblingsRequired, tls, history, permitTtl, throttle, polling, limits, access, settings);
     }
 
     /** Where the API listens. */

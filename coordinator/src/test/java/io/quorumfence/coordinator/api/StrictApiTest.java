@@ -164,6 +164,7 @@ class StrictApiTest {
             ApiDocument document = ApiDocument.load();
             Router router = new GateApi(rig.vertx, gate, history, () -> "", document).router();
             new PermitRedemption(gate, calls).mount(router);
+            new RecoveryApi(gate, Map.of()).mount(router);
             AccessControl access = new AccessControl(AccessConfig.OPEN, true, document, history);
             return GateApi.routes(access.protect(rig.vertx, router));
         } finally {
@@ -188,7 +189,11 @@ class StrictApiTest {
         contract.get("paths").fieldNames().forEachRemaining(path -> {
             if (contract.get("paths").get(path).has("get")) {
                 String real = path.replace("{id}", "r1").replace("{host}", "h1");
-                assertThat(rig.get(real).statusCode()).as(real).isEqualTo(200);
+                if (path.equals("/v1/plan") || path.equals("/v1/vms/{vm}/policy")) {
+                    assertThat(rig.get(real.replace("{vm}", VM)).body()).contains("recovery-off");
+                } else {
+                    assertThat(rig.get(real).statusCode()).as(real).isEqualTo(200);
+                }
             }
         });
     }

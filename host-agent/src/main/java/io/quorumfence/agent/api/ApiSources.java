@@ -1,6 +1,7 @@
 package io.quorumfence.agent.api;
 
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -17,7 +18,16 @@ public record ApiSources(
         Supplier<JsonObject> health,
         Supplier<JsonObject> status,
         Supplier<String> scrape,
-        Map<String, Supplier<JsonObject>> pages) {
+        Map<String, Supplier<JsonObject>> pages,
+        List<ApiCall<?>> calls) {
+    public ApiSources(
+            Supplier<JsonObject> health,
+            Supplier<JsonObject> status,
+            Supplier<String> scrape,
+            Map<String, Supplier<JsonObject>> pages) {
+        this(health, status, scrape, pages, List.of());
+    }
+
     public ApiSources {
         pages = Map.copyOf(pages);
     }

@@ -50,6 +50,8 @@ final class Routes {
         reads(router);
         gateCalls(router);
         peerCalls(router);
+        sources.calls()
+                .forEach(call -> post(router, call.path(), call.right(), (request, body) -> call.serve(request)));
         for (int status : ROUTER_STATUSES) {
             router.errorHandler(status, request -> failed(request, status));
         }

@@ -29,6 +29,7 @@ import io.quorumfence.agent.journal.JournalStart;
 import io.quorumfence.agent.probe.clock.KernelBoot;
 import io.quorumfence.agent.probe.clock.RawClock;
 import io.quorumfence.agent.probe.net.PeerDatagrams;
+import io.quorumfence.agent.recovery.RecoveryAgent;
 import io.quorumfence.agent.shell.AgentLoop;
 import io.quorumfence.agent.shell.Effectors;
 import io.quorumfence.agent.shell.LoopOptions;
@@ -138,7 +139,8 @@ public final class AgentProcess {
         PeerCalls calls = new PeerCalls(PeerSettings.of(cell, config.ports().http(), tls), inbox);
         LocalEffects local = effects(keeper, tmpfs, memory, inbox);
         HookServer hook = new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, clock::nowNs);
-        AgentApi api = new AgentApi(apiSettings(tls), apiSources(hook, local), inbox);
+        RecoveryAgent recovery = RecoveryWiring.of(config, boot.bootId(), tls, inbox, this::requireLoop, local);
+        AgentApi api = new AgentApi(apiSettings(tls), recovery.extend(apiSources(hook, local)), inbox);
         JournalLog journal = new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))));
         journal.started(new JournalStart(held, facts), processStartNs);
 
@@ -151,27 +153,36 @@ public final class AgentProcess {
                         lanes::execute,
                         latencies.before(command -> toPeers(command, datagrams, calls)),
                         local::execute,
-                        hook.before(api::accept)),
+                        hook.before(recovery.before(api::accept))),
                 () -> crash(journal));
         loop = agent;
         local.watch(); // the first step may ask for a list
-        AgentMeters.bind(meters, agent, cell.storageIds(), clock::nowNs);
-        AgentMeters.bindWatchdog(meters, agent, keeper);
-        lookAtKeeper(keeper, agent);
+        observe(keeper, agent);
         watchHook(inbox);
         lanes.start();
         vertx.deployVerticle(datagrams);
-        agent.start(Math.max(10, cell.deadlines().beat().toMillis() / 20));
-        vertx.setPeriodic(cell.deadlines().beat().toMillis() / 2, id -> lookAtKeeper(keeper, agent));
-        vertx.setPeriodic(PULSE_MS, id -> pulse(keeper, agent));
+        startTimers(keeper, agent);
         vertx.deployVerticle(calls);
         vertx.deployVerticle(api);
         local.start();
         configAlert.ifPresent(local::execute);
         hook.start();
+        recovery.start();
         CertificateWatch.start(config.security(), cell.host(), inbox);
         LastLines.after(() -> leave(agent));
         tellStart();
+    }
+
+    private void observe(KeeperPort keeper, AgentLoop agent) {
+        AgentMeters.bind(meters, agent, cell.storageIds(), clock::nowNs);
+        AgentMeters.bindWatchdog(meters, agent, keeper);
+        lookAtKeeper(keeper, agent);
+    }
+
+    private void startTimers(KeeperPort keeper, AgentLoop agent) {
+        agent.start(Math.max(10, cell.deadlines().beat().toMillis() / 20));
+        vertx.setPeriodic(cell.deadlines().beat().toMillis() / 2, id -> lookAtKeeper(keeper, agent));
+        vertx.setPeriodic(PULSE_MS, id -> pulse(keeper, agent));
     }
 
     private StorageLanes lanes(MacKeys keys, Consumer<Observation> inbox) {

@@ -1,0 +1,248 @@
+package io.quorumfence.coordinator.api;
+
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.VmUuid;
+import io.quorumfence.coordinator.core.recovery.CellFacts;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.recovery.RecoveryLoop;
+import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls.Edit;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
+import io.vertx.core.Handler;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of automatic recovery. Belongs to the gate's loop. */
+public final class RecoveryApi {
+    private static final long BODY_MAX = 16 * 1024;
+
+    private final GateLoop gate;
+    private final Map<CellId, RecoveryLoop> loops;
+
+    record DrainBody(@Nullable String by, @Nullable String why) {}
+
+    record RetryBody() {}
+
+    private interface Action {
+        void run(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage;
+    }
+
+    public RecoveryApi(GateLoop gate, Map<CellId, RecoveryLoop> loops) {
+        this.gate = gate;
+        this.loops = loops;
+    }
+
+    public void mount(Router router) {
+        router.get("/v1/recovery").handler(this::status);
+        router.get("/v1/plan").handler(inCell(this::plan));
+        post(router, "/v1/hosts/:host/drain", request -> drain(request, true));
+        post(router, "/v1/hosts/:host/resume", request -> drain(request, false));
+        router.get("/v1/vms/:vm/policy")
+                .handler(inCell((request, view, loop) ->
+                        Reply.json(200, policy(vm(request, loop), loop)).send(request)));
+        post(router, "/v1/vms/:vm/policy", inCell(this::setPolicy));
+        post(router, "/v1/vms/:vm/retry", inCell(this::retry));
+    }
+
+    private static void post(Router router, String path, Handler<RoutingContext> handler) {
+        router.post(path)
+                .consumes("application/json")
+                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
+                .handler(handler);
+    }
+
+    private Handler<RoutingContext> inCell(Action action) {
+        return request -> Records.only(request, gate).ifPresent(view -> run(request, view, action));
+    }
+
+    private void run(RoutingContext request, CellView view, Action action) {
+        RecoveryLoop loop = loops.get(view.state().cell());
+        if (loop == null) {
+            Reply.problem(
+                            409,
+                            "recovery-off",
+                            "Recovery is off",
+                            "set recovery.mode of cell " + view.state().cell()
+                                    + " to restart or manual in coordinator.yaml",
+                            false)
+                    .send(request);
+        } else if (!loop.planner().isCurrent() || view.record().isEmpty()) {
+            unavailable("the agents have not sent the cell record and their VM catalogs yet")
+                    .send(request);
+        } else {
+            try {
+                action.run(request, view, loop);
+            } catch (BadBody | InvalidMessage e) {
+                Reply.badRequest(String.valueOf(e.getMessage())).send(request);
+            }
+        }
+    }
+
+    private void status(RoutingContext request) {
+        List<JsonObject> cells = Records.named(request, gate).stream()
+                .map(view -> RecoveryJson.cell(
+                        view,
+                        Optional.ofNullable(loops.get(view.state().cell())).map(RecoveryLoop::planner)))
+                .toList();
+        Reply.json(200, JsonObject.of("cells", new JsonArray(cells))).send(request);
+    }
+
+    private void plan(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
+        if (request.queryParam("lose").size() != 1) {
+            throw new BadBody("add ?lose= with one host");
+        }
+        HostId lost =
+                Names.of(request, gate).host("lose", request.queryParam("lose").get(0));
+        if (!view.hosts().contains(lost)) {
+            Reply.problem(404, "unknown-host", "No such host", "the cell has no host " + lost, false)
+                    .send(request);
+            return;
+        }
+        List<VmOutlook> plan = loop.planner().planLoss(lost, CellFacts.of(view).orElseThrow(), gate.nowNs());
+        boolean fits =
+                plan.stream().allMatch(vm -> vm.destination() != null || vm.phase() == VmOutlook.Phase.LEFT_ALONE);
+        Reply.json(
+                        200,
+                        JsonObject.of(
+                                "lose",
+                                lost.value(),
+                                "fits",
+                                fits,
+                                "vms",
+                                RecoveryJson.vms(plan, loop.planner().catalog())))
+                .send(request);
+    }
+
+    private void drain(RoutingContext call, boolean drained) {
+        OneHost.of(call, gate)
+                .ifPresent(one -> run(call, one.view(), (request, view, loop) -> {
+                    DrainBody body = body(request, DrainBody.class);
+                    String by =
+                            Callers.by(request, JsonObject.of("by", Objects.requireNonNullElse(body.by(), "unknown")));
+                    String why = body.why() == null || body.why().isBlank()
+                            ? ""
+                            : OneHost.text(JsonObject.of("why", body.why()), "why");
+                    Catalog catalog = loop.planner().catalog();
+                    Catalog.Drain drain = new Catalog.Drain(
+                            one.host(),
+                            after(catalog.drain(one.host()).map(Catalog.Drain::revision)),
+                            drained,
+                            by,
+                            why);
+                    List<VmId> failed = catalog.wanted().stream()
+                            .filter(entry -> entry.at().host().equals(one.host()))
+                            .filter(entry -> entry.lastFailure()
+                                    .filter(failure -> failure.kind() == VmFailure.Kind.MIGRATION)
+                                    .isPresent())
+                            .map(VmEntry::vm)
+                            .toList();
+                    apply(
+                            request,
+                            loop,
+                            new Edit(List.of(), List.of(drain), failed),
+                            () -> JsonObject.of(
+                                    "cell",
+                                    view.state().cell().value(),
+                                    "host",
+                                    one.host().value(),
+                                    "drained",
+                                    drained));
+                }));
+    }
+
+    private void setPolicy(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
+        VmId vm = vm(request, loop);
+        Optional<Catalog.Policy> before = loop.planner().catalog().operatorPolicy(vm);
+        VmPolicy policy = body(request, PolicyBody.class)
+                .applyTo(
+                        before.map(Catalog.Policy::policy).orElse(VmPolicy.UNSET),
+                        Names.of(request, gate),
+                        view.hosts());
+        Catalog.Policy next = new Catalog.Policy(vm, after(before.map(Catalog.Policy::revision)), policy);
+        apply(request, loop, new Edit(List.of(next), List.of(), List.of()), () -> policy(vm, loop));
+    }
+
+    private void retry(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
+        body(request, RetryBody.class);
+        VmId vm = vm(request, loop);
+        if (loop.planner().catalog().wanted().stream()
+                .noneMatch(entry -> entry.vm().equals(vm))) {
+            Reply.problem(
+                            409,
+                            "no-definition",
+                            "Nothing to retry",
+                            "VM " + vm + " was stopped by its owner, or never ran in cell "
+                                    + view.state().cell(),
+                            false)
+                    .send(request);
+            return;
+        }
+        apply(request, loop, new Edit(List.of(), List.of(), List.of(vm)), () -> JsonObject.of("vm", vm.toString()));
+    }
+
+    /** The catalog also names VMs that this coordinator has never seen running. */
+    private VmId vm(RoutingContext request, RecoveryLoop loop) throws BadBody {
+        String text = request.pathParam("vm");
+        List<VmEntry> named = loop.planner().catalog().wanted().stream()
+                .filter(entry -> entry.profile().name().equals(text))
+                .toList();
+        if (named.isEmpty() || VmUuid.parse(text).isPresent()) {
+            return Names.of(request, gate).vm("vm", text);
+        }
+        if (named.size() > 1) {
+            throw new BadBody("several VMs have this name; use one of "
+                    + named.stream().map(VmEntry::vm).toList());
+        }
+        return named.get(0).vm();
+    }
+
+    private static JsonObject policy(VmId vm, RecoveryLoop loop) {
+        Catalog catalog = loop.planner().catalog();
+        VmPolicy policy = catalog.vm(vm)
+                .map(catalog::policy)
+                .or(() -> catalog.operatorPolicy(vm).map(Catalog.Policy::policy))
+                .orElse(VmPolicy.UNSET);
+        return JsonObject.of("vm", vm.toString(), "policy", RecoveryJson.policy(policy));
+    }
+
+    /** The wall clock only orders edits whose coordinators did not know of each other's. */
+    private static long after(Optional<Long> revision) {
+        return Math.max(revision.orElse(0L) + 1, System.currentTimeMillis());
+    }
+
+    private static <T extends Record> T body(RoutingContext request, Class<T> type) throws InvalidMessage {
+        return Messages.readRequest(
+                request.body().isEmpty()
+                        ? Messages.tree(Map.of())
+                        : Messages.parse(request.body().buffer().getBytes()),
+                type);
+    }
+
+    private static void apply(RoutingContext request, RecoveryLoop loop, Edit edit, Supplier<JsonObject> answer) {
+        loop.edit(edit)
+                .onSuccess(done -> Reply.json(200, answer.get()).send(request))
+                .onFailure(cause -> unavailable("no agent confirmed the change: " + cause.getMessage())
+                        .send(request));
+    }
+
+    private static Reply unavailable(String detail) {
+        return Reply.problem(503, "no-agents", "The agents do not answer", detail, true);
+    }
+}

@@ -1,0 +1,113 @@
+package io.quorumfence.coordinator.cli;
+
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code qf vm policy|retry VM}. */
+final class VmRecoveryCommands {
+    private VmRecoveryCommands() {}
+
+    /** The VM that a command is about. */
+    static final class NamedVm {
+        @Parameters(paramLabel = "VM", description = "UUID or libvirt name")
+        private String name = "";
+
+        @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
+        private @Nullable String cell;
+
+        String path(String below) {
+            return "/v1/vms/" + RecoveryScreens.encoded(name) + below + CellPages.query(cell);
+        }
+    }
+
+    @Command(name = "policy", description = "Shows a VM's recovery policy, or changes the parts that are given.")
+    static final class Policy implements Runnable {
+        @Spec
+        @SuppressWarnings("NullAway.Init")
+        private CommandSpec spec;
+
+        @Mixin
+        @SuppressWarnings("NullAway.Init")
+        private NamedVm vm;
+
+        @Option(names = "--restart", negatable = true, description = "whether it is restarted")
+        private @Nullable Boolean restart;
+
+        @Option(names = "--priority", paramLabel = "N", description = "-1000 to 1000; the higher one starts first")
+        private @Nullable Integer priority;
+
+        @Option(names = "--hosts", split = ",", paramLabel = "HOST", description = "allowed hosts; '' for any")
+        private @Nullable List<String> hosts;
+
+        @Option(names = "--apart", split = ",", paramLabel = "GROUP", description = "keep-apart groups; '' for none")
+        private @Nullable List<String> apart;
+
+        @Option(names = "--max-restarts", paramLabel = "N", description = "restarts after crashes in a row")
+        private @Nullable Integer maxRestarts;
+
+        @Option(names = "--reset", description = "go back to the VM's libvirt metadata and the defaults")
+        private @Nullable Boolean reset;
+
+        @Override
+        public void run() {
+            Qf qf = RecoveryScreens.root(spec);
+            JsonObject body = JsonObject.of(
+                    "restart",
+                    restart,
+                    "priority",
+                    priority,
+                    "hosts",
+                    words(hosts),
+                    "apart",
+                    words(apart),
+                    "maxRestarts",
+                    maxRestarts,
+                    "reset",
+                    reset);
+            body.getMap().values().removeIf(Objects::isNull);
+            JsonObject answer = body.isEmpty()
+                    ? qf.client().get(vm.path("/policy"))
+                    : RecoveryScreens.post(qf, vm.path("/policy"), body);
+            Table table = new Table().row("vm", answer.getString("vm"));
+            answer.getJsonObject("policy").getMap().forEach((key, value) -> table.row(key, String.valueOf(value)));
+            RecoveryScreens.print(qf, answer, table.lines());
+        }
+
+        private static @Nullable List<String> words(@Nullable List<String> given) {
+            return given == null
+                    ? null
+                    : given.stream()
+                            .map(String::strip)
+                            .filter(word -> !word.isEmpty())
+                            .toList();
+        }
+    }
+
+    @Command(name = "retry", description = "Forgets a VM's crashes and failed starts, so that a held VM is restarted.")
+    static final class Retry implements Runnable {
+        @Spec
+        @SuppressWarnings("NullAway.Init")
+        private CommandSpec spec;
+
+        @Mixin
+        @SuppressWarnings("NullAway.Init")
+        private NamedVm vm;
+
+        @Override
+        public void run() {
+            Qf qf = RecoveryScreens.root(spec);
+            RecoveryScreens.print(
+                    qf,
+                    RecoveryScreens.post(qf, vm.path("/retry"), new JsonObject()),
+                    List.of("the failures of VM " + vm.name + " are cleared; qf recovery shows what follows"));
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.OwnVms;
+import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the planner takes from the agents' statuses and the cell record.
+ *
+ * @param permits open permits that keep a VM from starting elsewhere, oldest first
+ * @param newestPermit the highest permit id that the record shows
+ * @param ignored VMs of class ignore
+ */
+public record CellFacts(
+        Map<HostId, Host> hosts,
+        List<PermitView> permits,
+        long newestPermit,
+        Set<VmId> ignored,
+        long storageLatencyMs) {
+    /** A host's condition. */
+    public enum Health {
+        FIT,
+        UNFIT,
+        SUSPECTED,
+        GONE
+    }
+
+    /**
+     * One host.
+     *
+     * @param bootId of its newest incarnation in the record
+     * @param answers whether its agent answers
+     * @param vms by its own list if it answers, else by its last heartbeat
+     */
+    public record Host(Health health, @Nullable UUID bootId, boolean answers, Set<VmId> vms) {}
+
+    /** Empty while no agent shows the record. */
+    public static Optional<CellFacts> of(CellView view) {
+        return view.record().map(record -> {
+            Map<HostId, Host> hosts = new TreeMap<>();
+            view.hosts().forEach(host -> hosts.put(host, host(host, view, record)));
+            return new CellFacts(
+                    hosts,
+                    record.permits().stream()
+                            .filter(permit -> binds(permit, record))
+                            .sorted(Comparator.comparingLong(PermitView::id))
+                            .toList(),
+                    record.permits().stream().mapToLong(PermitView::id).max().orElse(0),
+                    record.exempt().stream().map(RecordView.Exempt::vm).collect(Collectors.toSet()),
+                    latencyMs(view));
+        });
+    }
+
+    Host host(HostId host) {
+        return hosts.getOrDefault(host, new Host(Health.UNFIT, null, false, Set.of()));
+    }
+
+    List<HostId> having(Health health) {
+        return hosts.keySet().stream()
+                .filter(host -> host(host).health() == health)
+                .toList();
+    }
+
+    /** The same cell after the loss of a host. */
+    CellFacts without(HostId lost) {
+        Map<HostId, Host> left = new TreeMap<>(hosts);
+        left.put(
+                lost,
+                new Host(Health.GONE, host(lost).bootId(), false, host(lost).vms()));
+        return new CellFacts(left, List.of(), newestPermit, ignored, storageLatencyMs);
+    }
+
+    /** Whether the VM has ended although its owner did not stop it. */
+    boolean isDown(VmEntry entry) {
+        Host last = host(entry.at().host());
+        boolean ended = switch (entry.state()) {
+            case RUNNING ->
+                last.health() == Health.GONE
+                        || (last.bootId() != null
+                                && !last.bootId().equals(entry.at().bootId()));
+            case VANISHED, LOST, CRASHED -> true;
+            case STOPPED -> false;
+        };
+        return ended
+                && hosts.values().stream()
+                        .noneMatch(host -> host.answers()
+                                && host.health() != Health.GONE
+                                && host.vms().contains(entry.vm()));
+    }
+
+    private static boolean binds(PermitView permit, RecordView record) {
+        return permit.stage() != PermitStage.ENDED
+                && record.provenOnNewestLife(permit.destination()).isEmpty()
+                && record.host(permit.destination())
+                        .filter(host -> host.counter() == permit.destinationCounter())
+                        .isPresent();
+    }
+
+    private static Host host(HostId host, CellView view, RecordView record) {
+        Optional<AgentStatus> own = view.recent(host);
+        Stream<VmId> vms = own.isPresent()
+                ? own.get().own().vms().stream().map(OwnVms.OwnVm::vm)
+                : view.sightsOf(host).stream().flatMap(sight -> sight.view().vms().vms().stream());
+        return new Host(
+                health(host, view, record),
+                record.host(host).map(RecordView.RecordHost::bootId).orElse(null),
+                own.isPresent(),
+                vms.collect(Collectors.toSet()));
+    }
+
+    private static Health health(HostId host, CellView view, RecordView record) {
+        if (record.provenOnNewestLife(host).isPresent()) {
+            return Health.GONE;
+        }
+        boolean claimed = !record.openClaims(host).isEmpty();
+        if (view.answering(host).isEmpty()
+                && (claimed
+                        || view.sightsOf(host).stream()
+                                .anyMatch(sight -> sight.view().suspected()))) {
+            return Health.SUSPECTED;
+        }
+        boolean fit = view.recent(host)
+                .filter(AgentStatus::isFit)
+                .filter(status ->
+                        status.alerts().stream().noneMatch(alert -> alert.code().equals("release-awaited")))
+                .isPresent();
+        return fit && !claimed && !record.removed().contains(host) ? Health.FIT : Health.UNFIT;
+    }
+
+    /** Of the slowest storage, by the median over the hosts: one bad path is not an overloaded storage. */
+    private static long latencyMs(CellView view) {
+        Map<String, List<Long>> byStorage = new HashMap<>();
+        view.hosts().stream()
+                .flatMap(host -> view.recent(host).stream())
+                .flatMap(status -> status.storages().stream())
+                .forEach(lane -> {
+                    Long latencyMs = lane.lastLatencyMs();
+                    if (latencyMs != null && lane.detail().isEmpty()) {
+                        byStorage
+                                .computeIfAbsent(lane.id(), id -> new ArrayList<>())
+                                .add(latencyMs);
+                    }
+                });
+        return byStorage.values().stream()
+                .mapToLong(all -> all.stream().sorted().toList().get((all.size() - 1) / 2))
+                .max()
+                .orElse(0);
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Live-migrates the VMs of drained hosts, a few at a time. */
+final class Drains {
+    private static final int AT_ONCE = 2;
+    /** An order counts as under way until the agent's report can show it. This also spaces out retries. */
+    private static final long ORDER_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private record Sent(Migrate order, long atNs) {}
+
+    private final Map<VmId, Sent> sent = new TreeMap<>();
+
+    /** Reserves the destinations of migrations under way, before anything else is placed. */
+    void reserve(Pass pass) {
+        sent.values().removeIf(order -> pass.nowNs - order.atNs() > ORDER_NS);
+        Stream.concat(
+                        pass.capacities.values().stream().flatMap(host -> host.migrations().stream()),
+                        sent.values().stream().map(Sent::order))
+                .forEach(order -> pass.catalog
+                        .vm(order.vm())
+                        .filter(entry -> runs(pass, entry) && !entry.at().host().equals(order.destination()))
+                        .ifPresent(entry -> underWay(pass, entry, order.destination())));
+    }
+
+    void step(Pass pass) {
+        for (VmEntry entry :
+                pass.inOrder(entry -> pass.catalog.isDrained(entry.at().host())
+                        && runs(pass, entry)
+                        && !pass.outlooks.containsKey(entry.vm()))) {
+            HostId source = entry.at().host();
+            long moving = pass.outlooks.values().stream()
+                    .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(source))
+                    .count();
+            Optional<HostId> destination = pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of());
+            if (!pass.capacities.containsKey(source)) {
+                pass.show(VmOutlook.of(
+                        entry, Phase.WAITING, "agent-silent", "the agent of " + source + " does not answer"));
+            } else if (destination.isEmpty()) {
+                pass.show(VmOutlook.of(
+                        entry, Phase.BLOCKED, "not-migrated", pass.placer.objections(entry, VmFailure.Kind.MIGRATION)));
+            } else if (moving >= AT_ONCE) {
+                pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
+            } else {
+                Migrate order = new Migrate(
+                        entry.vm(),
+                        destination.get(),
+                        pass.settings.migrationTransport(),
+                        pass.settings.migrationPlane());
+                sent.put(entry.vm(), new Sent(order, pass.nowNs));
+                pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
+                underWay(pass, entry, destination.get());
+            }
+        }
+    }
+
+    private static boolean runs(Pass pass, VmEntry entry) {
+        return entry.state() == VmEntry.State.RUNNING && !pass.facts.isDown(entry);
+    }
+
+    private static void underWay(Pass pass, VmEntry entry, HostId destination) {
+        pass.placer.reserve(entry, destination);
+        pass.show(VmOutlook.of(entry, Phase.MIGRATING, "", "").to(destination));
+    }
+}

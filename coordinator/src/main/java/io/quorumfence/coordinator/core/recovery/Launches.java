@@ -1,0 +1,88 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Turns granted permits into start orders, whichever coordinator asked for them, and ends those that stay unused. */
+final class Launches {
+    private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(8);
+
+    private final String ownPrefix;
+    private final Map<Long, Long> usedNs = new HashMap<>();
+    private final Map<Long, Long> repeatNs = new HashMap<>();
+
+    Launches(String ownPrefix) {
+        this.ownPrefix = ownPrefix;
+    }
+
+    void accepted(long permit, long nowNs) {
+        usedNs.replace(permit, nowNs);
+    }
+
+    /**
+     * Older permits go first, so two coordinators agree on which of two conflicting placements stands.
+     *
+     * @param dropped told of each permit that is ended unused
+     */
+    void step(Pass pass, List<PermitView> permits, Consumer<PermitView> dropped) {
+        Set<Long> granted = new HashSet<>();
+        for (PermitView permit : permits) {
+            Optional<VmEntry> down = pass.catalog
+                    .vm(permit.vm())
+                    .filter(pass.facts::isDown)
+                    .filter(entry -> pass.exclusion(entry).isEmpty());
+            if (permit.stage() == PermitStage.GRANTED && permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX)) {
+                granted.add(permit.id());
+                launch(pass, permit, down, dropped);
+            }
+            down.ifPresent(entry -> {
+                pass.placer.reserve(entry, permit.destination());
+                pass.show(Restarts.outlook(
+                                entry,
+                                VmOutlook.Phase.STARTING,
+                                "permit-open",
+                                "permit " + permit.id() + " is " + permit.stage())
+                        .to(permit.destination()));
+            });
+        }
+        usedNs.keySet().retainAll(granted);
+        repeatNs.keySet().retainAll(granted);
+    }
+
+    private void launch(Pass pass, PermitView permit, Optional<VmEntry> down, Consumer<PermitView> dropped) {
+        long sinceNs = usedNs.computeIfAbsent(permit.id(), id -> pass.nowNs);
+        if (pass.nowNs < repeatNs.getOrDefault(permit.id(), Long.MIN_VALUE)) {
+            return;
+        }
+        HostId destination = permit.destination();
+        // Another coordinator may reach a destination that this one does not.
+        boolean canJudge = permit.requestId().startsWith(ownPrefix) || pass.capacities.containsKey(destination);
+        if (canJudge && pass.nowNs - sinceNs > UNUSED_NS) {
+            pass.facts.having(CellFacts.Health.FIT).stream()
+                    .findFirst()
+                    .ifPresent(agent -> pass.commands.add(new RecoveryCommand.DropPermit(agent, permit.id())));
+            dropped.accept(permit);
+            repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
+        } else if (down.isPresent()
+                && pass.placer
+                        .objection(down.get(), VmFailure.Kind.START, destination)
+                        .isEmpty()) {
+            pass.commands.add(new RecoveryCommand.StartVm(
+                    destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id())));
+            repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
+        }
+    }
+}

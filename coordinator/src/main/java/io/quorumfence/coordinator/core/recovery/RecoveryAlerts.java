@@ -1,0 +1,62 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls.Notice;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Sums up the VMs that need an operator, in one alert for each kind. */
+final class RecoveryAlerts {
+    private static final int NAMED_MAX = 10;
+    private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(10);
+    /** Longer than an NFSv4 lease. */
+    private static final long OVERDUE_NS = TimeUnit.MINUTES.toNanos(3);
+
+    private final Map<VmId, Long> sinceNs = new HashMap<>();
+
+    List<Notice> of(Pass pass) {
+        Map<String, List<String>> names = new TreeMap<>();
+        Set<VmId> waiting = new HashSet<>();
+        for (VmOutlook vm : pass.outlooks.values()) {
+            String alert = switch (vm.phase()) {
+                case HELD -> "recovery-held";
+                case RUNNING -> vm.code().isEmpty() ? "" : "recovery-at-risk";
+                case MIGRATING, LEFT_ALONE -> "";
+                case BLOCKED, WAITING, STARTING -> {
+                    waiting.add(vm.vm());
+                    long waitedNs = pass.nowNs - sinceNs.computeIfAbsent(vm.vm(), id -> pass.nowNs);
+                    boolean queued = vm.code().equals("throttled");
+                    yield !queued && waitedNs > (vm.phase() == Phase.BLOCKED ? BLOCKED_NS : OVERDUE_NS)
+                            ? "recovery-blocked"
+                            : "";
+                }
+            };
+            if (!alert.isEmpty()) {
+                names.computeIfAbsent(alert, code -> new ArrayList<>()).add(vm.name());
+            }
+        }
+        sinceNs.keySet().retainAll(waiting);
+        return names.entrySet().stream()
+                .map(kind -> new Notice(kind.getKey(), text(kind.getKey(), kind.getValue())))
+                .toList();
+    }
+
+    /** Reasons change from pass to pass, and each new text would be delivered as a new alert. */
+    private static String text(String code, List<String> names) {
+        String what = switch (code) {
+            case "recovery-held" -> "VMs wait for qf vm retry: ";
+            case "recovery-blocked" -> "VMs cannot be restarted or migrated: ";
+            default -> "VMs may not come back after the loss of their host: ";
+        };
+        return what + names.stream().sorted().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                + (names.size() > NAMED_MAX ? " and more" : "") + "; qf recovery shows why";
+    }
+}

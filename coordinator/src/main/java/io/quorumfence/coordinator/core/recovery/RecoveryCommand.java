@@ -1,0 +1,23 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.RecoveryCalls;
+
+/** What the planner wants done. It sees the results in the state of the cell, and repeats a command that was lost. */
+public sealed interface RecoveryCommand {
+    /** Submit a start request to the gate before the next step. */
+    record AskGate(String id, StartQuestion question) implements RecoveryCommand {}
+
+    /** Cancel a start request. */
+    record CancelRequest(String id) implements RecoveryCommand {}
+
+    /** Send the order, and call {@link Planner#accepted} if the agent takes it. */
+    record StartVm(HostId agent, RecoveryCalls.Start order) implements RecoveryCommand {}
+
+    /** End a permit unless it has been redeemed. */
+    record DropPermit(HostId agent, long permit) implements RecoveryCommand {}
+
+    /** Send the order to the host that runs the VM. */
+    record MigrateVm(HostId agent, RecoveryCalls.Migrate order) implements RecoveryCommand {}
+}

@@ -1,0 +1,32 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.model.recovery.RecoveryCalls;
+import java.time.Duration;
+
+/**
+ * The {@code recovery} section of one cell.
+ *
+ * @param reserveMemoryMiB memory of each host that is not given to VMs
+ * @param memoryCommitPercent how much of the rest the configured memory of its VMs may add up to
+ * @param slowStorage storage latency from which starts are spaced out
+ * @param migrationPlane empty for the agents' first plane
+ */
+public record RecoverySettings(
+        Mode mode,
+        int reserveMemoryMiB,
+        int memoryCommitPercent,
+        Duration slowStorage,
+        RecoveryCalls.Transport migrationTransport,
+        String migrationPlane) {
+    /** What the coordinator does in the cell. */
+    public enum Mode {
+        OFF,
+        /** Plans and drains, and restarts nothing. */
+        MANUAL,
+        RESTART
+    }
+
+    public static RecoverySettings standard(Mode mode) {
+        return new RecoverySettings(mode, 512, 100, Duration.ofMillis(500), RecoveryCalls.Transport.SSH, "");
+    }
+}

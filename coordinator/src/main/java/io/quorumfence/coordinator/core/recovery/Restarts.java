@@ -1,0 +1,155 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.coordinator.core.Verdict;
+import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
+import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Asks the gate for each VM that is down. It already asks while the VM's host is only suspected, so that the permit
+ * follows the proof at once; a VM is started only when it is down.
+ */
+final class Restarts {
+    private final CellId cell;
+    private final String prefix;
+    private final boolean namesSiblings;
+    private final Launches launches;
+    private final StartPace pace = new StartPace();
+    private final Map<VmId, Attempt> attempts = new TreeMap<>();
+    private List<Health> healthSeen = List.of();
+    private long requests;
+
+    Restarts(CellId cell, String process, boolean namesSiblings) {
+        this.cell = cell;
+        this.namesSiblings = namesSiblings;
+        prefix = RecoveryCalls.REQUEST_PREFIX + process + ":";
+        launches = new Launches(prefix);
+    }
+
+    void accepted(long permit, long nowNs) {
+        launches.accepted(permit, nowNs);
+    }
+
+    void step(Pass pass, Function<String, Optional<Verdict>> verdicts) {
+        attempts.values().forEach(attempt -> attempt.follow(verdicts, pass.nowNs));
+        List<Health> health =
+                pass.facts.hosts().values().stream().map(CellFacts.Host::health).toList();
+        if (!health.equals(healthSeen)) {
+            healthSeen = health;
+            attempts.values().forEach(Attempt::resetBackOff);
+        }
+        if (pace.observe(pass)) {
+            attempts.values().forEach(attempt -> attempt.cancel(pass));
+        }
+        launches.step(
+                pass,
+                openPermits(pass),
+                permit -> Optional.ofNullable(attempts.get(permit.vm()))
+                        .ifPresent(attempt -> attempt.refusedBy(permit.destination())));
+        List<VmEntry> due = new ArrayList<>(pass.inOrder(pass.facts::isDown));
+        due.addAll(pass.inOrder(entry ->
+                !pass.facts.isDown(entry) && pass.facts.host(entry.at().host()).health() == Health.SUSPECTED));
+        Map<VmId, Attempt> before = new TreeMap<>(attempts);
+        attempts.clear();
+        for (VmEntry entry : due) {
+            pass.exclusion(entry).ifPresentOrElse(pass::show, () -> {
+                Attempt known = before.get(entry.vm());
+                Attempt attempt = known != null && known.run == entry.run() ? known : new Attempt(entry.run());
+                before.remove(entry.vm(), attempt);
+                attempts.put(entry.vm(), attempt);
+                attempt.noteFailures(entry, pass.nowNs);
+                if (!pass.outlooks.containsKey(entry.vm())) {
+                    pass.show(place(pass, entry, attempt));
+                }
+            });
+        }
+        before.values().forEach(attempt -> attempt.cancel(pass));
+    }
+
+    private List<PermitView> openPermits(Pass pass) {
+        List<PermitView> permits = new ArrayList<>(pass.facts.permits());
+        for (Attempt attempt : attempts.values()) {
+            if (attempt.permit != null && attempt.permit.id() > pass.facts.newestPermit()) {
+                permits.add(attempt.permit);
+            } else {
+                attempt.permit = null;
+            }
+        }
+        permits.sort(Comparator.comparingLong(PermitView::id));
+        return permits;
+    }
+
+    private VmOutlook place(Pass pass, VmEntry entry, Attempt attempt) {
+        Optional<HostId> chosen = attempt.pendingDestination()
+                .filter(host ->
+                        pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty());
+        if (chosen.isEmpty()) {
+            attempt.cancel(pass);
+            chosen = pass.placer.choose(entry, VmFailure.Kind.START, attempt.refusals);
+        }
+        if (chosen.isEmpty()) {
+            return pass.unplaced(entry);
+        }
+        HostId destination = chosen.get();
+        pass.placer.reserve(entry, destination);
+        if (!attempt.isPending && attempt.permit == null && attempt.isDue(pass.nowNs)) {
+            // Requests that wait for a proof would all be granted at once.
+            boolean wouldPileUp = pace.isSlow(pass.nowNs) && !pass.facts.isDown(entry);
+            if (wouldPileUp || !pace.take(pass.nowNs)) {
+                return outlook(entry, Phase.WAITING, "storage-slow", "starts are spaced out while a storage is slow")
+                        .to(destination);
+            }
+            ask(pass, entry, attempt, destination);
+        }
+        return outlook(entry, Phase.WAITING, attempt.code, attempt.detail).to(destination);
+    }
+
+    private void ask(Pass pass, VmEntry entry, Attempt attempt, HostId destination) {
+        StartQuestion question = new StartQuestion(
+                entry.vm(),
+                entry.at().host(),
+                destination,
+                namesSiblings ? pass.facts.having(Health.FIT) : List.of(),
+                cell,
+                pass.catalog.policy(entry).priorityOrDefault());
+        if (attempt.request == null || !attempt.request.question().equals(question)) {
+            attempt.request = new RecoveryCommand.AskGate(prefix + ++requests, question);
+        }
+        attempt.isPending = true;
+        pass.commands.add(attempt.request);
+    }
+
+    /** Adds the latest failure to what the VM waits for. */
+    static VmOutlook outlook(VmEntry entry, Phase phase, String code, String detail) {
+        return entry.lastFailure()
+                .map(failure -> failure.kind() == VmFailure.Kind.IMAGE_LOCK
+                        ? VmOutlook.of(
+                                entry,
+                                phase,
+                                "image-locked",
+                                "a disk image is still locked. NFSv4 frees the lock of "
+                                        + entry.at().host()
+                                        + " when its lease ends, NFSv3 only when it boots. libvirt: "
+                                        + failure.reason())
+                        : VmOutlook.of(
+                                entry,
+                                phase,
+                                code,
+                                detail + "; last failure on " + failure.host() + ": " + failure.reason()))
+                .orElseGet(() -> VmOutlook.of(entry, phase, code, detail));
+    }
+}

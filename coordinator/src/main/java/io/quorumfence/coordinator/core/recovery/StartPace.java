@@ -1,0 +1,38 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import java.util.concurrent.TimeUnit;
+
+/** Spaces out start requests while a storage is slow: one request every two latencies. */
+final class StartPace {
+    private static final long GAP_MAX_NS = TimeUnit.SECONDS.toNanos(10);
+    /** One quick answer of a busy storage does not release all waiting VMs. */
+    private static final long HOLD_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private long slowUntilNs = Long.MIN_VALUE;
+    private long gapNs;
+    private long nextNs = Long.MIN_VALUE;
+
+    /** Returns whether the storage has just become slow. */
+    boolean observe(Pass pass) {
+        if (pass.facts.storageLatencyMs() < pass.settings.slowStorage().toMillis()) {
+            return false;
+        }
+        boolean wasSlow = isSlow(pass.nowNs);
+        slowUntilNs = pass.nowNs + HOLD_NS;
+        gapNs = Math.min(GAP_MAX_NS, 2 * TimeUnit.MILLISECONDS.toNanos(pass.facts.storageLatencyMs()));
+        return !wasSlow;
+    }
+
+    boolean isSlow(long nowNs) {
+        return nowNs < slowUntilNs;
+    }
+
+    /** Takes a turn if one is due. */
+    boolean take(long nowNs) {
+        if (isSlow(nowNs) && nowNs < nextNs) {
+            return false;
+        }
+        nextNs = nowNs + gapNs;
+        return true;
+    }
+}

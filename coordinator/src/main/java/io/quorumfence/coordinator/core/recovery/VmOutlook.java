@@ -1,0 +1,46 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What recovery does about one VM, for operators.
+ *
+ * @param code a stable name of the reason; empty if there is none
+ */
+public record VmOutlook(
+        VmId vm,
+        String name,
+        HostId host,
+        Phase phase,
+        @Nullable HostId destination,
+        String code,
+        String detail) {
+    /** Where the VM stands. */
+    public enum Phase {
+        RUNNING,
+        WAITING,
+        STARTING,
+        MIGRATING,
+        /** No host can take it now. */
+        BLOCKED,
+        /** It waits for an operator. */
+        HELD,
+        LEFT_ALONE;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    static VmOutlook of(VmEntry entry, Phase phase, String code, String detail) {
+        return new VmOutlook(entry.vm(), entry.profile().name(), entry.at().host(), phase, null, code, detail);
+    }
+
+    VmOutlook to(HostId target) {
+        return new VmOutlook(vm, name, host, phase, target, code, detail);
+    }
+}

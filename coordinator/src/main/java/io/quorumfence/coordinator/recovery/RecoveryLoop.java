@@ -1,0 +1,216 @@
+package io.quorumfence.coordinator.recovery;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorumfence.coordinator.agents.HttpAgentCalls;
+import io.quorumfence.coordinator.config.CoordinatorConfig;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.GateEvent;
+import io.quorumfence.coordinator.core.StartRequest;
+import io.quorumfence.coordinator.core.recovery.CellFacts;
+import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.shell.GateListener;
+import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
+import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.wire.api.Messages;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Feeds one cell's planner and carries out its commands. Belongs to the gate's event loop, and decides nothing. */
+public final class RecoveryLoop implements GateListener {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryLoop.class);
+    private static final long CALL_MS = 6_000;
+    private static final long TICK_MS = 500;
+    private static final long BATCH_MS = 25;
+    private static final long POLL_PAUSE_MS = 100;
+
+    private final Vertx vertx;
+    private final GateLoop gate;
+    private final HttpAgentCalls calls;
+    private final CellId cell;
+    private final Planner planner;
+    private Map<VmId, String> logged = Map.of();
+    private boolean isStepDue;
+
+    private RecoveryLoop(Vertx vertx, GateLoop gate, HttpAgentCalls calls, CellId cell, Planner planner) {
+        this.vertx = vertx;
+        this.gate = gate;
+        this.calls = calls;
+        this.cell = cell;
+        this.planner = planner;
+    }
+
+    /** Starts a loop for each cell that has recovery. The loops end with the gate. */
+    public static Map<CellId, RecoveryLoop> startAll(
+            Vertx vertx, GateLoop gate, CoordinatorConfig config, MeterRegistry meters) {
+        Map<CellId, RecoveryLoop> loops = new LinkedHashMap<>();
+        config.recovery().forEach((cell, settings) -> {
+            Planner planner = new Planner(
+                    cell,
+                    settings,
+                    Long.toHexString(UUID.randomUUID().getLeastSignificantBits()),
+                    config.siblingsRequired().contains(cell));
+            // Connections of its own: long polls must not take the gate's.
+            RecoveryLoop loop = new RecoveryLoop(
+                    vertx, gate, new HttpAgentCalls(vertx, config.tls(), config.limits(), gate::nowNs), cell, planner);
+            gate.listen(loop);
+            vertx.setPeriodic(TICK_MS, id -> loop.stepSoon());
+            vertx.runOnContext(later -> config.cells()
+                    .getOrDefault(cell, List.of())
+                    .forEach(agent -> loop.poll(agent.host(), Cursor.START)));
+            for (VmOutlook.Phase phase : VmOutlook.Phase.values()) {
+                Gauge.builder(
+                                "quorumfence_recovery_vms",
+                                () -> planner.outlooks().stream()
+                                        .filter(vm -> vm.phase() == phase)
+                                        .count())
+                        .description("VMs by their state in recovery")
+                        .tags("cell", cell.value(), "state", phase.word())
+                        .register(meters);
+            }
+            loops.put(cell, loop);
+        });
+        return loops;
+    }
+
+    public Planner planner() {
+        return planner;
+    }
+
+    /** Sends an operator's edit to all agents. Succeeds once one has it; the others get it from that one. */
+    public Future<?> edit(RecoveryCalls.Edit edit) {
+        List<Future<Receipt>> receipts = planner.reporting().stream()
+                .map(host -> call(host, RecoveryCalls.EDIT, edit, Receipt.class))
+                .toList();
+        if (receipts.isEmpty()) {
+            return Future.failedFuture("no agent answers");
+        }
+        return Future.any(receipts).andThen(done -> {
+            if (done.succeeded()) {
+                planner.catalog().merge(new Catalog.Changes(List.of(), edit.policies(), edit.drains()));
+                step();
+            }
+        });
+    }
+
+    @Override
+    public void decided(GateEvent event) {
+        if (cell.equals(event.request().cell())) {
+            stepSoon();
+        }
+    }
+
+    private void poll(HostId host, Cursor cursor) {
+        call(
+                        host,
+                        RecoveryCalls.POLL,
+                        new RecoveryCalls.Poll(cursor, planner.alertsFor(host)),
+                        RecoveryCalls.Report.class)
+                .onComplete(report -> {
+                    if (gate.isStopped()) {
+                        return;
+                    }
+                    if (report.failed()) {
+                        vertx.setTimer(TICK_MS, id -> poll(host, cursor));
+                        return;
+                    }
+                    long before = planner.catalog().sequence();
+                    planner.reported(host, report.result(), gate.nowNs());
+                    if (planner.catalog().sequence() != before) {
+                        stepSoon();
+                    }
+                    vertx.setTimer(
+                            POLL_PAUSE_MS,
+                            id -> poll(host, report.result().feed().next()));
+                });
+    }
+
+    private void stepSoon() {
+        if (!isStepDue && !gate.isStopped()) {
+            isStepDue = true;
+            vertx.setTimer(BATCH_MS, id -> {
+                isStepDue = false;
+                step();
+            });
+        }
+    }
+
+    private void step() {
+        Optional<CellFacts> facts = gate.state()
+                .cell(cell)
+                .flatMap(state -> CellFacts.of(CellView.of(state, gate.state().policy(), gate.nowNs())));
+        List<RecoveryCommand.AskGate> asks = new ArrayList<>();
+        for (RecoveryCommand command :
+                planner.step(facts, id -> gate.request(id).map(StartRequest::shown), gate.nowNs())) {
+            if (command instanceof RecoveryCommand.AskGate ask) {
+                asks.add(ask);
+            } else {
+                carryOut(command).onComplete(result -> LOG.debug("recovery: {}: {}", command, result));
+            }
+        }
+        if (!asks.isEmpty()) {
+            gate.askAll(
+                    asks.stream().map(RecoveryCommand.AskGate::id).toList(),
+                    asks.stream().map(RecoveryCommand.AskGate::question).toList(),
+                    0);
+        }
+        logChanges();
+    }
+
+    private Future<?> carryOut(RecoveryCommand command) {
+        if (command instanceof RecoveryCommand.StartVm start) {
+            return call(start.agent(), RecoveryCalls.START, start.order(), Receipt.class)
+                    .onSuccess(receipt -> {
+                        if (receipt.accepted()) {
+                            planner.accepted(start.order().permit(), gate.nowNs());
+                        }
+                    });
+        }
+        if (command instanceof RecoveryCommand.MigrateVm migrate) {
+            return call(migrate.agent(), RecoveryCalls.MIGRATE, migrate.order(), Receipt.class);
+        }
+        if (command instanceof RecoveryCommand.DropPermit drop) {
+            return gate.endPermit(cell, drop.agent(), drop.permit(), "recovery did not use it", false);
+        }
+        return gate.cancel(((RecoveryCommand.CancelRequest) command).id());
+    }
+
+    private <T extends Record> Future<T> call(HostId host, String path, Record body, Class<T> type) {
+        return gate.address(cell, host)
+                .map(agent -> calls.post(agent, path, body, CALL_MS))
+                .orElseGet(() -> Future.failedFuture("its agent is not configured here"))
+                .compose(answer ->
+                        vertx.executeBlocking(() -> Messages.readResponse(Messages.parse(answer), type), false))
+                .onFailure(cause -> LOG.debug("recovery: {} on {} failed: {}", path, host, cause.getMessage()));
+    }
+
+    private void logChanges() {
+        Map<VmId, String> now = new HashMap<>();
+        for (VmOutlook vm : planner.outlooks()) {
+            String state = vm.phase().word() + " host=" + vm.host()
+                    + (vm.destination() == null ? "" : " to=" + vm.destination());
+            now.put(vm.vm(), state);
+            if (!state.equals(logged.get(vm.vm()))) {
+                LOG.info("recovery vm={} name={} state={} {} {}", vm.vm(), vm.name(), state, vm.code(), vm.detail());
+            }
+        }
+        logged = now;
+    }
+}

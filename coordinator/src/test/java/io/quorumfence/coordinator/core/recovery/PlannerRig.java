@@ -1,0 +1,130 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.Awaited;
+import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.coordinator.core.Verdict;
+import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** A planner before three hosts with 4 GiB for VMs each. Its requests stay pending unless a test answers them. */
+final class PlannerRig {
+    static final HostId H1 = new HostId("h1");
+    static final HostId H2 = new HostId("h2");
+    static final HostId H3 = new HostId("h3");
+    static final UUID BOOT = new UUID(0, 1);
+
+    final Planner planner;
+    final Catalog catalog = new Catalog();
+    final Map<HostId, CellFacts.Host> hosts = new TreeMap<>();
+    final Map<HostId, Capacity> capacities = new TreeMap<>();
+    final List<PermitView> permits = new ArrayList<>();
+    final Set<VmId> ignored = new HashSet<>();
+    Verdict verdict = new Verdict.Pending(Awaited.PROOF, "", 0, List.of());
+    long latencyMs;
+    private long nowNs;
+
+    PlannerRig(RecoverySettings.Mode mode) {
+        planner = new Planner(new CellId("c"), RecoverySettings.standard(mode), "p", false);
+        for (HostId host : List.of(H1, H2, H3)) {
+            set(host, Health.FIT);
+            capacities.put(host, new Capacity("", 4_608, 4_608, List.of(), List.of()));
+        }
+    }
+
+    void set(HostId host, Health health) {
+        hosts.put(host, new CellFacts.Host(health, BOOT, health == Health.FIT, Set.of()));
+    }
+
+    VmEntry vm(HostId host, VmProfile profile) {
+        VmEntry entry =
+                VmEntry.first(new VmId(new UUID(0, catalog.sequence())), new VmEntry.Location(host, BOOT, 1), profile);
+        catalog.merge(entry);
+        return entry;
+    }
+
+    VmEntry vm(HostId host, long memoryMiB, VmPolicy policy) {
+        return vm(host, new VmProfile("vm", memoryMiB, List.of(), policy, false, "", List.of()));
+    }
+
+    VmEntry vm(HostId host) {
+        return vm(host, 128, VmPolicy.UNSET);
+    }
+
+    void fail(VmEntry vm, HostId host, VmFailure.Kind kind, int times) {
+        for (int i = 0; i < times; i++) {
+            catalog.merge(catalog.vm(vm.vm()).orElseThrow().failed(host, kind, "libvirt's reason"));
+        }
+    }
+
+    /** As if another coordinator had asked for it. */
+    void grant(VmEntry vm, HostId destination) {
+        permits.add(new PermitView(
+                permits.size() + 1,
+                RecoveryCalls.REQUEST_PREFIX + "other:1",
+                vm.vm(),
+                vm.at().host(),
+                destination,
+                1,
+                PermitStage.GRANTED,
+                "time"));
+    }
+
+    CellFacts facts() {
+        return new CellFacts(hosts, permits, permits.size(), ignored, latencyMs);
+    }
+
+    /** The commands of so many seconds, at one step a second. */
+    List<RecoveryCommand> run(int seconds) {
+        List<RecoveryCommand> commands = new ArrayList<>();
+        for (int i = 0; i < seconds; i++) {
+            nowNs += 1_000_000_000L;
+            RecoveryCalls.Feed feed = new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, catalog.since(0));
+            capacities.forEach(
+                    (host, capacity) -> planner.reported(host, new RecoveryCalls.Report(feed, capacity), nowNs));
+            commands.addAll(planner.step(Optional.of(facts()), id -> Optional.of(verdict), nowNs));
+        }
+        return commands;
+    }
+
+    List<StartQuestion> asks(int seconds) {
+        return run(seconds).stream()
+                .flatMap(command ->
+                        command instanceof RecoveryCommand.AskGate ask ? Stream.of(ask.question()) : Stream.empty())
+                .toList();
+    }
+
+    List<HostId> destinations(int seconds) {
+        return asks(seconds).stream().map(StartQuestion::destination).toList();
+    }
+
+    VmOutlook outlook(VmEntry entry) {
+        return planner.outlooks().stream()
+                .filter(vm -> vm.vm().equals(entry.vm()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    List<String> alerts() {
+        return planner.alertsFor(H1).stream().map(RecoveryCalls.Notice::code).toList();
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorumfence.agent.api;
+
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.Json;
+import io.vertx.ext.web.RoutingContext;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * A POST route that is answered outside the decision core.
+ *
+ * @param membersOnly whether coordinators are refused
+ * @param executor reads the request, runs the handler and writes the answer, off the event loop
+ */
+public record ApiCall<T extends Record>(
+        String path,
+        boolean membersOnly,
+        Class<T> type,
+        Executor executor,
+        Function<T, CompletableFuture<Record>> handler) {
+    Caller.Right right() {
+        return membersOnly ? Caller.Right.PEER : Caller.Right.GATE;
+    }
+
+    void serve(RoutingContext request) {
+        CompletableFuture<Buffer> answer = CompletableFuture.completedFuture(
+                        request.body().buffer().getBytes())
+                .thenComposeAsync(this::answer, executor)
+                .thenApplyAsync(message -> Json.encodeToBuffer(Messages.toMap(message)), executor);
+        Future.fromCompletionStage(answer, request.vertx().getOrCreateContext())
+                .onSuccess(body -> request.response()
+                        .putHeader("Content-Type", Answer.JSON)
+                        .end(body))
+                .onFailure(failure -> {
+                    if (failure.getCause() instanceof InvalidMessage invalid) {
+                        Replies.send(
+                                request,
+                                Problem.badRequest(String.valueOf(invalid.getMessage()))
+                                        .answer());
+                    } else {
+                        request.fail(failure);
+                    }
+                });
+    }
+
+    private CompletableFuture<Record> answer(byte[] body) {
+        try {
+            return handler.apply(Messages.readRequest(Messages.parse(body), type));
+        } catch (InvalidMessage e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorumfence.agent.probe.libvirt;
+
+import com.sun.jna.Native;
+import com.sun.jna.Pointer;
+import com.sun.jna.ptr.IntByReference;
+import com.sun.jna.ptr.PointerByReference;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.libvirt.Connect;
+import org.libvirt.LibvirtException;
+
+/** A libvirt connection that also shows the reason of each domain's state, which libvirt-java does not. Calls block. */
+public final class LibvirtConnection extends Connect {
+    /**
+     * One domain, with libvirt's numbers for state and reason.
+     *
+     * @param id -1 if it is not active
+     */
+    public record DomainState(VmId vm, int id, int state, int reason) {
+        /** Whether it is starting, or is in the middle of a migration. */
+        public boolean isInFlight() {
+            return DomainStates.isInFlight(state, reason);
+        }
+    }
+
+    private LibvirtConnection(String uri) throws LibvirtException {
+        super(uri);
+    }
+
+    public static LibvirtConnection open(String uri) throws LibvirtException {
+        LibvirtRuntime.get();
+        return new LibvirtConnection(uri);
+    }
+
+    /** All domains, active or not. One whose state cannot be read has state 0. */
+    public List<DomainState> states() throws LibvirtException, IOException {
+        DomainCalls calls = LibvirtRuntime.get().calls();
+        PointerByReference array = new PointerByReference();
+        int count = calls.virConnectListAllDomains(vcp, array, 0);
+        if (count < 0) {
+            throw new IOException("libvirt did not list its domains");
+        }
+        List<DomainState> states = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Pointer domain = array.getValue().getPointer((long) i * Native.POINTER_SIZE);
+            byte[] uuid = new byte[DomainCalls.UUID_TEXT_ROOM];
+            IntByReference state = new IntByReference(0);
+            IntByReference reason = new IntByReference(0);
+            calls.virDomainGetUUIDString(domain, uuid);
+            calls.virDomainGetState(domain, state, reason, 0);
+            states.add(new DomainState(
+                    VmId.of(Native.toString(uuid)), calls.virDomainGetID(domain), state.getValue(), reason.getValue()));
+            calls.virDomainFree(domain);
+        }
+        Native.free(Pointer.nativeValue(array.getValue()));
+        return states;
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorumfence.agent.process;
+
+import io.quorumfence.agent.api.TlsFiles;
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.recovery.CorePermits;
+import io.quorumfence.agent.recovery.RecoveryAgent;
+import io.quorumfence.agent.recovery.host.LibvirtHypervisor;
+import io.quorumfence.agent.recovery.host.ProcessHypervisor;
+import io.quorumfence.agent.shell.AgentLoop;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.HookMode;
+import io.quorumfence.model.observation.Observation;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Builds the agent's part of automatic recovery from its configuration. */
+final class RecoveryWiring {
+    private RecoveryWiring() {}
+
+    static RecoveryAgent of(
+            AgentConfig config,
+            UUID bootId,
+            TlsFiles tls,
+            Consumer<Observation> inbox,
+            Supplier<AgentLoop> loop,
+            LocalEffects local) {
+        CellConfig cell = config.cell();
+        AgentConfig.Vms vms = config.vms();
+        // Beside the journal and not in it: journals are passed around, and definitions may hold secrets.
+        Path catalog = config.journal()
+                .resolveSibling("vm-catalog")
+                .resolve(cell.cell().value());
+        return new RecoveryAgent(
+                new RecoveryAgent.Spec(
+                        cell.host(),
+                        bootId,
+                        config.run(),
+                        catalog,
+                        PeerSettings.of(cell, config.ports().http(), tls),
+                        changed -> vms.driver() == AgentConfig.Driver.PROCESS
+                                ? new ProcessHypervisor(vms.program())
+                                : new LibvirtHypervisor(vms.uri(), cell.hook().mode() == HookMode.ENFORCE, changed)),
+                new CorePermits(
+                        cell.host(), inbox, () -> AgentFacts.known(loop.get().state())),
+                local::execute);
+    }
+}

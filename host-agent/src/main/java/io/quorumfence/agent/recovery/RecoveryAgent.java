@@ -1,0 +1,192 @@
+package io.quorumfence.agent.recovery;
+
+import io.quorumfence.agent.api.ApiCall;
+import io.quorumfence.agent.api.ApiSources;
+import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.recovery.host.ForcedEnds;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
+import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.model.recovery.VmEntry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Assembles recovery on one host and serves its calls. It does nothing until a coordinator has polled it. From then on
+ * the catalog's directory exists, and the agent keeps the catalog current with or without a coordinator.
+ */
+public final class RecoveryAgent {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryAgent.class);
+    private static final long POLL_WAIT_MS = 1_000;
+    private static final long LOAD_WAIT_MS = 3_000;
+    private static final long SAVE_RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Spec spec;
+    private final CorePermits permits;
+    private final Replica replica = new Replica();
+    private final Executor threads = Executors.newCachedThreadPool(RecoveryAgent::daemon);
+    private final Executor calls = Executors.newSingleThreadExecutor(RecoveryAgent::daemon);
+    private final AtomicBoolean isEnabled = new AtomicBoolean();
+    private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+    private final RelayedAlerts alerts;
+    private final ForcedEnds forced;
+    private final VmStarter starter;
+    private final VmMigrator migrator;
+    private final HostWatch watch;
+
+    /**
+     * The host as recovery needs it.
+     *
+     * @param catalog directory on the local disk
+     * @param hypervisor makes it, given what to call after each of its events
+     */
+    public record Spec(
+            HostId self,
+            UUID bootId,
+            Path run,
+            Path catalog,
+            PeerSettings peers,
+            Function<Runnable, Hypervisor> hypervisor) {}
+
+    public RecoveryAgent(Spec spec, CorePermits permits, Consumer<LocalCommand> deliverAlert) {
+        this.spec = spec;
+        this.permits = permits;
+        Semaphore events = new Semaphore(0);
+        Hypervisor hypervisor = spec.hypervisor().apply(events::release);
+        alerts = new RelayedAlerts(deliverAlert);
+        forced = new ForcedEnds(spec.run(), List.of("timeout", "2", "systemctl", "is-system-running"));
+        VmTracker tracker = new VmTracker(spec.self(), spec.bootId(), hypervisor, forced, replica);
+        starter = new VmStarter(spec.self(), replica, hypervisor, tracker, permits, threads);
+        migrator = new VmMigrator(spec.self(), spec.peers().doors(), replica, hypervisor, threads);
+        watch = new HostWatch(hypervisor, replica, tracker, starter, new HostResources(threads), events);
+    }
+
+    /** Returns at once. */
+    public void start() {
+        threads.execute(() -> {
+            if (Files.isDirectory(spec.catalog())) {
+                enable();
+            }
+        });
+    }
+
+    /** Takes the core's replies to recovery and passes the others on. */
+    public Consumer<ReplyCommand> before(Consumer<ReplyCommand> others) {
+        return permits.before(others);
+    }
+
+    /** Adds recovery's routes to the agent's API, and its alerts to the status. */
+    public ApiSources extend(ApiSources api) {
+        return new ApiSources(
+                api.health(),
+                () -> alerts.addTo(api.status().get(), System.nanoTime()),
+                api.scrape(),
+                api.pages(),
+                calls());
+    }
+
+    /** Only members get definitions, and no call accepts one: agents fetch them from each other. */
+    private List<ApiCall<?>> calls() {
+        return List.of(
+                new ApiCall<>(RecoveryCalls.POLL, false, RecoveryCalls.Poll.class, calls, this::poll),
+                immediate(RecoveryCalls.START, false, RecoveryCalls.Start.class, starter::start),
+                immediate(RecoveryCalls.MIGRATE, false, RecoveryCalls.Migrate.class, migrator::migrate),
+                immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
+                new ApiCall<>(
+                        PeerFeed.CHANGES,
+                        true,
+                        Cursor.class,
+                        calls,
+                        cursor -> replica.changed(cursor, PeerFeed.WAIT_MS)
+                                .thenApplyAsync(news -> replica.since(cursor), calls)),
+                immediate(
+                        PeerFeed.DEFINITIONS,
+                        true,
+                        Bundle.Request.class,
+                        request -> Bundle.of(request.vms().stream()
+                                .flatMap(vm -> replica.find(vm).stream())
+                                .toList())));
+    }
+
+    private <T extends Record> ApiCall<T> immediate(
+            String path, boolean membersOnly, Class<T> type, Function<T, Record> answer) {
+        return new ApiCall<>(
+                path, membersOnly, type, calls, request -> CompletableFuture.completedFuture(answer.apply(request)));
+    }
+
+    private CompletableFuture<Record> poll(RecoveryCalls.Poll poll) {
+        enable();
+        alerts.polled(poll.alerts(), System.nanoTime());
+        return loaded.thenCompose(done -> replica.changed(poll.cursor(), POLL_WAIT_MS))
+                .thenApplyAsync(
+                        news -> new RecoveryCalls.Report(
+                                replica.since(poll.cursor()),
+                                watch.capacity(forced.isShuttingDown(), migrator.underWay())),
+                        calls);
+    }
+
+    private Receipt edit(RecoveryCalls.Edit edit) {
+        edit.retries()
+                .forEach(vm -> replica.find(vm).ifPresent(known -> replica.edit(known.entry(), VmEntry::cleared)));
+        replica.merge(new Bundle(List.of(), edit.policies(), edit.drains()));
+        return Receipt.ACCEPTED;
+    }
+
+    private void enable() {
+        if (isEnabled.getAndSet(true)) {
+            return;
+        }
+        LOG.info("recovery keeps the cell's VM definitions in {}", spec.catalog());
+        threads.execute(this::keepOnDisk);
+        threads.execute(() -> {
+            loaded.completeOnTimeout(false, LOAD_WAIT_MS, TimeUnit.MILLISECONDS).join();
+            PeerFeed.followAll(spec.peers(), replica);
+            watch.run();
+        });
+    }
+
+    private void keepOnDisk() {
+        ReplicaFiles files = new ReplicaFiles(spec.catalog(), replica);
+        while (true) {
+            try {
+                files.load();
+                loaded.complete(true);
+                while (true) {
+                    files.save(TimeUnit.HOURS.toMillis(1));
+                }
+            } catch (IOException | UncheckedIOException e) {
+                LOG.warn(
+                        "recovery cannot keep its catalog in {}: {}; next attempt in 10 s",
+                        spec.catalog(),
+                        e.toString());
+                LockSupport.parkNanos(SAVE_RETRY_NS);
+            }
+        }
+    }
+
+    private static Thread daemon(Runnable work) {
+        Thread thread = new Thread(work, "recovery");
+        thread.setDaemon(true);
+        return thread;
+    }
+}

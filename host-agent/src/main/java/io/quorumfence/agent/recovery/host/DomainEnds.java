@@ -1,0 +1,56 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.agent.recovery.host.Hypervisor.End;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.libvirt.event.StoppedDetail;
+
+/** The three places where libvirt says why a domain ended: its event, its state and its log. */
+final class DomainEnds {
+    private static final int LOG_TAIL = 16 * 1024;
+    private static final Pattern LOG_LINE =
+            Pattern.compile("(?m)^[-0-9]+ [0-9:.+]+: (?:starting up|shutting down, reason=(\\w+))");
+    /** In the order of virDomainShutoffReason. */
+    private static final List<String> SHUTOFF_REASONS = List.of(
+            "unknown", "shutdown", "destroyed", "crashed", "migrated", "saved", "failed", "from_snapshot", "daemon");
+
+    private DomainEnds() {}
+
+    static Optional<End> ofEvent(StoppedDetail detail) {
+        return ofWord(detail.name().toLowerCase(Locale.ROOT));
+    }
+
+    static Optional<End> ofShutoffReason(int reason) {
+        return reason < SHUTOFF_REASONS.size() ? ofWord(SHUTOFF_REASONS.get(reason)) : Optional.empty();
+    }
+
+    /** For a transient domain that ended while nobody listened, only the log is left. */
+    static Optional<End> ofLog(Path log) {
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(Math.max(0, Files.size(log) - LOG_TAIL));
+            return LOG_LINE.matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1))
+                    .results()
+                    .reduce((earlier, later) -> later)
+                    .map(line -> line.group(1))
+                    .flatMap(DomainEnds::ofWord);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<End> ofWord(String reason) {
+        return switch (reason) {
+            case "shutdown", "destroyed", "from_snapshot" -> Optional.of(End.STOPPED);
+            case "migrated", "saved" -> Optional.of(End.MOVED);
+            case "crashed", "failed", "daemon" -> Optional.of(End.CRASHED);
+            default -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells an owner's stop from one that the host forced. libvirt reports both alike: fencing uses {@code virsh destroy},
+ * and a host that shuts down has its guests shut down.
+ */
+public final class ForcedEnds {
+    private static final Logger LOG = LoggerFactory.getLogger(ForcedEnds.class);
+
+    private final Path marks;
+    private final List<String> systemState;
+    private volatile boolean isShuttingDown;
+
+    /** @param systemState a command that prints {@code stopping} while the host shuts down */
+    public ForcedEnds(Path run, List<String> systemState) {
+        marks = run.resolve("fenced");
+        this.systemState = systemState;
+    }
+
+    /** The fence helper leaves a mark with the process id before it ends a VM. */
+    public boolean isFenced(VmId vm) {
+        return Files.exists(marks.resolve(vm.toString()));
+    }
+
+    /** Removes the mark of an earlier run. A mark whose process still exists is about the present run. */
+    public void forget(VmId vm) throws IOException {
+        Path mark = marks.resolve(vm.toString());
+        try {
+            String pid = Files.readString(mark, StandardCharsets.ISO_8859_1).strip();
+            if (!Files.exists(Path.of("/proc", pid))) {
+                Files.deleteIfExists(mark);
+            }
+        } catch (NoSuchFileException e) {
+            LOG.trace("VM {} was not fenced in this boot", vm);
+        }
+    }
+
+    /** The latest answer of {@link #checkShutdown}. Does not block. */
+    public boolean isShuttingDown() {
+        return isShuttingDown;
+    }
+
+    public boolean checkShutdown() {
+        try (InputStream out = new ProcessBuilder(systemState)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .getInputStream()) {
+            isShuttingDown = new String(out.readAllBytes(), StandardCharsets.UTF_8)
+                    .strip()
+                    .equals("stopping");
+        } catch (IOException e) {
+            LOG.debug("cannot tell whether the host shuts down: {}", e.getMessage());
+        }
+        return isShuttingDown;
+    }
+}

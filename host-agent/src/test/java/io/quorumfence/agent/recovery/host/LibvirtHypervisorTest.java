@@ -1,0 +1,95 @@
+package io.quorumfence.agent.recovery.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.model.recovery.VmProfile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.libvirt.Connect;
+
+/** Against libvirt's own parser and formatter, through its test driver. */
+class LibvirtHypervisorTest {
+    private static final VmId VM = VmId.of("5f000000-0000-4000-8000-0000000000aa");
+    private static final String XML = """
+            <domain type='test'><name>recovered</name><uuid>5f000000-0000-4000-8000-0000000000aa</uuid>
+              <metadata><qf:arrival xmlns:qf="urn:quorumfence:hook:1" reservation="17"/>
+                <r:policy xmlns:r="urn:quorumfence:recovery:1" restart="No" hosts="h1, h2" priority="high"/></metadata>
+              <memory>2097152</memory><os><type>hvm</type></os>
+              <devices>
+                <disk type='file'><source file='/pool/a b.qcow2'/><target dev='vda'/>
+                  <backingStore type='block'><format type='raw'/><source dev='/dev/base'/></backingStore></disk>
+                <interface type='network'><source network='default'/></interface>
+                <interface type='bridge'><source bridge='br7'/></interface>
+                <graphics type='vnc' passwd='planted'/>
+              </devices>
+            </domain>""";
+
+    @Test
+    void startsAndDescribesADomainAndPinsItOnceItHasAutostart() throws Exception {
+        Hypervisor hypervisor = new LibvirtHypervisor("test:///default", false, () -> {});
+        Connect owner = LibvirtConnection.open("test:///default");
+        String xml = XML.replace("/pool/", "/proc/");
+        try (Hypervisor.Session session = hypervisor.connect()) {
+            long id = session.start(new Definition(xml, xml, false));
+            assertThat(hypervisor.list()).containsEntry(VM, new Hypervisor.Active(id, true));
+            Hypervisor.Description found = hypervisor.describe(VM).orElseThrow();
+            assertThat(List.of(found.definition().live(), found.definition().persistent()))
+                    .allSatisfy(text -> assertThat(text).contains("planted").doesNotContain("arrival"));
+            assertThat(found.profile())
+                    .isEqualTo(new VmProfile(
+                            "recovered",
+                            2_048,
+                            List.of("interface br7", "network default", "path /dev/base", "path /proc/a b.qcow2"),
+                            new VmPolicy(false, null, List.of(new HostId("h1"), new HostId("h2")), null, null),
+                            false,
+                            "",
+                            List.of("metadata attribute priority is ignored: it must be a whole number")));
+            assertThat(hypervisor.resources()).contains("network default");
+            owner.domainLookupByName("recovered").setAutostart(true);
+            assertThat(hypervisor.describe(VM).orElseThrow().profile().pinned()).contains("autostart");
+        } finally {
+            owner.domainLookupByName("recovered").undefine();
+            owner.domainLookupByName("recovered").destroy();
+            owner.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nfs4 rw, false, false", "nfs rw, false, true", "nfs nolock, false, false", "xfs rw, true, false"})
+    void judgesTheFileSystemOfADisk(String mount, boolean pinned, boolean warned) throws IOException {
+        VmProfile profile = DomainXml.profile(
+                new Definition(XML, "", false), Mounts.parse("a / ext4 rw 0 0\nb /pool " + mount + " 0 0\n"), "");
+        assertThat(profile.pinned().contains("local file system")).isEqualTo(pinned);
+        assertThat(profile.warnings().toString().contains("NFSv3")).isEqualTo(warned);
+    }
+
+    @Test
+    void followsALinkToASharedMount(@TempDir Path directory) throws IOException {
+        Path link = Files.createSymbolicLink(directory.resolve("images"), Path.of("/pool/images"));
+        assertThat(Mounts.parse("a / ext4 rw 0 0\nb /pool nfs4 rw 0 0\n")
+                        .of(link + "/a.raw")
+                        .type())
+                .isEqualTo("nfs4");
+    }
+
+    @Test
+    void readsOnlyTheLatestRunsEndFromTheLog(@TempDir Path directory) throws IOException {
+        Path log = Files.writeString(
+                directory.resolve("v.log"), "2026-01-01 10:00:00.000+0000: shutting down, reason=crashed\n");
+        assertThat(DomainEnds.ofLog(log)).contains(Hypervisor.End.CRASHED);
+        Files.writeString(
+                log, "2026-01-01 10:00:01.000+0000: starting up libvirt version: 9.0.0\n", StandardOpenOption.APPEND);
+        assertThat(DomainEnds.ofLog(log)).isEmpty();
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorumfence.model.recovery;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import java.util.List;
+
+/** What a coordinator posts to an agent for recovery. None of these messages carries a VM's definition. */
+public final class RecoveryCalls {
+    public static final String POLL = "/v1/recovery/poll";
+    public static final String START = "/v1/recovery/start";
+    public static final String MIGRATE = "/v1/recovery/migrate";
+    public static final String EDIT = "/v1/recovery/edit";
+
+    /** Begins the request id of a permit that its destination's agent redeems, uses and ends by itself. */
+    public static final String REQUEST_PREFIX = "qf-recovery:";
+
+    private RecoveryCalls() {}
+
+    /** How far a reader has followed the catalog of one agent process. */
+    public record Cursor(String process, long sequence) {
+        public static final Cursor START = new Cursor("", 0);
+    }
+
+    /** The changes after a cursor, and the cursor for the next call. */
+    public record Feed(Cursor next, Catalog.Changes changes) {}
+
+    /** Asks for a report, and names the alerts that this agent shall raise for the cell. */
+    public record Poll(Cursor cursor, List<Notice> alerts) {}
+
+    /** One alert. */
+    public record Notice(String code, String text) {}
+
+    /** The answer to a poll. */
+    public record Report(Feed feed, Capacity capacity) {}
+
+    /**
+     * What a host can take.
+     *
+     * @param trouble why it takes no VM now; empty if it does
+     * @param missing needs of the cell's VMs that it does not meet
+     * @param migrations its outgoing migrations
+     */
+    public record Capacity(
+            String trouble, long totalMiB, long availableMiB, List<String> missing, List<Migrate> migrations) {}
+
+    /** Redeem the permit and start the VM, if its latest run is still this one. May be repeated. */
+    public record Start(VmId vm, long run, long permit) {}
+
+    /**
+     * Live-migrate the VM to another member. May be repeated.
+     *
+     * @param plane the network to use; empty for the first one
+     */
+    public record Migrate(VmId vm, HostId destination, Transport transport, String plane) {}
+
+    /** How one libvirt daemon reaches another. */
+    public enum Transport {
+        SSH,
+        TLS,
+        TCP
+    }
+
+    /**
+     * An operator's changes.
+     *
+     * @param retries VMs whose crashes and failures are forgotten
+     */
+    public record Edit(List<Catalog.Policy> policies, List<Catalog.Drain> drains, List<VmId> retries) {}
+
+    /** Whether the agent took an order. The result appears in the catalog. */
+    public record Receipt(boolean accepted, String detail) {
+        public static final Receipt ACCEPTED = new Receipt(true, "");
+    }
+}
