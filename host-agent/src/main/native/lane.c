@@ -21,10 +21,13 @@
 #include "lane_lock.h"
 #include "lane_look.h"
 #include "lane_probe.h"
+#include "lane_rados.h"
 #include "words.h"
 
 static const char usage[] =
-    "usage: qf-lane --storage ID --path FILE_OR_DEVICE [--mount DIR] [--keep-open MS] --lock FILE | --probe | --look";
+    "usage: qf-lane --storage ID --path FILE_OR_DEVICE [--mount DIR] [--keep-open MS] --lock FILE | --probe | --look"
+    "; for Ceph, instead of --path: --ceph-conf FILE --user NAME [--keyring FILE] --pool NAME --object NAME"
+    " --timeout SECONDS [--writer NAME]...";
 
 struct lane_options {
     const char *storage;
@@ -32,6 +35,7 @@ struct lane_options {
     bool probe;
     bool look;
     struct lane_target target;
+    struct lane_rados rados;
 };
 
 static bool parse_keep_open(const char *millis, struct lane_target *target) {
@@ -49,6 +53,13 @@ static bool parse(int argc, char **argv, struct lane_options *options) {
         {"mount", required_argument, NULL, 'm'},   {"lock", required_argument, NULL, 'l'},
         {"probe", no_argument, NULL, 'r'},         {"look", no_argument, NULL, 'k'},
         {"keep-open", required_argument, NULL, 'o'},
+        {"ceph-conf", required_argument, NULL, 'C'},
+        {"user", required_argument, NULL, 'U'},
+        {"keyring", required_argument, NULL, 'K'},
+        {"pool", required_argument, NULL, 'P'},
+        {"object", required_argument, NULL, 'O'},
+        {"timeout", required_argument, NULL, 'T'},
+        {"writer", required_argument, NULL, 'W'},
         {NULL, 0, NULL, 0},
     };
     int option;
@@ -61,6 +72,17 @@ static bool parse(int argc, char **argv, struct lane_options *options) {
         case 'l': options->lock = optarg; break;
         case 'r': options->probe = true; break;
         case 'k': options->look = true; break;
+        case 'C': options->rados.conf = optarg; break;
+        case 'U': options->rados.user = optarg; break;
+        case 'K': options->rados.keyring = optarg; break;
+        case 'P': options->rados.pool = optarg; break;
+        case 'O': options->rados.object = optarg; break;
+        case 'T': options->rados.timeout = optarg; break;
+        case 'W':
+            if (options->rados.writer_count == LANE_MAX_WRITERS)
+                return false;
+            options->rados.writers[options->rados.writer_count++] = optarg;
+            break;
         case 'o':
             if (!parse_keep_open(optarg, &options->target))
                 return false;
@@ -75,7 +97,11 @@ static bool parse(int argc, char **argv, struct lane_options *options) {
 static const char *judge(const struct lane_options *options) {
     if (options->storage == NULL || !word_is_id(options->storage))
         return "--storage wants an id of letters, digits, '.', '_' and '-'";
-    if (options->target.path == NULL || !word_is_absolute_path(options->target.path))
+    const struct lane_rados *rados = &options->rados;
+    if (rados->pool != NULL && (rados->conf == NULL || rados->user == NULL || rados->object == NULL ||
+                                rados->timeout == NULL || options->probe || options->look))
+        return "--pool wants --ceph-conf, --user, --object, --timeout and --lock";
+    if (rados->pool == NULL && (options->target.path == NULL || !word_is_absolute_path(options->target.path)))
         return "--path wants an absolute path";
     if (options->target.mount != NULL && !word_is_absolute_path(options->target.mount))
         return "--mount wants an absolute path";
@@ -100,7 +126,10 @@ static int serve(const char *lane, const struct lane_options *options) {
             say(lane, "bad request: %s", why);
             return EXIT_BAD_INPUT;
         }
-        lane_file_run(&options->target, &request, STDOUT_FILENO, &outcome);
+        if (options->rados.pool != NULL)
+            lane_rados_run(&options->rados, &request, STDOUT_FILENO, &outcome);
+        else
+            lane_file_run(&options->target, &request, STDOUT_FILENO, &outcome);
         if (!lane_write_response(STDOUT_FILENO, &request, &outcome))
             return EXIT_OK;
     }
@@ -111,7 +140,7 @@ static int take_lock_and_serve(const struct lane_options *options) {
     long owner = 0;
     strncat(lane, options->storage, sizeof lane - sizeof "lane ");
     switch (lane_lock_take(options->lock, &owner)) {
-    case LANE_LOCK_TAKEN: return serve(lane, options);
+    case LANE_LOCK_TAKEN: _exit(serve(lane, options)); /* no exit handlers: threads of librados still run */
     case LANE_LOCK_HELD:
         if (owner > 0)
             say(lane, "the predecessor (pid %ld) still holds the lane", owner);

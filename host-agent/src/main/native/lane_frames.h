@@ -29,6 +29,9 @@
 #define LANE_CANNOT_OPEN 1003
 #define LANE_DIFFERS 1004
 
+/* As the failed step: any of the writes may have landed, or may land. */
+#define LANE_STEP_UNKNOWN UINT32_MAX
+
 struct lane_step {
     uint8_t kind;
     uint64_t offset;

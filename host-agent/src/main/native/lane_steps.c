@@ -33,7 +33,7 @@ bool lane_steps_fit(const struct lane_request *request, uint64_t size, struct la
 /* The reader of our answers is gone: the agent died or closed the lane. A write whose answer nobody can receive can
  * only do harm (a late landing), so it is not begun. A write that is already in the kernel cannot be called back;
  * that is what the lane's lock is for. */
-static bool abandoned(int answers) {
+bool lane_abandoned(int answers) {
     struct pollfd p = {.fd = answers, .events = 0};
     return poll(&p, 1, 0) > 0 && (p.revents & (POLLERR | POLLHUP | POLLNVAL)) != 0;
 }
@@ -140,7 +140,7 @@ void lane_steps_run(const struct lane_request *request, struct lane_open *open, 
     if (!lane_steps_fit(request, open->size, outcome))
         return;
     for (uint32_t i = 0; i < request->count && outcome->error == 0; i += group_at(request, i)) {
-        if (abandoned(answers))
+        if (lane_abandoned(answers))
             lane_fail(outcome, EPIPE, i, "nobody reads the answer");
         else if (request->steps[i].kind == LANE_STEP_EXPECT)
             expect_head(open, &request->steps[i], i, outcome);

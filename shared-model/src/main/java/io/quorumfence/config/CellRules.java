@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -174,8 +175,13 @@ public final class CellRules {
         for (int i = 0; i < storages.size(); i++) {
             String key = "storages[" + i + "]";
             unique(ids, storages.get(i).id().value(), key + ".id");
-            unique(paths, storages.get(i).path(), key + ".path");
-            path(storages.get(i), key, loopback);
+            Optional<RemoteStorage> remote = storages.get(i).remote();
+            if (remote.isPresent()) {
+                unique(paths, remote.get().place() + " of " + remote.get().cluster(), key);
+            } else {
+                unique(paths, storages.get(i).path(), key + ".path");
+                path(storages.get(i), key, loopback);
+            }
             spans(storages.get(i).care(), key);
             for (int other = 0; other < i && config.endsVmsOfLostStorages(); other++) {
                 apart(storages.get(i), key, storages.get(other));

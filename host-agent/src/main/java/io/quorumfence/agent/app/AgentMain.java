@@ -5,12 +5,14 @@ import io.quorumfence.agent.cli.KeysCommand;
 import io.quorumfence.agent.cli.PowerCommand;
 import io.quorumfence.agent.cli.Rehearsal;
 import io.quorumfence.agent.cli.ReplayCommand;
+import io.quorumfence.agent.cli.StorageCheck;
 import io.quorumfence.agent.cli.StorageInit;
 import io.quorumfence.agent.cli.record.RecordCommand;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.effect.local.StartMark;
+import io.quorumfence.agent.effect.storage.UnfitDevices;
 import io.quorumfence.agent.process.AgentProcess;
 import io.quorumfence.agent.process.LastLines;
 import io.quorumfence.agent.process.PtraceScope;
@@ -40,6 +42,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         subcommands = {
             StorageInit.class,
+            StorageCheck.Group.class,
             RecordCommand.class,
             ReplayCommand.class,
             ConfigCommand.class,
@@ -104,6 +107,11 @@ public final class AgentMain implements Callable<Integer> {
             AgentConfig read = explained.config();
             List<String> warnings = new ArrayList<>(start.warnings());
             PtraceScope.notice(PtraceScope.FILE).ifPresent(warnings::add);
+            List<String> unfit = UnfitDevices.OF_HOST.among(read.cell().storages());
+            if (check && !unfit.isEmpty()) {
+                throw new StartException(unfit.get(0));
+            }
+            warnings.addAll(unfit); // an armed host whose agent does not start is reset
             if (check) {
                 PrintWriter out = spec.commandLine().getOut();
                 read.notices().forEach(out::println);

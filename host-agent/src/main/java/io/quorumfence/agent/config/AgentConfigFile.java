@@ -20,7 +20,6 @@ import io.quorumfence.config.TimeBudget;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PlaneId;
-import io.quorumfence.model.StorageId;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.yaml.Ledger;
 import io.quorumfence.yaml.TextFile;
@@ -99,6 +98,25 @@ public final class AgentConfigFile {
                     text,
                     AgentDialect.DIALECT,
                     top -> all(top, text, properties.apply(top.absolute("agentProperties"))));
+        } catch (IllegalArgumentException e) {
+            throw new StartException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Reads the storages alone, so that they can be tried before the rest of the file is written. */
+    public static List<StorageSpec> storages(Path path) {
+        String file = String.valueOf(path.getFileName());
+        try {
+            return YamlSection.read(file, TextFile.read(path), AgentDialect.DIALECT, top -> {
+                top.unread();
+                List<StorageSpec> storages = top.list("storages", s -> storage(s, true));
+                if (storages.isEmpty()) {
+                    throw top.wrong("storages", "is empty");
+                }
+                return storages;
+            });
+        } catch (IOException e) {
+            throw StartException.unreadable("cannot read " + path + ": " + e, e);
         } catch (IllegalArgumentException e) {
             throw new StartException(file + ": " + e.getMessage(), e);
         }
@@ -248,10 +266,8 @@ public final class AgentConfigFile {
             lost = Optional.of(StorageCare.LOST_AFTER);
             s.ledger().preset(s.at("lostAfter"), DurationText.of(StorageCare.LOST_AFTER));
         }
-        return new StorageSpec(
-                s.need("id", StorageId::new),
-                s.needText("path"),
-                s.text("mount"),
+        return StorageKinds.read(
+                s,
                 new StorageCare(
                         warn,
                         lost,

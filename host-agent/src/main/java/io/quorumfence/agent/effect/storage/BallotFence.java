@@ -55,7 +55,7 @@ final class BallotFence {
     }
 
     /** Writes it to both copies on one storage, as the next write of this host, whose lane we hold. */
-    void write(StorageSpec storage, LaneProcess lane, StorageHeader header, BallotBlock block)
+    void write(StorageSpec storage, StorageLink lane, StorageHeader header, BallotBlock block)
             throws LaneGoneException, StorageInitException {
         int self = config.indexOf(config.host());
         StorageBlocks blocks = new StorageBlocks(keys, header);
@@ -73,7 +73,7 @@ final class BallotFence {
         run(storage, lane, new LaneOp(writes, List.of()));
     }
 
-    private static List<ByteBuffer> run(StorageSpec storage, LaneProcess lane, LaneOp op)
+    private static List<ByteBuffer> run(StorageSpec storage, StorageLink lane, LaneOp op)
             throws LaneGoneException, StorageInitException {
         LaneReply reply = lane.run(op);
         if (!reply.ok()) {

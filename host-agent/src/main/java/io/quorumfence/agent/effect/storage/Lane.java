@@ -42,7 +42,7 @@ final class Lane implements Runnable {
     private boolean busy;
     private String why = "the lane is opening";
     private @Nullable StorageCommand pending;
-    private @Nullable LaneProcess process;
+    private @Nullable StorageLink process;
 
     /** @param replaced told once the storage turns out to be of a newer cell than this boot belongs to */
     Lane(LaneScope scope, LongSupplier rawClockNs, Consumer<Observation> sink, Runnable replaced) {
@@ -129,8 +129,13 @@ final class Lane implements Runnable {
         return twice.compareTo(RETRY_LONGEST) < 0 ? twice : RETRY_LONGEST;
     }
 
-    private LaneProcess startProcess() throws LaneGoneException, InterruptedException {
-        LaneProcess started = LaneProcess.start(scope.program(), scope.lock(), scope.storage());
+    private StorageLink startProcess() throws LaneGoneException, InterruptedException {
+        StorageLink started = StorageLink.open(
+                scope.program(),
+                scope.lock(),
+                scope.storage(),
+                List.of(scope.self().value()),
+                rawClockNs);
         synchronized (this) {
             process = started;
             if (closed) {
@@ -161,8 +166,8 @@ final class Lane implements Runnable {
         }
     }
 
-    private LaneProcess running() throws LaneGoneException, InterruptedException {
-        LaneProcess known;
+    private StorageLink running() throws LaneGoneException, InterruptedException {
+        StorageLink known;
         synchronized (this) {
             known = process;
         }
@@ -170,7 +175,7 @@ final class Lane implements Runnable {
     }
 
     private LaneSession open() throws LaneGoneException, LaneShutException, InterruptedException {
-        LaneProcess started = startProcess();
+        StorageLink started = startProcess();
         LaneSession session = new LaneOpening(scope, this::pause).open(started);
         synchronized (this) {
             open = true;
@@ -228,7 +233,7 @@ final class Lane implements Runnable {
 
     /** One that hangs in the kernel is left behind; its lock keeps the next one out. */
     private void endProcess() throws InterruptedException {
-        LaneProcess old;
+        StorageLink old;
         synchronized (this) {
             old = process;
             process = null;

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** The lane's process is gone or cannot be understood any more; the message is one line for people. */
 final class LaneGoneException extends IOException {
-    private static final int HELD = 3;
+    static final int HELD = 3;
 
     private final String line;
     private final int exitCode;

@@ -9,12 +9,12 @@ import java.util.Optional;
 
 /** Writes own entries and reads, in one strict order, on a storage that is checked each time. Confined to the lane. */
 final class LaneIo {
-    private final LaneProcess process;
+    private final StorageLink process;
     private final LaneHeaders headers;
     /** Both copies of the header as they were last found fit. */
     private final ByteBuffer fitHeader;
 
-    LaneIo(LaneProcess process, LaneHeaders headers) {
+    LaneIo(StorageLink process, LaneHeaders headers) {
         this.process = process;
         this.headers = headers;
         fitHeader = headers.sealed();
@@ -99,7 +99,7 @@ final class LaneIo {
             OwnWrite write = writes.get(i);
             if (i < failed) {
                 write.slot().landed(write.copy(), write.block().stamp());
-            } else if (i > failed) {
+            } else if (i > failed && reply.failedStep() != LaneReply.STEP_UNKNOWN) {
                 write.slot().spared(write.copy());
             }
         }

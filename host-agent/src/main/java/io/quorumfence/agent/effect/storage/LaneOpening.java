@@ -39,7 +39,7 @@ final class LaneOpening {
     /** The entries that this host is the single writer of. */
     private record OwnEntries(Entry<Beat> beat, Entry<BallotBlock> ballot, List<Entry<MailEntry>> mails) {}
 
-    LaneSession open(LaneProcess process) throws LaneGoneException, LaneShutException, InterruptedException {
+    LaneSession open(StorageLink process) throws LaneGoneException, LaneShutException, InterruptedException {
         StorageHeader header = readHeader(process);
         StorageBlocks blocks = new StorageBlocks(scope.keys(), header);
         LaneMemory memory = remembered(header);
@@ -79,7 +79,7 @@ final class LaneOpening {
                 own.mails.stream().map(entry -> new OwnSlot(entry, 0)).toList());
     }
 
-    StorageHeader readHeader(LaneProcess process) throws LaneGoneException, LaneShutException {
+    StorageHeader readHeader(StorageLink process) throws LaneGoneException, LaneShutException {
         HeaderRead read = headers.open(read(process, List.of(Layout.header())).get(0));
         if (read instanceof HeaderRead.Found found) {
             Optional<String> unfit = found.header()
@@ -113,7 +113,7 @@ final class LaneOpening {
                 .orElseGet(() -> LaneMemory.fresh(scope.memory(), header.initEpoch()));
     }
 
-    private OwnEntries readOwn(LaneProcess process, StorageBlocks blocks) throws LaneGoneException, LaneShutException {
+    private OwnEntries readOwn(StorageLink process, StorageBlocks blocks) throws LaneGoneException, LaneShutException {
         Layout layout = blocks.layout();
         int self = scope.selfIndex();
         List<Layout.Range> ranges = new ArrayList<>();
@@ -133,7 +133,7 @@ final class LaneOpening {
                 blocks.openBeat(self, scope.self(), pairs.get(0)), blocks.openBallot(self, pairs.get(1)), mails);
     }
 
-    static List<ByteBuffer> read(LaneProcess process, List<Layout.Range> ranges)
+    static List<ByteBuffer> read(StorageLink process, List<Layout.Range> ranges)
             throws LaneGoneException, LaneShutException {
         LaneReply reply = process.run(new LaneOp(List.of(), ranges));
         if (!reply.ok()) {

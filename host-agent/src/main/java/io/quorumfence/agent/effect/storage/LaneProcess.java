@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.config.RemoteStorage;
 import io.quorumfence.config.StorageSpec;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * to the lane's own thread. {@link #close} may be called by any thread. The process ends by itself when this JVM does,
  * for its standard input ends then.
  */
-final class LaneProcess implements AutoCloseable {
+final class LaneProcess implements StorageLink {
     private static final int ERROR_TEXT_MAX = 300;
     private static final long EXIT_MS = 2_000;
     /** A storage that opens faster is closed after each operation, so that it can be unmounted. */
@@ -37,17 +38,24 @@ final class LaneProcess implements AutoCloseable {
 
     /** Starts the process; that it could not take its lock shows in the first {@link #run}. */
     static LaneProcess start(Path program, Path lock, StorageSpec storage) throws LaneGoneException {
-        List<String> command = new ArrayList<>(List.of(
-                program.toString(),
-                "--storage",
-                storage.id().value(),
-                "--path",
-                storage.path(),
-                "--keep-open",
-                Long.toString(SLOW_OPEN_MS),
-                "--lock",
-                lock.toString()));
-        storage.mount().ifPresent(mount -> command.addAll(List.of("--mount", mount)));
+        return start(program, lock, storage, List.of());
+    }
+
+    /** @param writers see {@link StorageLink#open} */
+    static LaneProcess start(Path program, Path lock, StorageSpec storage, List<String> writers)
+            throws LaneGoneException {
+        List<String> command = new ArrayList<>(
+                List.of(program.toString(), "--storage", storage.id().value(), "--lock", lock.toString()));
+        if (storage.remote().orElse(null) instanceof RemoteStorage.Rados rados) {
+            command.addAll(List.of("--ceph-conf", rados.cephConf(), "--user", rados.user()));
+            rados.keyring().ifPresent(keyring -> command.addAll(List.of("--keyring", keyring)));
+            command.addAll(List.of("--pool", rados.pool(), "--object", rados.object()));
+            command.addAll(List.of("--timeout", Long.toString(rados.timeout().toSeconds())));
+            writers.forEach(writer -> command.addAll(List.of("--writer", "writer." + writer)));
+        } else {
+            command.addAll(List.of("--path", storage.path(), "--keep-open", Long.toString(SLOW_OPEN_MS)));
+            storage.mount().ifPresent(mount -> command.addAll(List.of("--mount", mount)));
+        }
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().clear();
         try {
@@ -57,7 +65,8 @@ final class LaneProcess implements AutoCloseable {
         }
     }
 
-    long pid() {
+    @Override
+    public long pid() {
         return process.pid();
     }
 
@@ -67,7 +76,8 @@ final class LaneProcess implements AutoCloseable {
      * @return the answer; after several parts the first start and the last end, reads joined
      * @throws LaneGoneException when the process has ended; whether a write landed is unknown
      */
-    LaneReply run(LaneOp op) throws LaneGoneException {
+    @Override
+    public LaneReply run(LaneOp op) throws LaneGoneException {
         long opId = ++lastOp;
         LaneOp.Room room = op.room();
         LaneReply reply = null;
@@ -146,7 +156,8 @@ final class LaneProcess implements AutoCloseable {
     }
 
     /** Waits until the process has left and the lock is free; false after the given time. */
-    boolean awaitEnd(long timeoutMs) throws InterruptedException {
+    @Override
+    public boolean awaitEnd(long timeoutMs) throws InterruptedException {
         return process.waitFor(timeoutMs, TimeUnit.MILLISECONDS);
     }
 }

@@ -20,6 +20,8 @@ import java.util.List;
 record LaneReply(long opId, int error, int failedStep, long startNs, long endNs, List<ByteBuffer> reads, String text) {
     /** The storage's header is not the one that the operation expected. */
     static final int DIFFERS = 1004;
+    /** As the failed step: any of the writes may have landed, or may land. */
+    static final int STEP_UNKNOWN = -1;
 
     private static final int MAGIC = 0x524C4651;
 

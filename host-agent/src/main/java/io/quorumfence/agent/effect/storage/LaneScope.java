@@ -59,6 +59,12 @@ record LaneScope(
         return watch.dividedBy(WATCHED_BEATS);
     }
 
+    /** For a command that runs instead of this host's agent, and may write its blocks. */
+    StorageLink linkOfOperator() throws LaneGoneException {
+        return StorageLink.open(
+                program, lock(), storage, List.of(StorageLink.OPERATOR, self.value()), System::nanoTime);
+    }
+
     Path lock() {
         return run.resolve("lane-" + storage.id() + ".lock");
     }

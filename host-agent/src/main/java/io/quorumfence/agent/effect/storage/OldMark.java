@@ -40,7 +40,7 @@ final class OldMark {
     }
 
     /** @throws LaneShutException when a member says that the storage is old, or what it says cannot be read (I8) */
-    void refuse(LaneProcess process, StorageBlocks blocks) throws LaneGoneException, LaneShutException {
+    void refuse(StorageLink process, StorageBlocks blocks) throws LaneGoneException, LaneShutException {
         List<HostId> members = scope.members();
         List<Layout.Range> places = IntStream.range(0, members.size())
                 .mapToObj(blocks.layout()::oldMark)
@@ -72,7 +72,7 @@ final class OldMark {
      * @param epoch see {@link LaneShutException#wentBack}
      * @return false when the storage was initialised anew, so that there is nothing to say any more
      */
-    boolean leave(LaneProcess process, long epoch) throws LaneGoneException, LaneShutException {
+    boolean leave(StorageLink process, long epoch) throws LaneGoneException, LaneShutException {
         StorageHeader header = new LaneOpening(scope, span -> {}).readHeader(process);
         if (header.initEpoch() > epoch) {
             return false;

@@ -24,7 +24,7 @@ final class QuietCell {
     private final List<Place> places = new ArrayList<>();
 
     private record Place(
-            StorageSpec storage, LaneProcess lane, Layout layout, List<ByteBuffer> before, Duration lease) {}
+            StorageSpec storage, StorageLink lane, Layout layout, List<ByteBuffer> before, Duration lease) {}
 
     QuietCell(CellConfig config, MacKeys keys) {
         this.config = config;
@@ -32,7 +32,7 @@ final class QuietCell {
     }
 
     /** The first look at one storage. */
-    void look(StorageSpec storage, LaneProcess lane, StorageHeader header)
+    void look(StorageSpec storage, StorageLink lane, StorageHeader header)
             throws LaneGoneException, StorageInitException {
         List<ByteBuffer> blocks = read(storage, lane, header.layout());
         Duration lease = config.deadlines().self();
@@ -80,7 +80,7 @@ final class QuietCell {
         return Math.min(config.members().size(), layout.capacity());
     }
 
-    private List<ByteBuffer> read(StorageSpec storage, LaneProcess lane, Layout layout)
+    private List<ByteBuffer> read(StorageSpec storage, StorageLink lane, Layout layout)
             throws LaneGoneException, StorageInitException {
         LaneReply reply = lane.run(LaneOp.read(layout.beats(hosts(layout)), layout.ballots(hosts(layout))));
         if (!reply.ok()) {

@@ -3,15 +3,17 @@ package io.quorumfence.agent.effect.storage;
 import io.quorumfence.config.StorageSpec;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
+import java.util.Optional;
 
 /** The file of a quorum storage on a shared mount, before it is one. Lanes never make or lengthen a file; this does. */
 final class StorageFile {
-    private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
+    static final Path MOUNTS = Path.of("/proc/self/mountinfo");
+    private static final int DEVICE = 2;
     private static final int MOUNT_POINT = 4;
 
     private final StorageSpec storage;
@@ -24,8 +26,12 @@ final class StorageFile {
 
     /** Makes an empty file where there is none; below a mount only while something is mounted there. */
     void create() throws StorageInitException {
+        Optional<String> unfit = UnfitDevices.OF_HOST.whyUnfit(storage);
+        if (unfit.isPresent()) {
+            throw problem(unfit.get());
+        }
         try {
-            if (Files.exists(path)) {
+            if (storage.remote().isPresent() || Files.exists(path)) {
                 return;
             }
             if (storage.mount().isPresent() && !isMounted(storage.mount().get())) {
@@ -40,10 +46,10 @@ final class StorageFile {
         }
     }
 
-    /** Bytes it has now; of a device, {@code Long.MAX_VALUE}: the lane knows better. */
+    /** Bytes it has now; of a device or a service, {@code Long.MAX_VALUE}: the lane knows better. */
     long size() throws StorageInitException {
         try {
-            return Files.isRegularFile(path) ? Files.size(path) : Long.MAX_VALUE;
+            return storage.remote().isEmpty() && Files.isRegularFile(path) ? Files.size(path) : Long.MAX_VALUE;
         } catch (IOException e) {
             throw problem("its size cannot be read: " + e.getMessage());
         }
@@ -76,10 +82,18 @@ final class StorageFile {
     }
 
     private static boolean isMounted(String directory) throws IOException {
+        return deviceMountedOn(directory, MOUNTS).isPresent();
+    }
+
+    /** Major and minor number of the topmost mount on a directory, as in {@code 8:1}. */
+    static Optional<String> deviceMountedOn(String directory, Path mountInfo) throws IOException {
         String wanted = Path.of(directory).normalize().toString();
-        List<String> lines = Files.readAllLines(MOUNTS);
-        return lines.stream()
-                .anyMatch(line -> unescape(line.split(" ")[MOUNT_POINT]).equals(wanted));
+        return new String(Files.readAllBytes(mountInfo), StandardCharsets.UTF_8)
+                .lines()
+                .map(line -> line.split(" "))
+                .filter(fields -> unescape(fields[MOUNT_POINT]).equals(wanted))
+                .map(fields -> fields[DEVICE])
+                .reduce((lower, upper) -> upper);
     }
 
     /** The kernel writes blanks and backslashes of a path as octal numbers. */

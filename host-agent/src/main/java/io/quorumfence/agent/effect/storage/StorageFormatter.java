@@ -65,7 +65,7 @@ public final class StorageFormatter {
 
     /** One configured storage: its lane, and what was found there or why nothing could be read. */
     private record Site(
-            StorageSpec storage, LaneProcess lane, @Nullable StorageSurvey survey, String problem) {
+            StorageSpec storage, StorageLink lane, @Nullable StorageSurvey survey, String problem) {
         StorageSurvey found() throws StorageInitException {
             if (survey == null) {
                 throw new StorageInitException("storage " + storage.id() + ": " + problem + UNCHANGED);
@@ -101,8 +101,8 @@ public final class StorageFormatter {
         if (plan.chosen().contains(storage.id())) {
             new StorageFile(storage).create();
         }
-        LaneScope scope = LaneScope.of(plan.config(), storage, keys, natives, run);
-        LaneProcess lane = LaneProcess.start(scope.program(), scope.lock(), storage);
+        StorageLink lane =
+                LaneScope.of(plan.config(), storage, keys, natives, run).linkOfOperator();
         try {
             return new Site(storage, lane, survey(lane, storage), "");
         } catch (StorageInitException e) {
@@ -113,7 +113,7 @@ public final class StorageFormatter {
         }
     }
 
-    private StorageSurvey survey(LaneProcess lane, StorageSpec storage) throws StorageInitException, LaneGoneException {
+    private StorageSurvey survey(StorageLink lane, StorageSpec storage) throws StorageInitException, LaneGoneException {
         return StorageSurvey.of(lane, storage, keys, plan.config().hosts(), new StorageFile(storage).size());
     }
 

@@ -53,7 +53,7 @@ public final class StorageReader {
 
     /** Blocks for the limit at most. */
     public StorageReading read(StorageSpec storage, Depth depth) throws InterruptedException {
-        if (!Files.exists(Path.of(storage.path()))) {
+        if (storage.remote().isEmpty() && !Files.exists(Path.of(storage.path()))) {
             return StorageReading.failed(storage, "there is no such file or device");
         }
         Path locks;
@@ -63,7 +63,8 @@ public final class StorageReader {
             return StorageReading.failed(storage, "no directory for the lane's lock: " + e.getMessage());
         }
         Path lock = locks.resolve("lane.lock");
-        try (LaneProcess lane = LaneProcess.start(natives.resolve("qf-lane"), lock, storage)) {
+        try (StorageLink lane =
+                StorageLink.open(natives.resolve("qf-lane"), lock, storage, List.of(), System::nanoTime)) {
             CompletableFuture<StorageReading> reading = new CompletableFuture<>();
             Thread thread = new Thread(() -> reading.complete(quietly(lane, storage, depth)), "read-" + storage.id());
             thread.setDaemon(true);
@@ -88,7 +89,7 @@ public final class StorageReader {
         }
     }
 
-    private StorageReading quietly(LaneProcess lane, StorageSpec storage, Depth depth) {
+    private StorageReading quietly(StorageLink lane, StorageSpec storage, Depth depth) {
         try {
             return read(lane, storage, depth);
         } catch (LaneGoneException e) {
@@ -100,7 +101,7 @@ public final class StorageReader {
         }
     }
 
-    private StorageReading read(LaneProcess lane, StorageSpec storage, Depth depth)
+    private StorageReading read(StorageLink lane, StorageSpec storage, Depth depth)
             throws LaneGoneException, StorageInitException {
         long size = new StorageFile(storage).size();
         if (size < Layout.PAIR) {
@@ -122,7 +123,7 @@ public final class StorageReader {
     }
 
     private StorageReading ofOurs(
-            LaneProcess lane, StorageSpec storage, StorageHeader header, Depth depth, List<BlockAudit.Fault> faults)
+            StorageLink lane, StorageSpec storage, StorageHeader header, Depth depth, List<BlockAudit.Fault> faults)
             throws LaneGoneException, StorageInitException {
         Layout layout = header.layout();
         StorageBlocks blocks = new StorageBlocks(keys, header);
@@ -156,7 +157,7 @@ public final class StorageReader {
     }
 
     /** Nothing on a storage that came back old is what its writers wrote last. */
-    private static List<BlockAudit.Fault> foundOld(LaneProcess lane, StorageBlocks blocks, Optional<CellRecord> newest)
+    private static List<BlockAudit.Fault> foundOld(StorageLink lane, StorageBlocks blocks, Optional<CellRecord> newest)
             throws LaneGoneException, StorageInitException {
         List<BlockAudit.Fault> faults = new ArrayList<>();
         List<HostId> members = newest.map(CellRecord::members).orElse(List.of());
@@ -171,7 +172,7 @@ public final class StorageReader {
         return faults;
     }
 
-    private static ByteBuffer range(LaneProcess lane, Layout.Range range)
+    private static ByteBuffer range(StorageLink lane, Layout.Range range)
             throws LaneGoneException, StorageInitException {
         LaneReply reply = lane.run(LaneOp.read(range));
         if (!reply.ok()) {

@@ -53,14 +53,15 @@ public final class StorageRekey {
      */
     public Outcome change(StorageSpec storage) throws StorageInitException {
         Path lock = run.resolve("rekey-" + storage.id() + ".lock");
-        try (LaneProcess lane = LaneProcess.start(natives.resolve("qf-lane"), lock, storage)) {
+        try (StorageLink lane = StorageLink.open(
+                natives.resolve("qf-lane"), lock, storage, List.of(StorageLink.OPERATOR), System::nanoTime)) {
             return change(lane, storage);
         } catch (LaneGoneException e) {
             throw new StorageInitException("storage " + storage.id() + ": " + e.line());
         }
     }
 
-    private Outcome change(LaneProcess lane, StorageSpec storage) throws LaneGoneException, StorageInitException {
+    private Outcome change(StorageLink lane, StorageSpec storage) throws LaneGoneException, StorageInitException {
         ByteBuffer pair = read(lane, storage, Layout.header());
         StorageHeader header = header(storage, pair);
         Set<Integer> removed = cell.members().stream()
@@ -120,7 +121,7 @@ public final class StorageRekey {
     }
 
     /** One copy after the other, so that a crash leaves its sibling whole. */
-    private static int write(LaneProcess lane, StorageSpec storage, List<BlockWrite> writes)
+    private static int write(StorageLink lane, StorageSpec storage, List<BlockWrite> writes)
             throws LaneGoneException, StorageInitException {
         for (BlockWrite write : writes) {
             answer(storage, lane.run(new LaneOp(List.of(write), List.of())));
@@ -128,7 +129,7 @@ public final class StorageRekey {
         return writes.size();
     }
 
-    private static ByteBuffer read(LaneProcess lane, StorageSpec storage, Layout.Range range)
+    private static ByteBuffer read(StorageLink lane, StorageSpec storage, Layout.Range range)
             throws LaneGoneException, StorageInitException {
         return answer(storage, lane.run(LaneOp.read(range))).reads().get(0);
     }

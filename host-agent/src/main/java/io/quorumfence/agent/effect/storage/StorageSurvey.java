@@ -45,7 +45,7 @@ record StorageSurvey(
     record MailPlace(int suspect, int claimer) {}
 
     /** @param size bytes of the storage, or more when it is a device */
-    static StorageSurvey of(LaneProcess process, StorageSpec storage, MacKeys keys, List<HostId> members, long size)
+    static StorageSurvey of(StorageLink process, StorageSpec storage, MacKeys keys, List<HostId> members, long size)
             throws LaneGoneException, StorageInitException {
         if (size < Layout.PAIR) {
             return new StorageSurvey(
@@ -69,7 +69,7 @@ record StorageSurvey(
     }
 
     private static StorageSurvey ofOurs(
-            LaneProcess process, StorageSpec storage, MacKeys keys, List<HostId> members, StorageHeader header)
+            StorageLink process, StorageSpec storage, MacKeys keys, List<HostId> members, StorageHeader header)
             throws LaneGoneException, StorageInitException {
         StorageBlocks blocks = new StorageBlocks(keys, header);
         Layout layout = header.layout();
@@ -112,11 +112,11 @@ record StorageSurvey(
         return value -> map.put(key, value);
     }
 
-    private static List<ByteBuffer> read(LaneProcess process, StorageSpec storage, Layout.Range range)
+    private static List<ByteBuffer> read(StorageLink process, StorageSpec storage, Layout.Range range)
             throws LaneGoneException, StorageInitException {
         LaneReply reply = process.run(LaneOp.read(range));
         if (!reply.ok()) {
-            throw new StorageInitException("storage " + storage.id() + ": " + storage.path() + ": " + reply.text());
+            throw new StorageInitException(storage.path() + ": " + reply.text());
         }
         return reply.reads();
     }

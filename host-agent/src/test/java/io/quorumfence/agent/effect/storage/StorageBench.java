@@ -3,6 +3,8 @@ package io.quorumfence.agent.effect.storage;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
+import io.quorumfence.config.RemoteStorage;
+import io.quorumfence.config.StorageCare;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.CellId;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +48,7 @@ final class StorageBench implements AutoCloseable {
     private static final Duration BEAT = Duration.ofMillis(50);
 
     private final Path directory;
+    private final Map<StorageId, StorageSpec> served = new HashMap<>();
     private final List<StorageAgent> agents = new ArrayList<>();
 
     StorageBench(Path directory) {
@@ -53,6 +57,28 @@ final class StorageBench implements AutoCloseable {
 
     Path file(StorageId storage) {
         return directory.resolve(storage + ".cell");
+    }
+
+    /** From now on this storage lies in a service instead of a file. */
+    void serve(StorageId storage, RemoteStorage remote) {
+        served.put(storage, new StorageSpec(storage, remote, StorageCare.PLAIN));
+    }
+
+    StorageSpec spec(StorageId storage) {
+        return served.getOrDefault(
+                storage, new StorageSpec(storage, file(storage).toString(), Optional.empty()));
+    }
+
+    /** A bare link to s1. */
+    StorageLink link(String writer) throws LaneGoneException {
+        return StorageLink.open(
+                NATIVES.resolve("qf-lane"), lock(writer, S1), spec(S1), List.of(writer), System::nanoTime);
+    }
+
+    /** Stops the processes until the result is closed. */
+    static AutoCloseable stopped(List<ProcessHandle> processes) {
+        processes.forEach(process -> signal("STOP", process));
+        return () -> processes.forEach(process -> signal("CONT", process));
     }
 
     /** A run directory: what a boot of a host has in common. */
@@ -75,9 +101,7 @@ final class StorageBench implements AutoCloseable {
                         .map(host -> new Member(host, Map.of(), Optional.empty()))
                         .toList(),
                 List.of(new PlaneId("management")),
-                Arrays.stream(storages)
-                        .map(id -> new StorageSpec(id, file(id).toString(), Optional.empty()))
-                        .toList(),
+                Arrays.stream(storages).map(this::spec).toList(),
                 deadlines,
                 1000,
                 Duration.ofMillis(20),

@@ -1,0 +1,53 @@
+package io.quorumfence.agent.effect.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+
+/** The lock of a link that works inside this process: a file on tmpfs. Any thread. */
+final class LinkLock {
+    private final Path file;
+    private @Nullable FileChannel channel;
+    private boolean released;
+
+    LinkLock(Path file) {
+        this.file = file;
+    }
+
+    /** Takes the lock at the first call. */
+    synchronized void hold() throws LaneGoneException {
+        if (released) {
+            throw new LaneGoneException("the link is closed", -1);
+        }
+        if (channel == null && !take()) {
+            release();
+            throw new LaneGoneException("the predecessor still holds the lane", LaneGoneException.HELD);
+        }
+    }
+
+    private boolean take() throws LaneGoneException {
+        try {
+            channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            return channel.tryLock() != null;
+        } catch (OverlappingFileLockException heldInThisProcess) {
+            return false;
+        } catch (IOException e) {
+            release();
+            throw new LaneGoneException("the lock " + file + " cannot be taken: " + e, -1);
+        }
+    }
+
+    synchronized void release() {
+        released = true;
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            // The descriptor, and with it the lock, is gone whatever close says.
+        }
+    }
+}
