@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.core.Basis;
 import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.coordinator.core.StorageRound;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.wire.api.AgentRequests;
@@ -42,6 +43,7 @@ public final class HttpAgentCalls implements AgentCalls {
     private final AgentLimits limits;
     private final LongSupplier clockNs;
     private final GrantBatches grants;
+    private final Map<AgentAddress, StorageRound> rounds = new HashMap<>();
     private final Map<AgentAddress, Integer> out = new HashMap<>();
 
     public HttpAgentCalls(Vertx vertx, TlsFiles tls, AgentLimits limits, LongSupplier clockNs) {
@@ -70,11 +72,26 @@ public final class HttpAgentCalls implements AgentCalls {
         return send(agent, HttpMethod.GET, "/v1/status", limits.statusMs(), null)
                 .transform(result -> Future.succeededFuture(
                         result.succeeded()
-                                ? Answers.status(agent, result.result(), startedNs, clockNs.getAsLong())
+                                ? measured(
+                                        agent, Answers.status(agent, result.result(), startedNs, clockNs.getAsLong()))
                                 : new AgentReport.Silent(
                                         Answers.trouble(result.cause(), limits.statusMs()),
                                         startedNs,
                                         clockNs.getAsLong())));
+    }
+
+    private AgentReport measured(AgentAddress agent, AgentReport report) {
+        if (report instanceof AgentReport.Answered answer) {
+            rounds.put(
+                    agent, rounds.getOrDefault(agent, StorageRound.UNMEASURED).with(answer));
+        }
+        return report;
+    }
+
+    /** After a timeout the gate asks the next agent, whose ballots would then compete with those still under way. */
+    private long recordChangeMs(AgentAddress agent) {
+        return limits.permitMs()
+                + rounds.getOrDefault(agent, StorageRound.UNMEASURED).recordChangeMs();
     }
 
     @Override
@@ -109,7 +126,7 @@ public final class HttpAgentCalls implements AgentCalls {
         return call(
                 agent,
                 GrantBatches.PATH,
-                limits.permitMs(),
+                recordChangeMs(agent),
                 body,
                 response -> Answers.permits(agent, bodies.size(), response),
                 cause -> Collections.nCopies(bodies.size(), noAnswer(agent, cause)));
@@ -117,7 +134,7 @@ public final class HttpAgentCalls implements AgentCalls {
 
     private PermitAnswer noAnswer(AgentAddress agent, Throwable cause) {
         return new PermitAnswer.NoAnswer(
-                "host " + agent.host() + ": " + Answers.trouble(cause, limits.permitMs()),
+                "host " + agent.host() + ": " + Answers.trouble(cause, recordChangeMs(agent)),
                 Answers.mayHaveArrived(cause));
     }
 
@@ -198,13 +215,13 @@ public final class HttpAgentCalls implements AgentCalls {
         return call(
                 agent,
                 "/v1/vms/" + vm + "/class",
-                limits.permitMs(),
+                recordChangeMs(agent),
                 new AgentRequests.VmClass(vmClass, by, why),
                 response -> ClassAnswer.of(agent, response),
                 cause -> ClassAnswer.no(
                         503,
                         "agent-silent",
-                        "host " + agent.host() + ": " + Answers.trouble(cause, limits.permitMs())
+                        "host " + agent.host() + ": " + Answers.trouble(cause, recordChangeMs(agent))
                                 + (Answers.mayHaveArrived(cause) ? "; it may be changed all the same" : "")));
     }
 
@@ -224,13 +241,13 @@ public final class HttpAgentCalls implements AgentCalls {
         return call(
                 agent,
                 "/v1/members/" + wish.host(),
-                limits.permitMs(),
+                recordChangeMs(agent),
                 wish.request(),
                 response -> MemberAnswer.of(agent, response),
                 cause -> MemberAnswer.no(
                         503,
                         "agent-silent",
-                        "host " + agent.host() + ": " + Answers.trouble(cause, limits.permitMs())
+                        "host " + agent.host() + ": " + Answers.trouble(cause, recordChangeMs(agent))
                                 + (Answers.mayHaveArrived(cause) ? "; it may be changed all the same" : "")));
     }
 
@@ -238,7 +255,7 @@ public final class HttpAgentCalls implements AgentCalls {
         return call(
                 agent,
                 uri,
-                limits.permitMs(),
+                recordChangeMs(agent),
                 body,
                 response -> Answers.permit(agent, uri, response),
                 cause -> noAnswer(agent, cause));

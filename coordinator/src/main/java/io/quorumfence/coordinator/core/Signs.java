@@ -58,7 +58,7 @@ final class Signs {
 
     /** A dead host's last write lands late on slow storage, and the observer's read of it waits behind other rounds. */
     private static long readLagNs(Sight sight, CellView view) {
-        return 6
+        return 8
                 * Math.max(
                         view.storageRound().ms(),
                         StorageRound.slowestMs(sight.answer().status()))

@@ -362,4 +362,16 @@ class HttpAgentCallsTest {
         context.runOnContext(now -> poller.close());
         assertThat(cell.agent("h1").mostOut()).isEqualTo(1);
     }
+
+    @Test
+    void aRecordChangeGetsMoreTimeOnSlowStorage() {
+        AgentCalls calls = calls(authority.files("coordinator"));
+        cell.agent("h1").hangsOn = "redeem";
+        cell.agent("h1").statusEdit = status -> {
+            status.getJsonArray("storages").getJsonObject(0).put("lastLatencyMs", 25);
+            return status;
+        };
+        Waits.until("a status", () -> on(() -> calls.status(cell.address("h1"))) instanceof Answered);
+        assertThat(on(() -> calls.redeem(cell.address("h1"), 1, VM)).toString()).contains("1300 ms");
+    }
 }

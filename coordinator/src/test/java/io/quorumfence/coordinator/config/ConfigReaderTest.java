@@ -143,7 +143,7 @@ class ConfigReaderTest {
 
     @Test
     void anAliasNamesOneHostOnly() throws IOException {
-        String text = shipped.replace("{host: h1,", "{host: h1, aliases: [kvm_1, 10.0.0.1],");
+        String text = shipped.replace("kvm1.example.org", "kvm_1, 10.0.0.1");
         assertThat(read(text).cells().get(new CellId("lab1")))
                 .filteredOn(agent -> agent.isNamed("KVM_1"))
                 .hasSize(1);

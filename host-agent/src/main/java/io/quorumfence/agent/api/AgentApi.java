@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.ext.web.Router;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +41,18 @@ import org.slf4j.LoggerFactory;
 public final class AgentApi implements Deployable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentApi.class);
     private static final long BIND_RETRY_MS = 200;
-    private static final int IDLE_SECONDS = 60;
+    /** Outlasts the core's own wait for a record change, even if the measured operation was a single request. */
+    private static final int GATE_OPERATIONS = 64;
+
+    private static final long GATE_EXTRA_MAX_MS = 480_000;
+    /** Longer than any gate call, whose connection is idle while it waits. */
+    private static final int IDLE_SECONDS = 600;
+
     private static final int HANDSHAKE_SECONDS = 5;
 
     private final ApiSettings settings;
     private final ApiSources sources;
+    private final LongSupplier storageLatencyMs;
     private final Consumer<Observation> inbox;
     private final Promise<Void> bound = Promise.promise();
     private final List<HttpServer> servers = new ArrayList<>();
@@ -55,6 +64,13 @@ public final class AgentApi implements Deployable {
 
     /** @param inbox takes observations on the event loop; must not block */
     public AgentApi(ApiSettings settings, ApiSources sources, Consumer<Observation> inbox) {
+        this(settings, sources, inbox, () -> 0);
+    }
+
+    /** With gate calls that wait longer on slow storage; {@code storageLatencyMs} must not block. */
+    public AgentApi(
+            ApiSettings settings, ApiSources sources, Consumer<Observation> inbox, LongSupplier storageLatencyMs) {
+        this.storageLatencyMs = storageLatencyMs;
         this.settings = settings;
         this.sources = sources;
         this.inbox = inbox;
@@ -67,9 +83,14 @@ public final class AgentApi implements Deployable {
         Waiting opened = new Waiting(vertx, inbox);
         waiting = opened;
         context = own;
-        Router router = new Routes(vertx, settings, sources, opened).router();
+        Router router = new Routes(vertx, settings, sources, opened, this::gateDeadline).router();
         settings.addresses().forEach(address -> bind(vertx, router, address));
         return Future.succeededFuture();
+    }
+
+    private Duration gateDeadline() {
+        return settings.gateDeadline()
+                .plusMillis(Math.min(GATE_EXTRA_MAX_MS, GATE_OPERATIONS * storageLatencyMs.getAsLong()));
     }
 
     @Override

@@ -15,11 +15,13 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.PlatformHandler;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,14 +37,16 @@ final class Routes {
     private final ApiSettings settings;
     private final ApiSources sources;
     private final Waiting waiting;
+    private final Supplier<Duration> gateDeadline;
     /** Every path has one method: what is not read is posted. */
     private final Set<String> gets = new HashSet<>();
 
-    Routes(Vertx vertx, ApiSettings settings, ApiSources sources, Waiting waiting) {
+    Routes(Vertx vertx, ApiSettings settings, ApiSources sources, Waiting waiting, Supplier<Duration> gateDeadline) {
         this.vertx = vertx;
         this.settings = settings;
         this.sources = sources;
         this.waiting = waiting;
+        this.gateDeadline = gateDeadline;
     }
 
     Router router() {
@@ -89,7 +93,7 @@ final class Routes {
                 "/v1/record",
                 Right.GATE,
                 request -> waiting.ask(
-                        request, settings.gateDeadline(), RequestObservation.RecordAsked::new, GateCalls::record));
+                        request, gateDeadline.get(), RequestObservation.RecordAsked::new, GateCalls::record));
     }
 
     private void gateCalls(Router router) {
@@ -111,7 +115,7 @@ final class Routes {
         try {
             waiting.askAll(
                     request,
-                    settings.gateDeadline(),
+                    gateDeadline.get(),
                     GateCalls.grants(body),
                     GateRoute.GRANT::rendering,
                     (place, answer) -> GateTrace.log(
@@ -133,7 +137,7 @@ final class Routes {
                 Right.GATE,
                 (request, body) -> waiting.ask(
                         request,
-                        settings.gateDeadline(),
+                        gateDeadline.get(),
                         id -> route.question(id, request, body),
                         route::rendering,
                         answer -> GateTrace.log(

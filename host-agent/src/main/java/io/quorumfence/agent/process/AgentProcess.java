@@ -140,7 +140,7 @@ public final class AgentProcess {
         LocalEffects local = effects(keeper, tmpfs, memory, inbox);
         HookServer hook = new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, clock::nowNs);
         RecoveryAgent recovery = RecoveryWiring.of(config, boot.bootId(), tls, inbox, this::requireLoop, local);
-        AgentApi api = new AgentApi(apiSettings(tls), recovery.extend(apiSources(hook, local)), inbox);
+        AgentApi api = new AgentApi(apiSettings(tls), recovery.extend(apiSources(hook, local)), inbox, this::latencyMs);
         JournalLog journal = new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))));
         journal.started(new JournalStart(held, facts), processStartNs);
 
@@ -297,6 +297,14 @@ public final class AgentProcess {
     private static void pulse(KeeperPort keeper, AgentLoop agent) {
         long movedNs = agent.movedNs();
         keeper.pulse(movedNs, agent.awakeNs());
+    }
+
+    /** The last operation on the slowest storage. */
+    private long latencyMs() {
+        AgentState state = requireLoop().state();
+        return cell.storageIds().stream()
+                .mapToLong(id -> Math.round(1_000 * AgentFacts.storageLatencySeconds(state, id)))
+                .reduce(0, Math::max);
     }
 
     private AgentLoop requireLoop() {

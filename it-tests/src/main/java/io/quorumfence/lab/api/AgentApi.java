@@ -10,6 +10,7 @@ import java.util.Optional;
 public final class AgentApi {
     private static final Duration LOOK = Duration.ofMillis(1500);
     private static final Duration ACT = Duration.ofSeconds(10);
+    private static final Duration REDEEM = Duration.ofMinutes(1);
 
     private final JsonHttp http;
 
@@ -25,7 +26,7 @@ public final class AgentApi {
 
     /** The caller uses the permit: to be done on the destination before the VM is started there. */
     public Answer redeem(String permit, String vm) {
-        return http.post("/v1/permits/" + permit + "/redeem", Map.of("vm", vm), ACT);
+        return http.post("/v1/permits/" + permit + "/redeem", Map.of("vm", vm), REDEEM);
     }
 
     /** The operator's switch of one host. */

@@ -36,7 +36,7 @@ record CloudVerb(String call, String host, Optional<String> vm, boolean fenced) 
     private long run(Stage stage) {
         long startNs = System.nanoTime();
         Command.Output said =
-                command(stage.cell().lab()).within(Duration.ofSeconds(120)).run();
+                command(stage.cell().lab()).within(Duration.ofMinutes(2)).run();
         long endNs = System.nanoTime();
         String text = (said.err() + said.out()).strip();
         stage.cell()
