@@ -128,6 +128,15 @@ final class VmTracker {
                     : Optional.empty();
         }
         if (forced.checkShutdown()) {
+            boolean persistent = replica.find(entry.vm())
+                    .map(Bundle.Vm::definition)
+                    .filter(definition -> !definition.persistent().isEmpty())
+                    .isPresent();
+            if (persistent && !hypervisor.gatesEveryStart()) {
+                // With ON_BOOT=start, libvirt-guests starts again what it shut down.
+                replica.edit(
+                        entry, current -> current.redefined(current.profile().startingAtBoot()));
+            }
             return Optional.of(State.LOST);
         }
         return Optional.of(end == Hypervisor.End.CRASHED ? State.CRASHED : State.STOPPED);

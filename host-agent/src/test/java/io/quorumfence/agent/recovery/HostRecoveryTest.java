@@ -111,6 +111,14 @@ class HostRecoveryTest {
     }
 
     @Test
+    void tiesAPersistentVmToAHostThatShutsDownWithoutAHook() throws IOException {
+        replica.put(entry().cleared(), new Definition("<domain/>", "<domain/>", false));
+        Files.writeString(directory.resolve("system"), "stopping");
+        end(End.STOPPED);
+        assertThat(entry().profile().startsAtBoot()).isTrue();
+    }
+
+    @Test
     void forgetsCrashesAfterALongRun() throws IOException {
         end(End.CRASHED);
         starter.start(ORDER);

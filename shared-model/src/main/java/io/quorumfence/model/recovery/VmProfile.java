@@ -2,6 +2,7 @@ package io.quorumfence.model.recovery;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What the planner knows of a VM's definition. It holds no secret.
@@ -9,6 +10,7 @@ import java.util.Objects;
  * @param needs what a host must have to run it, such as {@code path /srv/a.qcow2} or {@code bridge br0}
  * @param policy the policy in its libvirt metadata
  * @param pinned why a restart on another host is unsafe; empty if it is safe
+ * @param startsAtBoot its host may start it at the next boot, and no hook would stop that
  * @param warnings what may hinder its recovery
  */
 public record VmProfile(
@@ -18,6 +20,7 @@ public record VmProfile(
         VmPolicy policy,
         boolean bestEffort,
         String pinned,
+        boolean startsAtBoot,
         List<String> warnings) {
     public VmProfile {
         Objects.requireNonNull(name, "name");
@@ -29,6 +32,18 @@ public record VmProfile(
 
     /** A VM that needs nothing but memory. */
     public static VmProfile plain(String name, long memoryMiB) {
-        return new VmProfile(name, memoryMiB, List.of(), VmPolicy.UNSET, false, "", List.of());
+        return new VmProfile(name, memoryMiB, List.of(), VmPolicy.UNSET, false, "", false, List.of());
+    }
+
+    public VmProfile startingAtBoot() {
+        return new VmProfile(name, memoryMiB, needs, policy, bestEffort, pinned, true, warnings);
+    }
+
+    /** Why it restarts on its own host only. Naming hosts in its policy lifts only {@code pinned}. */
+    public Optional<String> tie(VmPolicy inForce) {
+        if (startsAtBoot) {
+            return Optional.of("autostart or libvirt-guests may start it there again, and hook.mode is not enforce");
+        }
+        return pinned.isEmpty() || !inForce.hostsOrDefault().isEmpty() ? Optional.empty() : Optional.of(pinned);
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Attempt {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int FREQUENT_TRIES = 30;
+    private static final long OWN_HOST_NS = 10 * SECOND_NS;
 
     final long run;
     final Map<HostId, Integer> refusals = new HashMap<>();
@@ -31,6 +32,7 @@ final class Attempt {
     String code = "";
     String detail = "";
 
+    private long ownHostSinceNs = Long.MAX_VALUE;
     private int refusedInARow;
     private int failuresSeen;
     private long askNs = Long.MIN_VALUE;
@@ -75,6 +77,12 @@ final class Attempt {
             retryNs = nowNs + (failures > FREQUENT_TRIES ? 30 : Math.min(failures, 5)) * SECOND_NS;
             failuresSeen = failures;
         }
+    }
+
+    /** Whether to go on waiting for the VM's own host, which has just booted. */
+    boolean waitsForOwnHost(long nowNs) {
+        ownHostSinceNs = Math.min(ownHostSinceNs, nowNs);
+        return nowNs - ownHostSinceNs < OWN_HOST_NS;
     }
 
     void refusedBy(HostId host) {

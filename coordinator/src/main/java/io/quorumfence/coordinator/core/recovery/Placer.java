@@ -104,12 +104,9 @@ final class Placer {
         if (!allowed.isEmpty() && !allowed.contains(host)) {
             return Optional.of("is not an allowed host");
         }
-        String pinned = entry.profile().pinned();
-        if (move == Kind.START
-                && allowed.isEmpty()
-                && !pinned.isEmpty()
-                && !host.equals(entry.at().host())) {
-            return Optional.of("is not its own host, and " + pinned);
+        Optional<String> tie = entry.profile().tie(policy);
+        if (move == Kind.START && tie.isPresent() && !host.equals(entry.at().host())) {
+            return Optional.of("is not its own host, and " + tie.get());
         }
         for (String group : policy.apartOrDefault()) {
             VmEntry other = load(host).groups.get(group);

@@ -163,10 +163,9 @@ public final class Planner {
                     entry, Phase.WAITING, "vm-listed", "a host lists it, and has not reported it running");
         }
         List<String> risks = new ArrayList<>(entry.profile().warnings());
-        if (!entry.profile().pinned().isEmpty()
-                && catalog.policy(entry).hostsOrDefault().isEmpty()) {
-            risks.add("it restarts only on its own host: " + entry.profile().pinned());
-        }
+        entry.profile()
+                .tie(catalog.policy(entry))
+                .ifPresent(why -> risks.add("it restarts only on its own host: " + why));
         return risks.isEmpty() || pass.exclusion(entry).isPresent()
                 ? VmOutlook.of(entry, Phase.RUNNING, "", "")
                 : VmOutlook.of(entry, Phase.RUNNING, "at-risk", String.join("; ", risks));

@@ -99,6 +99,10 @@ final class Restarts {
                         pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty());
         if (chosen.isEmpty()) {
             attempt.cancel(pass);
+            if (isOwnHostBooting(pass, entry) && attempt.waitsForOwnHost(pass.nowNs)) {
+                pass.placer.reserve(entry, entry.at().host());
+                return outlook(entry, Phase.WAITING, "host-booting", "its own host has booted and is not ready yet");
+            }
             chosen = pass.placer.choose(entry, VmFailure.Kind.START, attempt.refusals);
         }
         if (chosen.isEmpty()) {
@@ -116,6 +120,16 @@ final class Restarts {
             ask(pass, entry, attempt, destination);
         }
         return outlook(entry, Phase.WAITING, attempt.code, attempt.detail).to(destination);
+    }
+
+    /** After a power loss of the cell, the first host to be ready must not get the VMs of all the others. */
+    private static boolean isOwnHostBooting(Pass pass, VmEntry entry) {
+        HostId own = entry.at().host();
+        CellFacts.Host host = pass.facts.host(own);
+        return host.health() != Health.GONE
+                && !entry.at().bootId().equals(host.bootId())
+                && !pass.catalog.isDrained(own)
+                && pass.placer.objection(entry, VmFailure.Kind.START, own).isPresent();
     }
 
     private void ask(Pass pass, VmEntry entry, Attempt attempt, HostId destination) {

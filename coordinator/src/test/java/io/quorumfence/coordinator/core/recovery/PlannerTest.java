@@ -62,6 +62,22 @@ class PlannerTest {
     }
 
     @Test
+    void waitsBrieflyForARebootedHostThatIsNotReady() {
+        rig.vm(H3);
+        rig.hosts.put(H3, new CellFacts.Host(Health.UNFIT, new UUID(0, 2), true, Set.of()));
+        assertThat(rig.run(10)).isEmpty();
+        assertThat(rig.destinations(1)).containsExactly(H2);
+    }
+
+    @Test
+    void noPolicyMovesAVmThatItsHostStartsAtBoot() {
+        VmPolicy onH3 = new VmPolicy(null, null, List.of(H3), null, null);
+        VmEntry vm = rig.vm(H1, new VmProfile("a", 1, List.of(), onH3, false, "", true, List.of()));
+        assertThat(rig.run(1)).isEmpty();
+        assertThat(rig.outlook(vm).detail()).contains("autostart");
+    }
+
+    @Test
     void leavesIgnoredAndOptedOutVmsAlone() {
         rig.ignored.add(rig.vm(H1).vm());
         rig.vm(H1, 1, new VmPolicy(false, null, null, null, null));
@@ -90,7 +106,7 @@ class PlannerTest {
     void avoidsAHostThatLacksANetworkOrIsNotAllowedOrRunsAGroupMate() {
         rig.capacities.put(H2, new Capacity("", 99_999, 99_999, List.of("network lan"), List.of()));
         rig.vm(H2, 1, APART);
-        rig.vm(H1, new VmProfile("a", 1, List.of("network lan"), VmPolicy.UNSET, false, "", List.of()));
+        rig.vm(H1, new VmProfile("a", 1, List.of("network lan"), VmPolicy.UNSET, false, "", false, List.of()));
         rig.vm(H1, 1, new VmPolicy(null, null, List.of(H3), null, null));
         rig.vm(H1, 1, APART);
         rig.vm(H1, 1, VmPolicy.UNSET);
@@ -99,8 +115,8 @@ class PlannerTest {
 
     @Test
     void movesAPinnedVmOnlyWhereItsPolicyNamesHosts() {
-        VmEntry vm =
-                rig.vm(H1, new VmProfile("a", 1, List.of(), VmPolicy.UNSET, false, "its disk is local", List.of()));
+        VmEntry vm = rig.vm(
+                H1, new VmProfile("a", 1, List.of(), VmPolicy.UNSET, false, "its disk is local", false, List.of()));
         assertThat(rig.run(1)).isEmpty();
         rig.catalog.merge(new Catalog.Changes(
                 List.of(),

@@ -31,11 +31,10 @@ final class DomainXml {
     private final Mounts mounts;
     private final Set<String> needs = new TreeSet<>();
     private final List<String> warnings = new ArrayList<>();
-    private String pinned;
+    private String pinned = "";
 
-    private DomainXml(Mounts mounts, String pinned) {
+    private DomainXml(Mounts mounts) {
         this.mounts = mounts;
-        this.pinned = pinned;
     }
 
     /** The hook's migration mark is good for one arrival, so a restart must not carry it. */
@@ -43,10 +42,9 @@ final class DomainXml {
         return EMPTY_METADATA.matcher(ARRIVAL.matcher(xml).replaceAll("")).replaceAll("");
     }
 
-    /** @param pinned a reason outside the XML why it must not restart elsewhere, or empty */
-    static VmProfile profile(Definition definition, Mounts mounts, String pinned) throws IOException {
+    static VmProfile profile(Definition definition, Mounts mounts) throws IOException {
         Element live = parse(definition.live());
-        DomainXml found = new DomainXml(mounts, pinned);
+        DomainXml found = new DomainXml(mounts);
         children(live, "devices").forEach(found::devices);
         children(live, "os")
                 .flatMap(os -> Stream.of("kernel", "initrd", "loader").flatMap(name -> children(os, name)))
@@ -67,6 +65,7 @@ final class DomainXml {
                 policy,
                 bestEffort,
                 found.pinned,
+                false,
                 found.warnings.stream().distinct().toList());
     }
 

@@ -52,5 +52,10 @@ public interface Hypervisor {
     /** The networks, pools and secrets of this host, named as in {@link VmProfile#needs}. */
     Set<String> resources();
 
+    /** Whether an enforcing hook checks the starts of other software. */
+    default boolean gatesEveryStart() {
+        return false;
+    }
+
     Session connect() throws IOException;
 }

@@ -4,6 +4,7 @@ import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection.DomainState;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -83,10 +84,9 @@ public final class LibvirtHypervisor implements Hypervisor {
                         xml(domain, 0),
                         persistent ? xml(domain, XML_INACTIVE) : "",
                         state.state() == PAUSED && state.reason() == PAUSED_BY_USER);
-                String pinned = persistent && !hookEnforces && domain.getAutostart()
-                        ? "libvirt's autostart would start it a second time there, because hook.mode is not enforce"
-                        : "";
-                return Optional.of(new Description(definition, DomainXml.profile(definition, mounts, pinned)));
+                VmProfile profile = DomainXml.profile(definition, mounts);
+                boolean startsAtBoot = persistent && !hookEnforces && domain.getAutostart();
+                return Optional.of(new Description(definition, startsAtBoot ? profile.startingAtBoot() : profile));
             } finally {
                 domain.free();
             }
@@ -118,6 +118,11 @@ public final class LibvirtHypervisor implements Hypervisor {
     @Override
     public Session connect() throws IOException {
         return LibvirtSession.open(uri);
+    }
+
+    @Override
+    public boolean gatesEveryStart() {
+        return hookEnforces;
     }
 
     private interface Listing {

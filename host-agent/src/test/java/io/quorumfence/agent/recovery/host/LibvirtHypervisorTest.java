@@ -54,10 +54,12 @@ class LibvirtHypervisorTest {
                             new VmPolicy(false, null, List.of(new HostId("h1"), new HostId("h2")), null, null),
                             false,
                             "",
+                            false,
                             List.of("metadata attribute priority is ignored: it must be a whole number")));
             assertThat(hypervisor.resources()).contains("network default");
             owner.domainLookupByName("recovered").setAutostart(true);
-            assertThat(hypervisor.describe(VM).orElseThrow().profile().pinned()).contains("autostart");
+            assertThat(hypervisor.describe(VM).orElseThrow().profile().startsAtBoot())
+                    .isTrue();
         } finally {
             owner.domainLookupByName("recovered").undefine();
             owner.domainLookupByName("recovered").destroy();
@@ -69,7 +71,7 @@ class LibvirtHypervisorTest {
     @CsvSource({"nfs4 rw, false, false", "nfs rw, false, true", "nfs nolock, false, false", "xfs rw, true, false"})
     void judgesTheFileSystemOfADisk(String mount, boolean pinned, boolean warned) throws IOException {
         VmProfile profile = DomainXml.profile(
-                new Definition(XML, "", false), Mounts.parse("a / ext4 rw 0 0\nb /pool " + mount + " 0 0\n"), "");
+                new Definition(XML, "", false), Mounts.parse("a / ext4 rw 0 0\nb /pool " + mount + " 0 0\n"));
         assertThat(profile.pinned().contains("local file system")).isEqualTo(pinned);
         assertThat(profile.warnings().toString().contains("NFSv3")).isEqualTo(warned);
     }
