@@ -76,6 +76,15 @@ static void write_for_ever(int disk, int slot, const char *host) {
     }
 }
 
+/* A VM whose definition is the same on all hosts reads its host's name from a second disk, which each host has. */
+static const char *host_on_disk(void) {
+    static char name[16];
+    int fd = -1;
+    for (int tries = 0; tries < 1000 && (fd = open("/dev/vdb", O_RDONLY)) < 0; tries++) usleep(5000);
+    if (fd < 0 || read(fd, name, sizeof name - 1) < 0) say("no host name on /dev/vdb");
+    return name;
+}
+
 int main(void) {
     mkdir("/proc", 0755), mkdir("/dev", 0755);
     mount("proc", "/proc", "proc", 0, NULL);
@@ -85,6 +94,10 @@ int main(void) {
     load_modules();
     const char *host = parameter("qf.host=", "?");
     int slot = atoi(parameter("qf.slot=", "0")), disk = -1;
+    if (slot == 0) {
+        host = host_on_disk();
+        slot = atoi(host + 1);
+    }
     for (int tries = 0; disk < 0 && tries < 1000; tries++) {
         disk = open("/dev/vda", O_WRONLY | O_DIRECT | O_DSYNC);
         if (disk < 0) usleep(5000);

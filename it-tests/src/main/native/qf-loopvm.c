@@ -1,7 +1,9 @@
 /*
  * qf-loopvm: the "VM" of a loopback cell, a plain process, and one half of the two-writer detector.
  *
- *   qf-loopvm -uuid UUID -name guest=NAME -host HOST -slot N -disk FILE
+ *   qfvm-hN-ID -uuid UUID -name guest=NAME -disk FILE
+ *
+ * Each host has a copy under a name of its own, which tells the host: the arguments are the same everywhere.
  *
  * Writes what the lab's real guest writes: every 200 ms one block of 4096 bytes to its host's own place on the shared
  * file, with the host's name, a nonce of this start and a counter. Two hosts that run the same VM write side by side.
@@ -27,10 +29,10 @@ static const char *value_of(int argc, char **argv, const char *option) {
 int main(int argc, char **argv) {
     static char block[BLOCK];
     unsigned long long nonce = 0;
-    const char *host = value_of(argc, argv, "-host"), *slot = value_of(argc, argv, "-slot");
+    int slot = 0;
     const char *disk = value_of(argc, argv, "-disk");
-    if (!host || !slot || !disk || !value_of(argc, argv, "-uuid") || atol(slot) < 1) {
-        fputs("usage: qf-loopvm -uuid UUID -name guest=NAME -host HOST -slot N -disk FILE\n", stderr);
+    if (!disk || !value_of(argc, argv, "-uuid") || sscanf(program_invocation_short_name, "qfvm-h%3d", &slot) != 1) {
+        fputs("usage: qfvm-hN-ID -uuid UUID -name guest=NAME -disk FILE\n", stderr);
         return 64;
     }
     int fd = open(disk, O_WRONLY | O_CLOEXEC);
@@ -40,8 +42,8 @@ int main(int argc, char **argv) {
     }
     for (unsigned long counter = 1;; counter++) {
         memset(block, 0, sizeof block);
-        snprintf(block, sizeof block, "QFGUEST1 host=%s nonce=%016llx counter=%lu\n", host, nonce, counter);
-        if (pwrite(fd, block, sizeof block, BLOCK * atol(slot)) != BLOCK) perror("qf-loopvm: a write failed");
+        snprintf(block, sizeof block, "QFGUEST1 host=h%d nonce=%016llx counter=%lu\n", slot, nonce, counter);
+        if (pwrite(fd, block, sizeof block, BLOCK * slot) != BLOCK) perror("qf-loopvm: a write failed");
         usleep(200000);
     }
 }

@@ -22,6 +22,7 @@ public final class BenchMain {
                 HangBench.class,
                 PermitsBench.class,
                 RecordBench.class,
+                RecoveryBench.class,
                 SimBench.class
             },
             mixinStandardHelpOptions = true)

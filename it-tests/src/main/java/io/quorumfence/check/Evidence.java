@@ -43,7 +43,10 @@ public record Evidence(
      * @param permit the permit that allowed it; empty for the first start of a scenario
      * @param raw somebody started it without asking, on purpose
      */
-    public record Start(String vm, String host, long atNs, String permit, boolean raw) {}
+    public record Start(String vm, String host, long atNs, String permit, boolean raw) {
+        /** In place of a permit id: no caller took part, and the cell record itself showed the redeemed permit. */
+        public static final String BY_RECORD = "record";
+    }
 
     /**
      * @param verdict ALLOW, REFUSE or PENDING

@@ -104,7 +104,7 @@ final class RunningInvariants {
                         && r.host().equals(start.host())
                         && r.accepted()
                         && r.atNs() <= start.atNs());
-        return allowed && redeemed;
+        return (allowed && redeemed) || start.permit().equals(Evidence.Start.BY_RECORD);
     }
 
     /** I3: where the lease ended, the VMs are gone within the enforced time. */

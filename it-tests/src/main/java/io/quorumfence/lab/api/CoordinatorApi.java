@@ -67,6 +67,10 @@ public final class CoordinatorApi {
         return StreamSupport.stream(rows.spliterator(), false).toList();
     }
 
+    public JsonNode recovery() {
+        return http.get("/v1/recovery", SLACK).body();
+    }
+
     public JsonNode hosts() {
         return http.get("/v1/hosts", SLACK).body();
     }

@@ -70,6 +70,31 @@ public final class GateCaller {
         return decision;
     }
 
+    /** Asks nothing: waits until the coordinator's history shows an ALLOW that its own recovery asked for. */
+    public Decision overhear(String vm, String lastHost, Duration limit) {
+        long sinceNs = System.nanoTime();
+        while (System.nanoTime() - sinceNs < limit.toNanos()) {
+            for (JsonNode row : coordinator(1).decisions()) {
+                if (row.path("verdict").asText().equals("ALLOW")) {
+                    String id = row.path("id").asText();
+                    Answer answer = coordinator(1).decision(id);
+                    String destination =
+                            answer.body().path("permit").path("destination").asText();
+                    Decision decision = decision(
+                            new Ask(id, vm, lastHost, destination, List.of(), id, limit, 1, false, "", limit),
+                            answer,
+                            sinceNs);
+                    synchronized (this) {
+                        decisions.add(decision);
+                    }
+                    return decision;
+                }
+            }
+            LiveCell.reached(() -> false, Duration.ofMillis(60));
+        }
+        throw new LabException("recovery got no permit for " + vm + " within " + Durations.show(limit));
+    }
+
     private static boolean isWished(Ask ask, Decision decision) {
         boolean final_ =
                 decision.verdict().equals("ALLOW") || decision.verdict().equals("REFUSE");

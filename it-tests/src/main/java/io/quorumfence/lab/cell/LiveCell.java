@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A booted cell with its observers and a caller of the gate. Closing it takes everything down. */
 public final class LiveCell implements AutoCloseable {
@@ -148,6 +149,9 @@ public final class LiveCell implements AutoCloseable {
         if (plan().agents()) {
             hostOfVm.values().stream().distinct().forEach(this::awaitArmed);
         }
+        if (!plan().recovery().isEmpty()) {
+            RecoveryWatch.awaitKnown(this, hostOfVm.keySet());
+        }
     }
 
     private boolean runs(String vm, String host) {
@@ -236,7 +240,10 @@ public final class LiveCell implements AutoCloseable {
         return new Evidence(
                 disks.writes(),
                 processes.presences(),
-                gate.starts(),
+                plan.recovery().isEmpty()
+                        ? gate.starts()
+                        : Stream.concat(gate.starts().stream(), RecoveryWatch.starts(plan, agents.views()).stream())
+                                .toList(),
                 gate.decisions(),
                 gate.redemptions(),
                 agents.views(),

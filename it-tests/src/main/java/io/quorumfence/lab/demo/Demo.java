@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -40,7 +41,7 @@ public final class Demo {
      * @return whether all was as promised
      */
     public boolean play(Function<Consumer<String>, DemoCell> boot) {
-        screen.title("Quorumfence: a host is lost, its VM starts elsewhere, once");
+        screen.title("Quorumfence: a host is lost, its VM comes back by itself, once");
         screen.line("Booting the cell (some 20 s).");
         try (DemoCell cell = boot.apply(screen::event)) {
             screen.line("This is " + cell.description() + ".");
@@ -48,12 +49,12 @@ public final class Demo {
             settle(cell);
             refusedWhileItLives(cell);
             refusedWhileCut(cell);
-            screen.title("4. The power of " + HOME + " is cut. Nothing there answers any more.");
+            screen.title("4. The power of " + HOME + " is cut. Nobody asks for anything from here on.");
             long lostNs = cell.powerOff(HOME);
             Optional<Decision> allowed = allowed(cell, lostNs);
             allowed.ifPresent(decision -> once(cell, decision, lostNs));
             close(cell, lostNs);
-        } catch (LabException e) {
+        } catch (LabException | CompletionException e) {
             expect(false, "the demonstration stopped: " + e.getMessage());
         }
         return broken.isEmpty();
@@ -100,9 +101,8 @@ public final class Demo {
     }
 
     private Optional<Decision> allowed(DemoCell cell, long lostNs) {
-        CompletableFuture<Decision> answer = CompletableFuture.supplyAsync(
-                () -> cell.ask("after-power-loss", HOME, ELSEWHERE, Duration.ofSeconds(25)),
-                task -> new Thread(task, "ask").start());
+        CompletableFuture<Decision> answer =
+                CompletableFuture.supplyAsync(() -> cell.awaitRecovery(HOME), task -> new Thread(task, "ask").start());
         double budget = cell.budget().toMillis() / 1000.0;
         while (!answer.isDone()) {
             double gone = (System.nanoTime() - lostNs) / 1e9;
@@ -124,17 +124,15 @@ public final class Demo {
     }
 
     private void once(DemoCell cell, Decision decision, long lostNs) {
-        screen.title("5. The permit is redeemed on " + ELSEWHERE + ", and the VM is started there.");
-        cell.use(decision);
-        long startedNs = System.nanoTime();
+        screen.title(
+                "5. The agent of " + ELSEWHERE + " redeems the permit and starts the VM from its stored definition.");
         boolean works = LiveCell.reached(() -> cell.works(ELSEWHERE), Duration.ofSeconds(60));
         long workingNs = System.nanoTime();
         expect(works, "the VM works on " + ELSEWHERE);
         watch(cell, Duration.ofSeconds(3));
         expect(!cell.works(HOME) && cell.works(ELSEWHERE), "and nowhere else");
         expect(cell.startCount(ELSEWHERE) == 1, "it was started there exactly once");
-        summary.add("permit to a started VM        " + seconds(startedNs - decision.answeredNs()));
-        summary.add("its guest's boot to its work  " + seconds(workingNs - startedNs));
+        summary.add("permit to a working VM        " + seconds(workingNs - decision.answeredNs()));
         summary.add("power loss to a working VM    " + seconds(workingNs - lostNs));
     }
 

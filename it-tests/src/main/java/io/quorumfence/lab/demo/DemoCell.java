@@ -51,8 +51,8 @@ public interface DemoCell extends AutoCloseable {
     /** Asks the gate whether the VM, last on one host, may start on another. */
     Decision ask(String name, String lastHost, String destination, Duration patience);
 
-    /** Redeems the permit and starts the VM on its destination. */
-    void use(Decision allowed);
+    /** Waits for the permit that automatic recovery gets for the VM of a lost host. */
+    Decision awaitRecovery(String lostHost);
 
     /** Judges everything that was seen. */
     Map<String, Finding> judge(long lostNs);

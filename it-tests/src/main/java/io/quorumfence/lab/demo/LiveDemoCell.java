@@ -35,7 +35,7 @@ public final class LiveDemoCell implements DemoCell {
     }
 
     private static LabPlan plan() {
-        return LabPlan.ordinary(Labs.freshId(), 3, 3, PROFILE);
+        return LabPlan.ordinary(Labs.freshId(), 3, 3, PROFILE).recovering(LabPlan.RESTART);
     }
 
     /** Real hosts in boxes. */
@@ -152,8 +152,8 @@ public final class LiveDemoCell implements DemoCell {
     }
 
     @Override
-    public void use(Decision allowed) {
-        cell.gate().use(allowed);
+    public Decision awaitRecovery(String lostHost) {
+        return cell.gate().overhear(VM, lostHost, Duration.ofSeconds(60));
     }
 
     @Override

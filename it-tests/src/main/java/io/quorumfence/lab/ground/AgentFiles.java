@@ -62,7 +62,7 @@ public final class AgentFiles {
                 "key", tlsDir + "/" + name + ".key");
         Map<String, Object> file = new LinkedHashMap<>();
         file.put("listen", Map.of("address", "127.0.0.1", "port", 8080));
-        file.put("cells", List.of(Map.of("cell", cell(plan), "agents", agents)));
+        file.put("cells", List.of(plan.cellEntry(cell(plan), agents)));
         file.put("security", Map.of("tls", tls));
         file.put("history", Map.of("path", history));
         return text(file);

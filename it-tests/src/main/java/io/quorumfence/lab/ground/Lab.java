@@ -143,7 +143,10 @@ public final class Lab implements Ground {
     /** A VM's description for a host, as libvirt takes it. */
     String describe(String vm, String host) {
         String uuid = plan.uuidOf(vm);
-        return isIdle(vm) ? VmFiles.idle(vm, uuid) : VmFiles.domain(vm, uuid, host);
+        if (isIdle(vm)) {
+            return VmFiles.idle(vm, uuid);
+        }
+        return !plan.recovery().isEmpty() ? VmFiles.portable(vm, uuid) : VmFiles.domain(vm, uuid, host);
     }
 
     /**

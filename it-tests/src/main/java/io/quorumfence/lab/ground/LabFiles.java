@@ -88,6 +88,7 @@ final class LabFiles {
             }
             Files.createDirectories(box(host).resolve("ctl"));
             Files.createDirectories(box(host).resolve("log"));
+            Files.writeString(box(host).resolve("ctl/host-name"), host + "\0".repeat(512 - host.length()));
             boxSettings(host);
         }
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootDelay how long a box stays off in a watchdog reset
  * @param agents whether the product runs at all; without it there are only boxes, storages and VMs
  * @param newcomers how many of the hosts, the last ones, are not in the cell yet
+ * @param recovery the section of that name in coordinator.yaml; empty for none
  */
 public record LabPlan(
         String id,
@@ -30,7 +31,39 @@ public record LabPlan(
         String watchdogAction,
         Duration bootDelay,
         boolean agents,
-        int newcomers) {
+        int newcomers,
+        Map<String, Object> recovery) {
+    public static final Map<String, Object> RESTART = Map.of("mode", "restart");
+
+    /** Without automatic recovery. */
+    public LabPlan(
+            String id,
+            int hostCount,
+            List<Storage> storages,
+            Profile profile,
+            Map<String, Object> settings,
+            Map<String, Map<String, Object>> hostSettings,
+            int coordinators,
+            List<String> vms,
+            String watchdogAction,
+            Duration bootDelay,
+            boolean agents,
+            int newcomers) {
+        this(
+                id,
+                hostCount,
+                storages,
+                profile,
+                settings,
+                hostSettings,
+                coordinators,
+                vms,
+                watchdogAction,
+                bootDelay,
+                agents,
+                newcomers,
+                Map.of());
+    }
 
     /** Every host is in the cell from the start. */
     public LabPlan(
@@ -106,6 +139,32 @@ public record LabPlan(
         return IntStream.rangeClosed(1, count)
                 .mapToObj(k -> new Storage("s" + k, Storage.Kind.DIRECTORY))
                 .toList();
+    }
+
+    public LabPlan recovering(Map<String, Object> section) {
+        return new LabPlan(
+                id,
+                hostCount,
+                storages,
+                profile,
+                settings,
+                hostSettings,
+                coordinators,
+                vms,
+                watchdogAction,
+                bootDelay,
+                agents,
+                newcomers,
+                Map.copyOf(section));
+    }
+
+    /** The cell's entry in coordinator.yaml. The lab's libvirt daemons listen on plain TCP. */
+    public Map<String, Object> cellEntry(String cell, List<Map<String, Object>> addresses) {
+        Map<String, Object> entry = Map.of("cell", cell, "agents", addresses);
+        return recovery.isEmpty()
+                ? entry
+                : AgentFiles.merge(
+                        entry, Map.of("recovery", AgentFiles.merge(Map.of("migrationTransport", "tcp"), recovery)));
     }
 
     public List<String> hosts() {

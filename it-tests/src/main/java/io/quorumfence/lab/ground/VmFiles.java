@@ -51,6 +51,15 @@ public final class VmFiles {
                 """.formatted(vm, uuid, host, LabPlan.indexOf(host));
     }
 
+    /** The same definition for every host, as recovery needs it: the guest reads its host from a second disk. */
+    static String portable(String vm, String uuid) {
+        return domain(vm, uuid, "h0").replace("</devices>", """
+                <disk type='file' device='disk'>
+                  <source file='/run/qf-lab/host-name'/><target dev='vdb' bus='virtio'/><readonly/>
+                </disk>
+                </devices>""");
+    }
+
     /** The least that is a VM to libvirt and to a fence: a QEMU that holds its disk. It never runs: no kernel. */
     static String idle(String vm, String uuid) {
         return """

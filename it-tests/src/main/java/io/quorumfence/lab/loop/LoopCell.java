@@ -86,7 +86,11 @@ public final class LoopCell implements Ground {
             LoopHost host =
                     LoopHost.withWatchdog(checkout, name, files.host(name), Duration.ofMillis(plan.watchdogMs(name)));
             hosts.put(name, host);
-            host.runAgent(checkout.agentCommand("--config", config(name)));
+            // Recovery starts the host's VM program by its name.
+            List<String> agent =
+                    new ArrayList<>(List.of("/usr/bin/env", "PATH=" + files.host(name) + ":" + System.getenv("PATH")));
+            agent.addAll(checkout.agentCommand("--config", config(name)));
+            host.runAgent(agent);
         }
         LoopHost own = LoopHost.on(checkout, "the coordinator", files.coordinator());
         coordinator = Optional.of(own);
@@ -172,10 +176,6 @@ public final class LoopCell implements Ground {
                                 "guest=" + vm,
                                 "-uuid",
                                 plan.uuidOf(vm),
-                                "-host",
-                                name,
-                                "-slot",
-                                Integer.toString(LabPlan.indexOf(name)),
                                 "-disk",
                                 files.disk(vm).toString()));
     }

@@ -179,7 +179,7 @@ final class LoopFiles {
         }
         Map<String, Object> file = new LinkedHashMap<>();
         file.put("listen", Map.of("address", addresses.coordinator(), "port", LoopAddresses.REST));
-        file.put("cells", List.of(Map.of("cell", cell(), "agents", agents)));
+        file.put("cells", List.of(plan.cellEntry(cell(), agents)));
         file.put("security", Map.of("tls", identity(home, "coordinator")));
         file.put("history", Map.of("path", home.resolve("history.db").toString()));
         YAML.writeValue(home.resolve("coordinator.yaml").toFile(), file);

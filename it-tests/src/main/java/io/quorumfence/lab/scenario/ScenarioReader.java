@@ -72,6 +72,7 @@ final class ScenarioReader {
                 keys.duration("boot-delay", Duration.ofSeconds(1)),
                 keys.flag("agents", true),
                 keys.number("newcomers", 0));
+        Map<String, Object> recovery = recovery(keys);
         List<Step> steps = keys.need("steps").items().stream()
                 .map(item -> step(item, cast))
                 .toList();
@@ -84,7 +85,7 @@ final class ScenarioReader {
                 folder.toAbsolutePath().normalize().getFileName().toString(),
                 folder,
                 tier,
-                plan,
+                plan.recovering(recovery),
                 vms,
                 idle,
                 steps,
@@ -92,6 +93,11 @@ final class ScenarioReader {
                 Expectations.expectedViolations(expected),
                 promise.step(),
                 promise.budgetMs());
+    }
+
+    private static Map<String, Object> recovery(Keys scenario) {
+        String mode = scenario.oneOf("recovery", List.of("off", "manual", "restart"), "off");
+        return mode.equals("off") ? Map.of() : Map.of("mode", mode);
     }
 
     private static List<Storage> storages(Yaml value) {

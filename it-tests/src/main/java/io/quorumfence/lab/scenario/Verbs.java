@@ -21,6 +21,7 @@ final class Verbs {
         WaitVerbs.addTo(verbs);
         SshVerbs.addTo(verbs);
         CallerVerbs.addTo(verbs);
+        RecoveryVerbs.addTo(verbs);
         verbs.put("ask", AskVerb::read);
         verbs.put("ask-all", CrowdVerb::read);
         return Map.copyOf(verbs);

@@ -1,0 +1,150 @@
+package io.quorumfence.lab.scenario;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorumfence.lab.cell.RecoveryWatch;
+import io.quorumfence.lab.ground.Command;
+import io.quorumfence.lab.ground.Coordinators;
+import io.quorumfence.lab.ground.Durations;
+import io.quorumfence.lab.ground.LabException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Steps for scenarios with automatic recovery. */
+final class RecoveryVerbs {
+    /** Takes the lock by which a qemu says that it shares no write access: F_OFD_SETLK on byte 201. */
+    private static final String LOCK =
+            "open(F, '+<', $ARGV[0]) or die $!; my $range = pack('ssx4qqix4', 0, 0, 201, 1, 0);"
+                    + " fcntl(F, 37, $range) or die $!; exit if fork; close STDOUT; close STDERR; sleep $ARGV[1]";
+
+    private RecoveryVerbs() {}
+
+    static void addTo(Map<String, Verb> verbs) {
+        verbs.put("qf", RecoveryVerbs::qf);
+        verbs.put("await-recovery", RecoveryVerbs::awaitRecovery);
+        verbs.put("lock-disk", RecoveryVerbs::lockDisk);
+        verbs.put("break-vm", RecoveryVerbs::breakVm);
+        verbs.put("vm-metadata", RecoveryVerbs::metadata);
+        verbs.put("stop-coordinator", (value, cast) -> coordinator(cast.coordinator(value), Coordinators::kill));
+        verbs.put("start-coordinator", (value, cast) -> coordinator(cast.coordinator(value), Coordinators::start));
+    }
+
+    private static Action coordinator(int number, BiConsumer<Coordinators, Integer> action) {
+        return (stage, step) -> {
+            stage.cell().gate().excuse(number);
+            action.accept(stage.cell().lab().coordinators(), number);
+            return System.nanoTime();
+        };
+    }
+
+    private static Action qf(Yaml value, Cast cast) {
+        Keys keys = value.keys("qf", "say");
+        String say = keys.text("say");
+        int code = keys.number("ends", 0);
+        List<String> mentions = keys.texts("mentions", List.of());
+        keys.end();
+        return (stage, step) -> {
+            Command.Output said = stage.cell()
+                    .lab()
+                    .managementServer()
+                    .qf((Object[]) say.split(" ", -1))
+                    .within(Duration.ofSeconds(90))
+                    .run();
+            String text = (said.out() + said.err()).replaceAll("\\s+", " ").strip();
+            stage.cell().timeline().note("operator", "", "qf " + say, text);
+            if (said.code() != code || !mentions.stream().allMatch(text::contains)) {
+                throw new LabException("qf " + say + " should end with " + code + " and mention " + mentions
+                        + "; it ended with " + said.code() + ": " + text);
+            }
+            return System.nanoTime();
+        };
+    }
+
+    private static Action awaitRecovery(Yaml value, Cast cast) {
+        Keys keys = value.keys("await-recovery");
+        String vm = cast.vm(keys.need("vm"));
+        Optional<String> state = keys.find("is").map(Yaml::text);
+        Optional<String> host = keys.find("on").map(cast::host);
+        List<String> mentions = keys.texts("mentions", List.of());
+        Duration within = keys.duration("within", Duration.ofSeconds(45));
+        keys.end();
+        return (stage, step) -> {
+            long endNs = System.nanoTime() + within.toNanos();
+            while (true) {
+                JsonNode shown = RecoveryWatch.vms(stage.cell()).get(vm);
+                if (shown != null
+                        && state.stream().allMatch(shown.path("state").asText()::equals)
+                        && host.stream().allMatch(shown.path("host").asText()::equals)
+                        && mentions.stream().allMatch(shown.toString()::contains)) {
+                    return System.nanoTime();
+                }
+                if (System.nanoTime() >= endNs) {
+                    throw new LabException(
+                            "after " + Durations.show(within) + " recovery shows " + vm + " as " + shown);
+                }
+                PowerVerbs.sleep(Duration.ofMillis(200));
+            }
+        };
+    }
+
+    private static Action lockDisk(Yaml value, Cast cast) {
+        Keys keys = value.keys("lock-disk");
+        String vm = cast.vm(keys.need("vm"));
+        List<String> hosts = cast.hosts(keys.need("on"));
+        long seconds = keys.need("for").duration().toSeconds();
+        keys.end();
+        return (stage, step) -> {
+            hosts.forEach(host -> stage.cell()
+                    .lab()
+                    .box(host)
+                    .inside("perl", "-e", LOCK, "/qf/vm/" + vm + ".raw", seconds)
+                    .check("cannot lock the disk of " + vm + " on " + host));
+            return System.nanoTime();
+        };
+    }
+
+    /** libvirt cannot open the VM's log there, a fault that placement does not see. */
+    private static Action breakVm(Yaml value, Cast cast) {
+        Keys keys = value.keys("break-vm");
+        String log = "/var/log/libvirt/qemu/" + cast.vm(keys.need("vm")) + ".log";
+        List<String> hosts = cast.hosts(keys.need("on"));
+        keys.end();
+        return (stage, step) -> {
+            hosts.forEach(host -> stage.cell()
+                    .lab()
+                    .box(host)
+                    .inside("sh", "-c", "rm -f \"$0\" && mkdir \"$0\"", log)
+                    .check("cannot replace " + log + " on " + host));
+            return System.nanoTime();
+        };
+    }
+
+    private static Action metadata(Yaml value, Cast cast) {
+        Keys keys = value.keys("vm-metadata");
+        String vm = cast.vm(keys.need("vm"));
+        String host = cast.host(keys.need("on"));
+        String policy = "<policy " + keys.text("policy") + "/>";
+        keys.end();
+        return (stage, step) -> {
+            stage.cell()
+                    .lab()
+                    .box(host)
+                    .inside(
+                            "virsh",
+                            "-c",
+                            "qemu:///system",
+                            "metadata",
+                            vm,
+                            "urn:quorumfence:recovery:1",
+                            "--live",
+                            "--key",
+                            "qfr",
+                            "--set",
+                            policy)
+                    .check("cannot set the metadata of " + vm);
+            return System.nanoTime();
+        };
+    }
+}
