@@ -12,8 +12,7 @@ cells:
   - cell: lab1          # the cell id of the agents' agent.yaml
     agents:
       # The certificate behind the address must name the host id; the address itself may be anything that is reachable.
-      # Callers may name a host by id, by this address, or by an optional alias:
-      #   aliases: [kvm1.example, 10.0.0.1]
+      # Callers may name a host by id, by this address, or by an optional alias.
       - {host: h1, url: "https://10.77.1.1:7443", aliases: [kvm1.example.org]}
       - {host: h2, url: "https://10.77.1.2:7443"}
       - {host: h3, url: "https://10.77.1.3:7443"}

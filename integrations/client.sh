@@ -61,7 +61,7 @@ qf_call() {
 qf_says() { [[ $qf_body == *"\"$1\":\"$2\""* ]]; }
 
 # qf_fence HOST VM SECONDS: succeeds only on ALLOW. VM may be empty. Asks each coordinator in turn until one allows,
-# the host is seen running, the request is wrong, or the time is over.
+# the host or VM is seen running, the request is wrong, or the time is over.
 qf_fence() {
   local host=$1 vm=$2 seconds=$3 id="fence-$$-$RANDOM-$RANDOM" coordinator wait end
   qf_status=000 qf_body=''
@@ -76,7 +76,7 @@ qf_fence() {
         --data-binary "{$fields,\"wait\":\"${wait}s\"}"
       case $qf_status in
         201) qf_says verdict ALLOW; return ;;
-        409) if qf_says code host-alive || qf_says code unknown-host; then return 1; fi ;;
+        409) [[ $qf_body != *'"code":"'@(host-alive|unknown-host|vm-seen-elsewhere)\"* ]] || return 1 ;;
         000 | 202 | 429 | 5??) ;;
         *) return 1 ;;
       esac
