@@ -26,6 +26,7 @@ cells:
       memoryCommitPercent: 100   # of the rest. Too low: VMs stay down. Too high: hosts run out of memory
       slowStorage: 500ms         # from this storage latency on, starts are spaced out
       migrationTransport: ssh    # between libvirt daemons in a drain: ssh, tls or tcp
+      migrationUnsafe: false     # true for a shared file system that libvirt does not know as one (virsh --unsafe)
       # migrationPlane: storage  # default: the first plane of agent.yaml
 
 # Mutual TLS towards the agents; no default. Agents accept the gate's calls from certificates whose common name begins

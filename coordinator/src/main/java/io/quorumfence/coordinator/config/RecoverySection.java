@@ -23,7 +23,8 @@ final class RecoverySection {
                         "migrationTransport",
                         standard.migrationTransport(),
                         YamlSection.words(RecoveryCalls.Transport.values())),
-                section.text("migrationPlane").orElse(standard.migrationPlane()));
+                section.text("migrationPlane").orElse(standard.migrationPlane()),
+                section.flag("migrationUnsafe", standard.migrationUnsafe()));
         return settings.mode() == Mode.OFF ? Optional.empty() : Optional.of(settings);
     }
 }

@@ -72,7 +72,8 @@ final class VmMigrator {
                         // libvirt checks the name in the peer's certificate.
                         case TLS -> "qemu+tls://" + order.destination() + "/system";
                     },
-                    address);
+                    address,
+                    order.unsafe());
             LOG.info("migrated VM {} ({}) to {}", entry.profile().name(), entry.vm(), order.destination());
         } catch (IOException e) {
             LOG.warn("could not migrate VM {} to {}: {}", entry.profile().name(), order.destination(), e.getMessage());

@@ -66,7 +66,7 @@ final class FakeHost implements Hypervisor, Hypervisor.Session, OwnPermits {
     }
 
     @Override
-    public void migrate(VmId vm, String uri, String address) throws IOException {
+    public void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException {
         throw new IOException("cannot reach " + uri);
     }
 

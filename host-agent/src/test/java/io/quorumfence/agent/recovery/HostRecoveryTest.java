@@ -186,7 +186,8 @@ class HostRecoveryTest {
                         replica,
                         host,
                         Runnable::run)
-                .migrate(new RecoveryCalls.Migrate(VM, new HostId(destination), RecoveryCalls.Transport.SSH, ""));
+                .migrate(
+                        new RecoveryCalls.Migrate(VM, new HostId(destination), RecoveryCalls.Transport.SSH, "", false));
         assertThat(entry().lastFailure().orElseThrow().reason()).contains(reason);
     }
 

@@ -158,13 +158,17 @@ public record LabPlan(
                 Map.copyOf(section));
     }
 
-    /** The cell's entry in coordinator.yaml. The lab's libvirt daemons listen on plain TCP. */
+    /** The cell's entry in coordinator.yaml. The lab's libvirt daemons use plain TCP, and its disks FUSE. */
     public Map<String, Object> cellEntry(String cell, List<Map<String, Object>> addresses) {
         Map<String, Object> entry = Map.of("cell", cell, "agents", addresses);
         return recovery.isEmpty()
                 ? entry
                 : AgentFiles.merge(
-                        entry, Map.of("recovery", AgentFiles.merge(Map.of("migrationTransport", "tcp"), recovery)));
+                        entry,
+                        Map.of(
+                                "recovery",
+                                AgentFiles.merge(
+                                        Map.of("migrationTransport", "tcp", "migrationUnsafe", true), recovery)));
     }
 
     public List<String> hosts() {

@@ -50,8 +50,9 @@ public final class RecoveryCalls {
      * Live-migrate the VM to another member. May be repeated.
      *
      * @param plane the network to use; empty for the first one
+     * @param unsafe skip libvirt's check that the disks are shared and uncached
      */
-    public record Migrate(VmId vm, HostId destination, Transport transport, String plane) {}
+    public record Migrate(VmId vm, HostId destination, Transport transport, String plane, boolean unsafe) {}
 
     /** How one libvirt daemon reaches another. */
     public enum Transport {

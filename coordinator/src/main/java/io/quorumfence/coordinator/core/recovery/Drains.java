@@ -53,11 +53,14 @@ final class Drains {
             } else if (moving >= AT_ONCE) {
                 pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
             } else {
+                // libvirt must keep refusing a VM whose disk is known to be local.
                 Migrate order = new Migrate(
                         entry.vm(),
                         destination.get(),
                         pass.settings.migrationTransport(),
-                        pass.settings.migrationPlane());
+                        pass.settings.migrationPlane(),
+                        pass.settings.migrationUnsafe()
+                                && entry.profile().pinned().isEmpty());
                 sent.put(entry.vm(), new Sent(order, pass.nowNs));
                 pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
                 underWay(pass, entry, destination.get());

@@ -17,7 +17,8 @@ public record RecoverySettings(
         int memoryCommitPercent,
         Duration slowStorage,
         RecoveryCalls.Transport migrationTransport,
-        String migrationPlane) {
+        String migrationPlane,
+        boolean migrationUnsafe) {
     /** What the coordinator does in the cell. */
     public enum Mode {
         OFF,
@@ -27,6 +28,6 @@ public record RecoverySettings(
     }
 
     public static RecoverySettings standard(Mode mode) {
-        return new RecoverySettings(mode, 512, 100, Duration.ofMillis(500), RecoveryCalls.Transport.SSH, "");
+        return new RecoverySettings(mode, 512, 100, Duration.ofMillis(500), RecoveryCalls.Transport.SSH, "", false);
     }
 }

@@ -35,7 +35,7 @@ public interface Hypervisor {
         long start(Definition definition) throws IOException;
 
         /** Live-migrates to the libvirt daemon at the URI, and sends the guest's memory to the address. */
-        void migrate(VmId vm, String uri, String address) throws IOException;
+        void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException;
 
         @Override
         void close();

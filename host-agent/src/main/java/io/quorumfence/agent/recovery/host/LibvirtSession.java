@@ -20,6 +20,7 @@ final class LibvirtSession implements Hypervisor.Session {
     private static final long PEER_TO_PEER = 1 << 1;
     private static final long PERSIST_DESTINATION = 1 << 3;
     private static final long UNDEFINE_SOURCE = 1 << 4;
+    private static final long UNSAFE = 1 << 9;
     private static final long ABORT_ON_IO_ERROR = 1 << 12;
     private static final long AUTO_CONVERGE = 1 << 13;
 
@@ -64,7 +65,7 @@ final class LibvirtSession implements Hypervisor.Session {
     }
 
     @Override
-    public void migrate(VmId vm, String uri, String address) throws IOException {
+    public void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException {
         try {
             Domain domain = connection.domainLookupByUUIDString(vm.toString());
             try {
@@ -72,6 +73,7 @@ final class LibvirtSession implements Hypervisor.Session {
                         | PEER_TO_PEER
                         | ABORT_ON_IO_ERROR
                         | AUTO_CONVERGE
+                        | (unsafe ? UNSAFE : 0)
                         | (domain.isPersistent() == 1 ? PERSIST_DESTINATION | UNDEFINE_SOURCE : 0);
                 domain.migrateToURI(uri, "tcp://" + address, null, flags, null, 0);
             } finally {

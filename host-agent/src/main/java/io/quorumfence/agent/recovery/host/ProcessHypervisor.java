@@ -76,7 +76,7 @@ public final class ProcessHypervisor implements Hypervisor, Hypervisor.Session {
     }
 
     @Override
-    public void migrate(VmId vm, String uri, String address) throws IOException {
+    public void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException {
         throw new IOException("libvirt.driver process cannot migrate");
     }
 
