@@ -97,9 +97,10 @@ selfFence:
   # rebootCommand: [/usr/sbin/reboot, --force]
   # Orderly shutdown of graceful-reboot; killed after deadlines.act. Default: systemctl --no-block reboot.
   gracefulCommand: [/usr/bin/systemctl, --no-block, reboot]
-  # What restart-agent asks of the service manager; killed after 30s. Default: systemctl --no-block restart of
-  # libvirtd.service and quorumfence-agent.service.
-  restartCommand: [/usr/bin/systemctl, --no-block, restart, libvirtd.service, quorumfence-agent.service]
+  # What restart-agent asks of the service manager; killed after 30s. Default: systemctl --no-block try-restart of
+  # the libvirt daemon that runs, and quorumfence-agent.service.
+  restartCommand:
+    [/usr/bin/systemctl, --no-block, try-restart, libvirtd*.service, virtqemud*.service, quorumfence-agent.service]
 
 # Who is told when an alert begins or ends (codes: docs/selffence.md). Both ways may be used; without any, alerts are in
 # status, log and metrics only. Nothing that a lease needs waits for a delivery; one that fails is an alert itself.
@@ -178,19 +179,19 @@ members:
       # Whose login there is the fence helper; quorumfence-fence is the account that the package makes. Default: root.
       user: quorumfence-fence
       # The host's public key, from /etc/ssh/ssh_host_ed25519_key.pub. Another key is refused. No default.
-      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampl1"
+      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample1"
   - host: kvm2
     addresses: {management: 192.0.2.12, storage: 198.51.100.12}
     ssh:
       addresses: [192.0.2.12, 198.51.100.12]
       user: quorumfence-fence
-      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampl2"
+      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample2"
   - host: kvm3
     addresses: {management: 192.0.2.13, storage: 198.51.100.13}
     ssh:
       addresses: [192.0.2.13, 198.51.100.13]
       user: quorumfence-fence
-      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampl3"
+      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample3"
 
 # Quorum storages, 1 to 5, odd is best; on storage systems that do not fail together. Formatted once per cell by
 # storage-init. With one, its loss leaves the network plane alone. No default.
@@ -198,6 +199,8 @@ storages:
   # A file on a shared mount: `mount` must be a mount point before every operation, or a beat would land in the empty
   # directory below it.
   - id: s1
+    # file, block, rados or etcd. Default: file or block, by the path.
+    # kind: file
     path: /srv/quorum1/quorumfence.cell
     mount: /srv/quorum1
     # Silence after which it is an alert, at least deadlines.suspect. Default: 2 * deadlines.suspect.
@@ -215,6 +218,9 @@ storages:
   # A shared block device of its own; use a name that never moves to another disk.
   - id: s3
     path: /dev/disk/by-id/wwn-0x600140500000000000000000000000003
+  # Without a shared disk: an object in Ceph, or keys in etcd. docs/storages.md has all their keys.
+  # - {id: s4, kind: rados, pool: quorum}
+  # - {id: s5, kind: etcd, endpoints: ["https://10.0.2.1:2379", "https://10.0.2.2:2379", "https://10.0.2.3:2379"]}
 
 # The same on every host.
 ports:

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Makes the Debian packages from what Maven has built: build.sh OUT. Run by `./qf package`; needs dpkg-deb, no network.
+# With `rpm` after OUT it makes RPMs too. With QF_SYSROOT it compiles the C programs against the glibc there.
 # The same commit gives the same bytes: names, owners, times and versions come from the commit alone.
 set -euo pipefail
 umask 022
@@ -8,6 +9,7 @@ export LC_ALL=C TZ=UTC
 here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 home=$(dirname "$here")
 out=$1
+format=${2:-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -88,6 +90,17 @@ finish() { # [FURTHER-PROGRAM]...
   install -m 755 "$scripts"/p* "$root/DEBIAN"
   # Almost all of it are jars, which are compressed already.
   dpkg-deb --root-owner-group -Zgzip -z1 --build "$root" "$out" >/dev/null
+  [ "$format" != rpm ] || bash "$here/rpm.sh" "$root" "$scripts/rpm.spec" "$out"
+}
+
+natives() { # DIRECTORY
+  local sys=${QF_SYSROOT:-}
+  if [ -z "$sys" ]; then
+    cp "$home/host-agent/target/native"/qf-* "$1"
+  else
+    make -s -C "$home/host-agent/src/main/native" OUT="$1" \
+      CC="gcc --sysroot=$sys -B$sys/usr/lib64 -L$sys/lib64 -L$sys/usr/lib64"
+  fi
 }
 
 agent() {
@@ -96,7 +109,7 @@ agent() {
   units agent keeper classes down
   mkdir -p "$root/usr/libexec/quorumfence" "$root/usr/bin" "$root/usr/sbin" \
     "$root/usr/share/doc/$package/examples" "$root/etc/libvirt/hooks/qemu.d"
-  cp "$home/host-agent/target/native"/qf-* "$root/usr/libexec/quorumfence"
+  natives "$root/usr/libexec/quorumfence"
   strip "$root/usr/libexec/quorumfence"/*
   # AppArmor lets libvirtd run what is in /usr/sbin, and nothing of ours elsewhere. One file with two names: an upgrade
   # leaves no moment in which either of them leads nowhere.
@@ -106,7 +119,7 @@ agent() {
   (cd "$work" && jar xf "$root"/usr/share/quorumfence/host-agent/lib/jna-[0-9]*.jar "$unpacked")
   mv "$work/$unpacked" "$root/usr/libexec/quorumfence"
   install -D "$here/agent/sleep.conf" "$root/usr/lib/systemd/sleep.conf.d/quorumfence.conf"
-  cp "$here/bin/qf-down" "$root/usr/libexec/quorumfence"
+  cp "$here/bin/qf-down" "$here/bin/qf-java" "$root/usr/libexec/quorumfence"
   cp "$here/bin/qf-agent" "$root/usr/bin"
   cp "$home/conf/agent.yaml" "$home/conf/prometheus/alerts.yaml" "$root/usr/share/doc/$package/examples"
   manual qf-agent 8 "the host agent of Quorumfence, by hand" host-agent io.quorumfence.agent.app.AgentMain
@@ -119,6 +132,7 @@ coordinator() {
   program coordinator
   units coordinator
   mkdir -p "$root/usr/bin" "$root/usr/share/doc/$package/examples"
+  install -D "$here/bin/qf-java" "$root/usr/libexec/quorumfence/qf-coordinator-java"
   cp "$here/bin/qf" "$root/usr/bin"
   cp "$home/conf/coordinator.yaml" "$root/usr/share/doc/$package/examples"
   manual qf 1 "asks a Quorumfence coordinator" coordinator io.quorumfence.coordinator.cli.Qf
@@ -139,8 +153,8 @@ integrations() {
 }
 
 mkdir -p "$out"
-rm -f "$out"/quorumfence-*.deb
+rm -f "$out"/quorumfence-*.{deb,rpm}
 agent
 coordinator
 integrations
-ls "$out"/quorumfence-*.deb
+ls "$out"/quorumfence-*

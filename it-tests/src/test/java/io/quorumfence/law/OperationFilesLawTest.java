@@ -107,10 +107,10 @@ class OperationFilesLawTest {
                     .replace(
                             "/usr/libexec/quorumfence/qf-down",
                             SourceTree.root().resolve("packaging/bin/qf-down").toString())
-                    .replace("/usr/libexec/quorumfence", programs.toString())
-                    .replace(
-                            "/usr/bin/java",
-                            Path.of(System.getProperty("java.home"), "bin/java").toString());
+                    .replaceAll(
+                            "/usr/libexec/quorumfence/qf-(coordinator-)?java",
+                            SourceTree.root().resolve("packaging/bin/qf-java").toString())
+                    .replace("/usr/libexec/quorumfence", programs.toString());
             units.add(Files.writeString(directory.resolve("quorumfence-" + name + ".service"), text));
         }
         Command.Output said = Command.of(List.of("systemd-analyze", "verify"), units.toArray())

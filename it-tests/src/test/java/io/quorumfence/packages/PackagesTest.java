@@ -65,7 +65,7 @@ class PackagesTest {
     void theSameTreeGivesTheSameBytes(@TempDir Path again) throws IOException {
         build(again);
 
-        assertThat(hashes(again)).hasSize(2).isEqualTo(hashes(packages));
+        assertThat(hashes(again)).hasSize(3).isEqualTo(hashes(packages));
     }
 
     private static Map<String, Long> hashes(Path directory) throws IOException {

@@ -104,8 +104,10 @@ record SelfFenceSection(
                         List.of(
                                 "/usr/bin/systemctl",
                                 "--no-block",
-                                "restart",
-                                "libvirtd.service",
+                                "try-restart",
+                                // As patterns, so that a daemon that is not installed is no error.
+                                "libvirtd*.service",
+                                "virtqemud*.service",
                                 "quorumfence-agent.service")));
     }
 

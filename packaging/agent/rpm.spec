@@ -1,0 +1,8 @@
+Requires: (java-17-openjdk-headless or java-21-openjdk-headless), libvirt-client, libvirt-libs >= 6.5
+Requires(pre): shadow-utils
+Recommends: fence-agents-ipmilan, openssh-server
+Suggests: librados2
+
+# The group of qf-fence-shell must exist before the files are unpacked.
+%pre
+getent group quorumfence-fence >/dev/null || groupadd --system quorumfence-fence

@@ -1,0 +1,1 @@
+Requires: /usr/bin/curl, jq, libxml2
