@@ -535,6 +535,82 @@ paths:
                     items: {type: object, required: [seq, at, by, authenticated, address, call, status, why]}
         "400": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /:
+    get:
+      operationId: livePage
+      x-role: public
+      security: []
+      summary: The live page; it holds no data and asks for a token
+      responses:
+        "200": {description: The page, content: {text/html: {schema: {type: string}}}}
+        "404": {$ref: "#/components/responses/Problem"}
+  /assets/{file}:
+    get:
+      operationId: livePageFile
+      x-role: public
+      security: []
+      summary: The page's script, style sheet and icon
+      parameters:
+        - {name: file, in: path, required: true, schema: {type: string}}
+      responses:
+        "200": {description: The file}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/live:
+    get:
+      operationId: followCell
+      x-role: read
+      summary: One cell as server-sent events, every second
+      description: The format serves the live page and may change with it. Other programs should read /v1/hosts.
+      parameters:
+        - {name: cell, in: query, description: The first cell by default, schema: {type: string}}
+      responses:
+        "200":
+          description: Events named vms, latency and state. The stream ends when the token is revoked
+          content: {text/event-stream: {schema: {type: string}}}
+        "404": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/events:
+    get:
+      operationId: listEvents
+      x-role: read
+      summary: What this coordinator saw and decided, newest first
+      parameters:
+        - {$ref: "#/components/parameters/Limit"}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+        - {name: host, in: query, description: For events of a VM its last host, schema: {type: string}}
+        - {name: vm, in: query, schema: {$ref: "#/components/schemas/VmId"}}
+        - name: kind
+          in: query
+          schema:
+            enum: [host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved,
+                   pending, allow, refuse, cancelled]
+        - {name: sinceMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
+        - {name: untilMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
+      responses:
+        "200":
+          description: The events
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [events]
+                properties:
+                  events:
+                    type: array
+                    items: {type: object, required: [id, atMs, cell, kind, host, vm, text, code, destination, evidence]}
+        "400": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/shadow:
+    get:
+      operationId: showWithheldActions
+      x-role: read
+      summary: What each agent would have done but for shadow mode, a cooldown or being disarmed
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: cells[].hosts[].withheld has at, what and why of the newest 100 since the agent started
+          content: {application/json: {schema: {type: object, required: [cells]}}}
   /v1/hook:
     get:
       operationId: showHook

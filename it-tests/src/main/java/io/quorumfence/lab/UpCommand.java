@@ -105,6 +105,9 @@ final class UpCommand implements Callable<Integer> {
         for (int n = 1; n <= plan.coordinators(); n++) {
             System.out.println("coordinator " + n + "  " + cell.ground().coordinator(n));
         }
+        if (plan.coordinators() > 0) {
+            System.out.println("live page  " + cell.ground().coordinator(1).resolve("/"));
+        }
         for (String host : plan.hosts()) {
             System.out.println("agent " + host + "  " + cell.ground().agent(host) + "  (client certificate: "
                     + cell.ground().tlsDir().resolve("coordinator-lab.pem") + ")");

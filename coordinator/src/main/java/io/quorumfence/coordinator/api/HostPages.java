@@ -24,6 +24,10 @@ final class HostPages {
         });
     }
 
+    static void shadow(RoutingContext request, GateLoop gate) {
+        serve(request, gate, "/v1/shadow", (cell, hosts) -> cell);
+    }
+
     static void power(RoutingContext request, GateLoop gate) {
         serve(request, gate, "/v1/power", (cell, hosts) -> cell);
     }

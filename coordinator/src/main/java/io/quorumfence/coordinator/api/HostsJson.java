@@ -45,7 +45,7 @@ final class HostsJson {
                 .put("permits", list(view, RecordView::permits, VerdictJson::permit));
     }
 
-    private static JsonObject failover(CellView view) {
+    static JsonObject failover(CellView view) {
         FailoverOutlook outlook = FailoverOutlook.of(view);
         return new JsonObject()
                 .put("survives", outlook.survives())
@@ -86,7 +86,7 @@ final class HostsJson {
     }
 
     /** The newest life in the record: what an operator's word would be about. */
-    private static @Nullable JsonObject life(HostId host, CellView view) {
+    static @Nullable JsonObject life(HostId host, CellView view) {
         return view.record()
                 .flatMap(record -> record.host(host))
                 .map(entry -> new JsonObject()
@@ -127,7 +127,7 @@ final class HostsJson {
     }
 
     /** One word for people; what is behind it stands beside it. */
-    private static String state(HostId host, CellView view) {
+    static String state(HostId host, CellView view) {
         Optional<String> moving = view.record().flatMap(record -> moving(host, record));
         if (moving.isPresent()) {
             return moving.get();

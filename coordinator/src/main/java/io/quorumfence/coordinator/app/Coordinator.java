@@ -7,6 +7,8 @@ import io.quorumfence.coordinator.agents.HttpAgentCalls;
 import io.quorumfence.coordinator.api.AccessControl;
 import io.quorumfence.coordinator.api.ApiDocument;
 import io.quorumfence.coordinator.api.GateApi;
+import io.quorumfence.coordinator.api.LiveFeed;
+import io.quorumfence.coordinator.api.PageFiles;
 import io.quorumfence.coordinator.api.PermitRedemption;
 import io.quorumfence.coordinator.api.RecoveryApi;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
@@ -59,6 +61,7 @@ public final class Coordinator implements AutoCloseable {
     private final PrometheusMeterRegistry registry;
     private final CoordinatorConfig config;
     private final ApiDocument document = ApiDocument.load();
+    private final PageFiles page = new PageFiles();
     private final AccessControl access;
     private volatile int port;
 
@@ -147,6 +150,8 @@ public final class Coordinator implements AutoCloseable {
             Router router = api.router();
             new PermitRedemption(gate, calls).mount(router);
             new RecoveryApi(gate, RecoveryLoop.startAll(vertx, gate, config, registry)).mount(router);
+            new LiveFeed(vertx, gate, history, access).mount(router);
+            page.mount(router);
             HttpServerOptions options = new HttpServerOptions()
                     .setHost(config.listen().address())
                     .setPort(config.listen().port())

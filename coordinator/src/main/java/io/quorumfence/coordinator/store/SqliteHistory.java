@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.store;
 
 import io.quorumfence.coordinator.core.FenceRequest;
 import io.quorumfence.coordinator.core.GateEvent;
+import io.quorumfence.model.CellId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * The history in an SQLite file (WAL, synchronous=FULL) on a thread of its own. A disk that hangs holds that thread and
  * nothing else; what waits meanwhile is bounded, and what does not fit is counted as lost.
  */
-public final class SqliteHistory implements History, AuditLog {
+public final class SqliteHistory implements History, AuditLog, EventLog {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteHistory.class);
     private static final int QUEUE_MAX = 10_000;
     private static final int BATCH_MAX = 256;
@@ -116,6 +117,7 @@ public final class SqliteHistory implements History, AuditLog {
             OperatorTable.create(db);
             FenceTable.create(db);
             AuditTable.create(db);
+            EventTable.create(db);
             return new SqliteHistory(path, db, HistoryTables.sticky(db, stickyMax));
         } catch (IOException e) {
             throw new HistoryFault("history " + path + ": its directory cannot be made: " + e.getMessage());
@@ -161,6 +163,16 @@ public final class SqliteHistory implements History, AuditLog {
     @Override
     public Future<List<JsonObject>> fenceVerdicts(int limit) {
         return read(db -> FenceTable.latest(db, limit));
+    }
+
+    @Override
+    public void add(CellId cell, EventLog.Event event, long wallMs) {
+        write(db -> EventTable.write(db, cell, event, wallMs));
+    }
+
+    @Override
+    public Future<List<JsonObject>> events(EventLog.Filter filter, int limit) {
+        return read(db -> EventTable.latest(db, filter, limit));
     }
 
     private void write(Row row) {
@@ -243,6 +255,7 @@ public final class SqliteHistory implements History, AuditLog {
                 written = 0;
                 HistoryTables.forget(db);
                 AuditTable.forget(db);
+                EventTable.forget(db);
             }
             db.commit();
             db.setAutoCommit(true);

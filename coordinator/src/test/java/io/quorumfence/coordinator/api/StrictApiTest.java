@@ -166,6 +166,8 @@ class StrictApiTest {
             new PermitRedemption(gate, calls).mount(router);
             new RecoveryApi(gate, Map.of()).mount(router);
             AccessControl access = new AccessControl(AccessConfig.OPEN, true, document, history);
+            new LiveFeed(rig.vertx, gate, history, access).mount(router);
+            new PageFiles().mount(router);
             return GateApi.routes(access.protect(rig.vertx, router));
         } finally {
             history.close();
@@ -187,7 +189,9 @@ class StrictApiTest {
         JsonNode contract =
                 JsonMapper.builder().build().readTree(rig.get("/openapi.json").body());
         contract.get("paths").fieldNames().forEachRemaining(path -> {
-            if (contract.get("paths").get(path).has("get")) {
+            // LivePageTest reads the page and its endless event stream.
+            if (contract.get("paths").get(path).has("get")
+                    && !List.of("/", "/assets/{file}", "/v1/live").contains(path)) {
                 String real = path.replace("{id}", "r1").replace("{host}", "h1");
                 if (path.equals("/v1/plan") || path.equals("/v1/vms/{vm}/policy")) {
                     assertThat(rig.get(real.replace("{vm}", VM)).body()).contains("recovery-off");

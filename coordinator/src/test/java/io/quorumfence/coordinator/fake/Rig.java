@@ -30,10 +30,14 @@ public final class Rig implements AutoCloseable {
     private Coordinator coordinator;
 
     public Rig(Path directory) {
+        this(directory, List.of("h1", "h2", "h3"));
+    }
+
+    public Rig(Path directory, List<String> hosts) {
         Warmup.tls(directory);
         this.directory = directory;
         authority = new TestAuthority(directory);
-        cell = FakeCell.start(vertx, authority, "h1", "h2", "h3");
+        cell = FakeCell.start(vertx, authority, hosts.toArray(String[]::new));
         coordinator = another("history.db");
     }
 
@@ -43,7 +47,9 @@ public final class Rig implements AutoCloseable {
     }
 
     public CoordinatorConfig config(String history) {
-        List<AgentAddress> agents = List.of(cell.address("h1"), cell.address("h2"), cell.address("h3"));
+        List<AgentAddress> agents = cell.agents().stream()
+                .map(agent -> cell.address(agent.host().value()))
+                .toList();
         return new CoordinatorConfig(
                 new Listen("127.0.0.1", 0),
                 Map.of(FakeCell.CELL, agents),

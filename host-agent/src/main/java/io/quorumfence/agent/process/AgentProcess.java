@@ -38,6 +38,7 @@ import io.quorumfence.agent.telemetry.HostPages;
 import io.quorumfence.agent.telemetry.JournalLog;
 import io.quorumfence.agent.telemetry.Latencies;
 import io.quorumfence.agent.telemetry.ReasonLines;
+import io.quorumfence.agent.telemetry.WithheldActions;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
@@ -86,6 +87,7 @@ public final class AgentProcess {
     /** Less than qf-down is waited for. */
     private static final long GO_DOWN_MS = 10_000;
 
+    private final WithheldActions withheld = new WithheldActions();
     private final AgentConfig config;
     private final CellConfig cell;
     private final RawClock clock = new RawClock();
@@ -141,7 +143,8 @@ public final class AgentProcess {
         HookServer hook = new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, clock::nowNs);
         RecoveryAgent recovery = RecoveryWiring.of(config, boot.bootId(), tls, inbox, this::requireLoop, local);
         AgentApi api = new AgentApi(apiSettings(tls), recovery.extend(apiSources(hook, local)), inbox, this::latencyMs);
-        JournalLog journal = new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))));
+        JournalLog journal =
+                new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))), withheld);
         journal.started(new JournalStart(held, facts), processStartNs);
 
         AgentLoop agent = new AgentLoop(
@@ -350,8 +353,12 @@ public final class AgentProcess {
                         new JsonObject(StatusReport.of(requireLoop().state(), clock.nowNs()))),
                 meters::scrape,
                 Map.of(
-                        "/v1/hook", () -> HostPages.hook(place.look(), hook.answers(), clock.nowNs()),
-                        "/v1/power", () -> HostPages.power(local.powerLooks(), clock.nowNs())));
+                        "/v1/hook",
+                        () -> HostPages.hook(place.look(), hook.answers(), clock.nowNs()),
+                        "/v1/shadow",
+                        withheld::page,
+                        "/v1/power",
+                        () -> HostPages.power(local.powerLooks(), clock.nowNs())));
     }
 
     private JsonObject withConfigAlert(JsonObject status) {

@@ -23,8 +23,10 @@ public final class JournalLog implements EventLog {
     private final Journal journal;
     private final SpareJournal spare;
     private final ReasonLines lines;
+    private final WithheldActions withheld;
 
-    public JournalLog(AgentConfig config, UUID boot, ReasonLines lines) {
+    public JournalLog(AgentConfig config, UUID boot, ReasonLines lines, WithheldActions withheld) {
+        this.withheld = withheld;
         this.lines = lines;
         Map<String, String> about = Map.of(
                 "cell", config.cell().cell().value(),
@@ -67,6 +69,7 @@ public final class JournalLog implements EventLog {
     public CompletionStage<Void> append(List<JournalEvent> events, long nowNs) {
         lines.say(events); // a datagram, at once: it is out whatever the journal's disk does
         long wallMs = System.currentTimeMillis();
+        withheld.note(events, wallMs);
         return spare.keep(events, nowNs, wallMs, journal.append(events, nowNs, wallMs));
     }
 

@@ -62,7 +62,7 @@ public final class LiveDemoCell implements DemoCell {
 
     @Override
     public String description() {
-        return description;
+        return description + "; live page: " + cell.ground().coordinator(1).resolve("/");
     }
 
     @Override

@@ -1,0 +1,172 @@
+package io.quorumfence.coordinator.api;
+
+import io.quorumfence.coordinator.core.AgentReport;
+import io.quorumfence.coordinator.core.AgentReport.Answered;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.GateEvent;
+import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.live.CellChanges;
+import io.quorumfence.coordinator.live.LatencySamples;
+import io.quorumfence.coordinator.shell.GateListener;
+import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.store.EventLog;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Looks at each cell once a second, records what changed, and updates the open pages. Belongs to the gate's loop. */
+public final class LiveFeed implements GateListener {
+    private static final long INTERVAL_MS = 1_000;
+    private static final int VIEWERS_MAX = 64;
+
+    private final Vertx vertx;
+    private final GateLoop gate;
+    private final EventLog log;
+    private final AccessControl access;
+    private final Map<CellId, Watched> cells = new LinkedHashMap<>();
+    /** Rises with every event and decision, which tells a page to read the history again. */
+    private long revision;
+
+    private record Watched(CellChanges changes, LatencySamples latency, List<LiveViewer> viewers) {}
+
+    public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access) {
+        this.vertx = vertx;
+        this.gate = gate;
+        this.log = log;
+        this.access = access;
+    }
+
+    /** Adds the routes and starts to watch. */
+    public void mount(Router router) {
+        router.get("/v1/live").handler(this::open);
+        router.get("/v1/events").handler(this::events);
+        router.get("/v1/shadow").handler(request -> HostPages.shadow(request, gate));
+        gate.listen(this);
+        vertx.setPeriodic(
+                INTERVAL_MS,
+                timer -> gate.state()
+                        .cells()
+                        .keySet()
+                        .forEach(cell -> Records.view(gate, cell).ifPresent(this::update)));
+    }
+
+    @Override
+    public void decided(GateEvent event) {
+        revision++;
+    }
+
+    private Watched watched(CellView view) {
+        return cells.computeIfAbsent(
+                view.state().cell(), cell -> new Watched(new CellChanges(), new LatencySamples(), new ArrayList<>()));
+    }
+
+    private void update(CellView view) {
+        Watched cell = watched(view);
+        long wallMs = System.currentTimeMillis();
+        cell.latency().sample(view, wallMs);
+        recordChanges(view);
+        if (cell.viewers().isEmpty()) {
+            return;
+        }
+        String state = state(view);
+        for (LiveViewer viewer : List.copyOf(cell.viewers())) {
+            if (access.stillAdmits(viewer.request())) {
+                viewer.update(view, cell.latency().newest(), state);
+            } else {
+                cell.viewers().remove(viewer);
+                viewer.request().response().end();
+            }
+        }
+    }
+
+    /** A proof is recorded with the poll that shows it, so that it precedes the permits that rest on it. */
+    @Override
+    public void polled(CellId cell, HostId host, AgentReport report) {
+        RecordView record = report instanceof Answered answer ? answer.status().record() : null;
+        Watched watched = cells.get(cell);
+        if (record != null && watched != null && watched.changes().hasNewClaims(record)) {
+            // The gate takes the report in after its listeners have seen it.
+            vertx.runOnContext(next -> Records.view(gate, cell).ifPresent(this::recordChanges));
+        }
+    }
+
+    private void recordChanges(CellView view) {
+        for (EventLog.Event event : watched(view).changes().next(view)) {
+            log.add(view.state().cell(), event, System.currentTimeMillis());
+            revision++;
+        }
+    }
+
+    private String state(CellView view) {
+        long waiting = gate.state().active().values().stream()
+                .filter(request -> view.state().cell().equals(request.cell()) && !request.isClosed())
+                .count();
+        return LiveCellJson.of(view, watched(view).changes())
+                .put(
+                        "cells",
+                        gate.state().cells().keySet().stream()
+                                .map(CellId::value)
+                                .toList())
+                .put("warnings", access.warnings())
+                .put("waiting", waiting)
+                .put("revision", revision)
+                .put("monotonicMs", TimeUnit.NANOSECONDS.toMillis(view.nowNs()))
+                .encode();
+    }
+
+    private void open(RoutingContext request) {
+        List<CellView> named = Records.named(request, gate);
+        if (named.isEmpty()) {
+            Reply.notFound("this coordinator has no such cell").send(request);
+            return;
+        }
+        CellView view = named.get(0);
+        Watched cell = watched(view);
+        if (cell.viewers().size() >= VIEWERS_MAX) {
+            Reply.problem(
+                            503,
+                            "too-many-viewers",
+                            "Too many open pages",
+                            VIEWERS_MAX + " pages already show this cell",
+                            true)
+                    .send(request);
+            return;
+        }
+        LiveViewer viewer = new LiveViewer(request);
+        cell.viewers().add(viewer);
+        request.addEndHandler(ended -> cell.viewers().remove(viewer));
+        viewer.update(view, cell.latency().all(), state(view));
+    }
+
+    private void events(RoutingContext request) {
+        MultiMap query = request.queryParams();
+        HistoryPage.serve(
+                request,
+                "events",
+                limit -> log.events(
+                        new EventLog.Filter(
+                                query.get("cell"),
+                                query.get("host"),
+                                query.get("vm"),
+                                query.get("kind"),
+                                time(query, "sinceMs", 0),
+                                time(query, "untilMs", Long.MAX_VALUE)),
+                        limit));
+    }
+
+    private static long time(MultiMap query, String name, long fallback) {
+        String text = query.get(name);
+        if (text != null && !text.matches("[0-9]{1,18}")) {
+            throw new IllegalArgumentException(name + " must be milliseconds since 1970");
+        }
+        return text == null ? fallback : Long.parseLong(text);
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorumfence.coordinator.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.access.AccessConfig;
+import io.quorumfence.coordinator.access.Role;
+import io.quorumfence.coordinator.access.TokenFile;
+import io.quorumfence.coordinator.fake.Rig;
+import io.quorumfence.coordinator.fake.SecuredCoordinator;
+import io.quorumfence.testkit.BrowserScript;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The live page in Chromium, on a real coordinator with fake agents. */
+class LivePageTest {
+    private static final String MARKUP = "<img src=x> & \"größe\"";
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void requireBrowser() {
+        BrowserScript.requireBrowser();
+    }
+
+    private static JsonObject vm(int host, int number, String name) {
+        return JsonObject.of("vm", new UUID(host, number + 1L).toString(), "name", name, "pid", 1, "state", "running");
+    }
+
+    @Test
+    void anOperatorSignsInAndActsByKeyboard() throws Exception {
+        try (Rig rig = new Rig(directory);
+                SecuredCoordinator api =
+                        new SecuredCoordinator(rig, directory, AccessConfig.DEFAULT_REQUESTS_PER_SECOND)) {
+            rig.cell.agent("h2").statusEdit = status -> status.put("vms", List.of(vm(2, 1, MARKUP)))
+                    .put("alerts", List.of(JsonObject.of("code", "release-awaited", "text", MARKUP, "sinceMs", 1)));
+            BrowserScript.run(
+                    "operator.js",
+                    Map.of(
+                            "QF_COORDINATOR",
+                            api.url(),
+                            "MARKUP",
+                            MARKUP,
+                            "READ_TOKEN",
+                            api.secret(Role.READ),
+                            "OPERATE_TOKEN",
+                            api.secret(Role.OPERATE)),
+                    Map.of(
+                            "power loss",
+                            () -> rig.cell.powerLoss("h1"),
+                            "revoke",
+                            () -> new TokenFile(api.tokenFile).revoke("operate-user")));
+            assertThat(rig.cell.agent("h3").words)
+                    .extracting(sent -> sent.getString("by"))
+                    .containsExactly("operate-user");
+            assertThat(rig.cell.agent("h2").received).contains("POST /v1/release");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
+    void showsALargeCellAndNoticesASilentConnection() throws Exception {
+        try (Rig rig = new Rig(
+                directory,
+                IntStream.rangeClosed(1, 64).mapToObj(n -> "kvm-" + n).toList())) {
+            IntStream.rangeClosed(1, 64).forEach(host -> {
+                List<JsonObject> vms = IntStream.range(0, 80)
+                        .mapToObj(n -> vm(host, n, "app-" + host + "-" + n))
+                        .toList();
+                rig.cell.agent("kvm-" + host).statusEdit = status -> status.put("vms", vms);
+            });
+            BrowserScript.run(
+                    "large-cell.js",
+                    Map.of("QF_COORDINATOR", rig.url()),
+                    Map.of("power loss", () -> rig.cell.powerLoss("kvm-40")));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+import { useState } from "preact/hooks";
+import { setToken, token, withQuery } from "./api";
+import { type Live, useLive } from "./live";
+import type { Cell } from "./model";
+import { link, useRoute } from "./route";
+import { History } from "./views/History";
+import { Incidents } from "./views/Incidents";
+import { Overview } from "./views/Overview";
+import { Shadow } from "./views/Shadow";
+import { SignIn } from "./views/SignIn";
+import { Verdict } from "./views/Verdict";
+import { VmDetail, Vms } from "./views/Vms";
+
+const VIEWS = { overview: "Overview", vms: "VMs", incidents: "Incidents", history: "History", shadow: "Shadow mode" };
+
+export function App() {
+    const [session, setSession] = useState(0);
+    const live = useLive(new URLSearchParams(location.search).get("cell"), session);
+    const signIn = (secret: string) => {
+        setToken(secret);
+        setSession(session + 1);
+    };
+    if (live.status === "signed-out") return <SignIn error={token() && live.error} onToken={signIn} />;
+    const isLive = live.status === "live";
+    return (
+        <>
+            <Header live={live} onSignOut={() => signIn("")} />
+            <main>
+                <Verdict live={live} />
+                <div class={isLive ? "stack" : "stack stale"}>
+                    {live.cell && (
+                        <View
+                            cell={live.cell}
+                            mayOperate={isLive && live.caller?.role === "operate"}
+                            anonymous={!live.caller?.name}
+                        />
+                    )}
+                </div>
+            </main>
+        </>
+    );
+}
+
+function Header({ live: { cell, caller }, onSignOut }: { live: Live; onSignOut: () => void }) {
+    const { view } = useRoute();
+    return (
+        <header>
+            <strong>Quorumfence</strong>
+            <nav aria-label="Views">
+                {Object.entries(VIEWS).map(([id, name]) => (
+                    <a key={id} href={link(id)} aria-current={id === view && "page"}>
+                        {name}
+                    </a>
+                ))}
+            </nav>
+            {cell && (
+                <label>
+                    Cell{" "}
+                    <select
+                        value={cell.cell}
+                        onChange={(event) => location.assign(withQuery("", { cell: event.currentTarget.value }))}
+                    >
+                        {cell.cells.map((name) => (
+                            <option key={name}>{name}</option>
+                        ))}
+                    </select>
+                </label>
+            )}
+            {caller && (
+                <span class="note">{caller.name ? `${caller.name} (${caller.role})` : "no authentication"}</span>
+            )}
+            {token() && <button onClick={onSignOut}>Sign out</button>}
+        </header>
+    );
+}
+
+function View(props: { cell: Cell; mayOperate: boolean; anonymous: boolean }) {
+    const { view, query } = useRoute();
+    const { cell } = props;
+    const vm = query.get("vm");
+    switch (view) {
+        case "vms":
+            return vm ? <VmDetail cell={cell} vm={vm} /> : <Vms cell={cell} host={query.get("host")} />;
+        case "incidents":
+            return <Incidents cell={cell} selected={query.get("id")} />;
+        case "history":
+            return <History cell={cell} host={query.get("host")} untilMs={query.get("until")} />;
+        case "shadow":
+            return <Shadow cell={cell} />;
+        default:
+            return <Overview {...props} />;
+    }
+}

@@ -1,0 +1,96 @@
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { Cell, CellEvent, Recovery } from "./model";
+
+const TOKEN = "quorumfence-token";
+const READ_LIMIT_MS = 10_000;
+const REFRESH_MS = 5_000;
+
+export type Query = Record<string, string | number | null | undefined>;
+
+export class ApiError extends Error {
+    constructor(
+        readonly status: number,
+        detail: string,
+    ) {
+        super(detail);
+    }
+}
+
+/** The token stays in this tab. Unlike a cookie, the browser never sends it on behalf of another site. */
+export function setToken(token: string): void {
+    sessionStorage.setItem(TOKEN, token);
+}
+
+export function token(): string {
+    return sessionStorage.getItem(TOKEN) ?? "";
+}
+
+export function withQuery(path: string, query: Query): string {
+    const given = Object.entries(query)
+        .filter(([, value]) => value)
+        .map(([name, value]) => [name, String(value)]);
+    return `${path}?${new URLSearchParams(given)}`;
+}
+
+export async function request(path: string, init: RequestInit): Promise<Response> {
+    const headers = new Headers({ "Content-Type": "application/json" });
+    if (token()) headers.set("Authorization", `Bearer ${token()}`);
+    const response = await fetch(path, { ...init, headers, cache: "no-store" });
+    if (response.ok) return response;
+    const problem = (await response.json().catch(() => ({}))) as { detail?: string };
+    throw new ApiError(response.status, problem.detail ?? `HTTP ${response.status}`);
+}
+
+export async function read<T>(path: string): Promise<T> {
+    return (await (await request(path, { signal: AbortSignal.timeout(READ_LIMIT_MS) })).json()) as T;
+}
+
+export function describe(error: unknown): string {
+    return error instanceof ApiError ? error.message : "the coordinator does not answer";
+}
+
+export interface Loaded<T> {
+    data?: T;
+    error?: string;
+}
+
+/** Reads the path now and whenever the version changes, one request at a time. A failed read is repeated. */
+export function useRead<T>(path: string, version: number): Loaded<T> {
+    const [result, setResult] = useState<Loaded<T> & { path: string }>({ path });
+    const loading = useRef(false);
+    const loaded = useRef("");
+    const wanted = `${path} ${version}`;
+    // Runs after every render, and the live stream causes one each second.
+    useEffect(() => {
+        if (loading.current || loaded.current === wanted) return;
+        loading.current = true;
+        loaded.current = wanted;
+        const finish = (outcome: Loaded<T>) => {
+            loading.current = false;
+            setResult({ path, ...outcome });
+            if (outcome.error) setTimeout(() => (loaded.current = ""), REFRESH_MS);
+        };
+        read<T>(path).then(
+            (data) => finish({ data }),
+            (error) => finish({ error: describe(error) }),
+        );
+    });
+    return result.path === path ? result : {};
+}
+
+/** For resources whose changes the live stream does not announce. */
+export function usePolled<T>(cell: Cell, path: string, query: Query = {}): Loaded<T> {
+    return useRead<T>(withQuery(path, { cell: cell.cell, ...query }), Math.floor(cell.monotonicMs / REFRESH_MS));
+}
+
+export function useEvents(cell: Cell, query: Query): Loaded<CellEvent[]> {
+    const { data, error } = useRead<{ events: CellEvent[] }>(
+        withQuery("v1/events", { cell: cell.cell, ...query }),
+        cell.revision,
+    );
+    return { data: data?.events, error };
+}
+
+export function useRecovery(cell: Cell): Recovery | undefined {
+    return usePolled<{ cells: Recovery[] }>(cell, "v1/recovery").data?.cells[0];
+}

@@ -1,0 +1,16 @@
+export function duration(ms: number): string {
+    if (ms < 1_000) return `${Math.round(ms)} ms`;
+    if (ms < 120_000) return `${Number((ms / 1_000).toFixed(1))} s`;
+    return ms < 7_200_000 ? `${Math.round(ms / 60_000)} min` : `${Math.round(ms / 3_600_000)} h`;
+}
+
+/** In the browser's time zone, with the date unless it is today. */
+export function time(at: number | string): string {
+    const date = new Date(at);
+    const clock = date.toLocaleTimeString("en-GB");
+    return date.toDateString() === new Date().toDateString() ? clock : `${date.toLocaleDateString("sv")} ${clock}`;
+}
+
+export function count(n: number, noun: string): string {
+    return `${n.toLocaleString("en")} ${noun}${n === 1 ? "" : "s"}`;
+}

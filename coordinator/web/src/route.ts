@@ -1,0 +1,18 @@
+import { useEffect, useState } from "preact/hooks";
+import { type Query, withQuery } from "./api";
+
+/** The view and its selection are in the URL's fragment, so links can be shared and Back works. */
+export function useRoute(): { view: string; query: URLSearchParams } {
+    const [hash, setHash] = useState(location.hash);
+    useEffect(() => {
+        const changed = () => setHash(location.hash);
+        addEventListener("hashchange", changed);
+        return () => removeEventListener("hashchange", changed);
+    }, []);
+    const [view, query] = hash.slice(1).split("?");
+    return { view: view || "overview", query: new URLSearchParams(query) };
+}
+
+export function link(view: string, query: Query = {}): string {
+    return withQuery(`#${view}`, query).replace(/\?$/, "");
+}

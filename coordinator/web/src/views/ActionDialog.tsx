@@ -1,0 +1,96 @@
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { ApiError, request, withQuery } from "../api";
+import type { Host } from "../model";
+
+export const ACTIONS = {
+    drain: { label: "Drain", effect: "Its VMs migrate to other hosts, and it gets no new ones until you resume it." },
+    resume: { label: "Resume", effect: "VMs may be placed on this host again." },
+    release: { label: "Release", effect: "This host was fenced. After the release it may start VMs again." },
+    "confirm-dead": {
+        label: "Confirm dead",
+        effect: "First check that its power is off. If it still runs, its VMs will run twice and corrupt their disks.",
+    },
+};
+
+export type Action = keyof typeof ACTIONS;
+
+interface Props {
+    cell: string;
+    host: Host;
+    action: Action;
+    enabled: boolean;
+    anonymous: boolean;
+    onClose: () => void;
+}
+
+/** Returns what went wrong, or nothing. */
+async function send({ cell, host, action }: Props, form: HTMLFormElement): Promise<string | undefined> {
+    const target = action === "confirm-dead" && {
+        counter: host.incarnation?.counter,
+        bootId: host.incarnation?.bootId,
+    };
+    const body = JSON.stringify({ ...Object.fromEntries(new FormData(form)), ...target });
+    try {
+        await request(withQuery(`v1/hosts/${host.host}/${action}`, { cell }), { method: "POST", body });
+    } catch (error) {
+        return error instanceof ApiError
+            ? error.message
+            : "No answer. The change may have been made: check the history.";
+    }
+}
+
+export function ActionDialog(props: Props) {
+    const { host, action, enabled, anonymous, onClose } = props;
+    const dialog = useRef<HTMLDialogElement>(null);
+    const [typed, setTyped] = useState("");
+    const [outcome, setOutcome] = useState<{ busy?: boolean; done?: boolean; error?: string }>({});
+    useLayoutEffect(() => dialog.current?.showModal(), []);
+    const { label, effect } = ACTIONS[action];
+    const dangerous = action === "confirm-dead";
+    const ready = enabled && !outcome.busy && !outcome.done && (!dangerous || typed.trim() === host.host);
+    const submit = (event: Event) => {
+        event.preventDefault();
+        setOutcome({ busy: true });
+        void send(props, event.currentTarget as HTMLFormElement).then((error) => setOutcome({ done: !error, error }));
+    };
+    return (
+        <dialog ref={dialog} onClose={onClose} aria-label={`${label} ${host.host}`}>
+            <form onSubmit={submit}>
+                <h2>
+                    {label}: {host.host}
+                </h2>
+                <p class={dangerous ? "notice bad" : ""}>{effect}</p>
+                {anonymous && (
+                    <label>
+                        Your name <input name="by" required maxLength={32} />
+                    </label>
+                )}
+                <label>
+                    Reason <input name="why" required maxLength={120} />
+                </label>
+                {dangerous && (
+                    <label>
+                        Type the host's name{" "}
+                        <input
+                            name="host"
+                            autocomplete="off"
+                            onInput={(event) => setTyped(event.currentTarget.value)}
+                        />
+                    </label>
+                )}
+                <div role="alert">
+                    {outcome.error && <p class="notice bad">{outcome.error}</p>}
+                    {outcome.done && <p class="notice good">Accepted.</p>}
+                </div>
+                <footer>
+                    <button type="button" onClick={() => dialog.current?.close()}>
+                        {outcome.done || outcome.busy ? "Close" : "Cancel"}
+                    </button>
+                    <button class="primary" disabled={!ready}>
+                        {label}
+                    </button>
+                </footer>
+            </form>
+        </dialog>
+    );
+}

@@ -1,0 +1,50 @@
+/** The browser's side of BrowserScript.java. */
+import assert from "node:assert/strict";
+import { createInterface } from "node:readline";
+import { chromium } from "playwright-core";
+
+const FLAGS = [
+  "--disable-gpu",
+  "--disable-quic",
+  "--no-first-run",
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+];
+
+/** Also fails on a script error, a breach of the content security policy, or a request to another origin. */
+export async function inBrowser(test, url = process.env.QF_COORDINATOR) {
+  const input = createInterface({ input: process.stdin });
+  const replies = input[Symbol.asyncIterator]();
+  const browser = await chromium.launch({ executablePath: process.env.QF_CHROMIUM, args: FLAGS });
+  // The test's own certificate authority is unknown to the browser.
+  const page = await browser.newPage({ viewport: { width: 1360, height: 860 }, ignoreHTTPSErrors: true });
+  page.setDefaultTimeout(60_000);
+  const faults = [];
+  page.on("pageerror", (error) => faults.push(error.stack));
+  page.on("console", (line) => line.text().includes("Content Security Policy") && faults.push(line.text()));
+  page.on("request", (request) => request.url().startsWith(url) || faults.push(request.url()));
+  const tools = {
+    page,
+    panel: (name) => page.getByRole("region", { name, exact: true }),
+    open: (name) => page.getByRole("link", { name, exact: true }).first().press("Enter"),
+    headline: (name) => page.getByRole("heading", { name, level: 1, exact: true }).waitFor(),
+    screenshot: (name) => page.screenshot({ path: `target/screenshots/${name}.png`, fullPage: true }),
+    async step(name) {
+      console.log(`step: ${name}`);
+      assert.equal((await replies.next()).value, "done");
+    },
+  };
+  try {
+    await page.goto(url);
+    await test(tools);
+    assert.deepEqual(faults, []);
+  } catch (error) {
+    console.log(faults);
+    await tools.screenshot("failure");
+    throw error;
+  } finally {
+    input.close();
+    await browser.close();
+  }
+}

@@ -1,0 +1,10 @@
+import { inBrowser } from "./browser.js";
+
+await inBrowser(async ({ page, open, headline, step, screenshot }) => {
+  await headline("Shadow mode: not protected");
+  await step("power loss");
+  await open("Shadow mode");
+  await page.getByRole("row", { name: "claim h1 mode is shadow" }).first().waitFor();
+  await page.getByText("No report from h1").first().waitFor();
+  await screenshot("shadow");
+});
