@@ -86,8 +86,8 @@ final class Names {
                     .toList();
         }
         if (found.isEmpty() || text.isEmpty()) {
-            throw new BadBody("field '" + field + "' must be a UUID or the name of a VM that this coordinator has seen"
-                    + " running, not '" + StartRequestBody.shown(text) + "'");
+            throw new BadBody("field '" + field + "' must be a UUID, not '" + StartRequestBody.shown(text)
+                    + "': this coordinator has seen no VM of that name running");
         }
         return unique(field, text, found);
     }
