@@ -56,7 +56,7 @@ public final class ConfigReader {
                 top.in("history", ConfigReader::history),
                 top.in("permit", ConfigReader::permitTtl),
                 top.in("throttle", ConfigReader::throttle),
-                top.in("polling", ConfigReader::polling),
+                top.in("polling", section -> polling(section, !recovery.isEmpty())),
                 top.in("timeouts", ConfigReader::limits),
                 top.in("access", AccessSection::read),
                 recovery);
@@ -168,12 +168,16 @@ public final class ConfigReader {
                 section.duration("wait", standard.waitMax(), Duration.ofSeconds(10), Duration.ofMinutes(720)));
     }
 
-    private static Polling polling(YamlSection section) {
+    private static Polling polling(YamlSection section, boolean recovers) {
         Duration rest = section.duration("rest", Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ofSeconds(30));
         Duration busy = section.duration("busy", Duration.ofMillis(100), Duration.ofMillis(20), Duration.ofSeconds(1));
         if (busy.compareTo(rest) > 0) {
             throw section.wrong(
                     "busy", Spans.show(busy) + " must not be longer than polling.rest (" + Spans.show(rest) + ")");
+        }
+        // The planner takes a host whose status is older than 3 s for unfit.
+        if (recovers && rest.compareTo(Duration.ofSeconds(2)) > 0) {
+            throw section.wrong("rest", "must be at most 2s while a cell has recovery, not " + Spans.show(rest));
         }
         return new Polling(rest, busy);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.fake.TestAuthority;
 import io.quorumfence.model.CellId;
 import java.io.IOException;
@@ -53,6 +54,14 @@ class ConfigReaderTest {
 
     private CoordinatorConfig read(String text) throws IOException {
         return ConfigReader.read(Files.writeString(directory.resolve("coordinator.yaml"), text));
+    }
+
+    @Test
+    void recoveryIsOffUntilConfiguredAndNeedsFrequentPolls() throws IOException {
+        String on = shipped.replace("mode: \"off\"", "mode: Restart");
+        assertThat(read(shipped.replace("\"off\"", "off")).recovery()).isEmpty();
+        assertThat(read(on).recovery()).containsValue(RecoverySettings.standard(RecoverySettings.Mode.RESTART));
+        assertThatThrownBy(() -> read(on.replace("rest: 1s", "rest: 5s"))).hasMessageContaining("polling.rest");
     }
 
     @Test
