@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Signs {
     private static final long NS_PER_MS = 1_000_000;
     private static final long DEFAULT_SUSPECT_MS = 3_000;
+    private static final int SIGHTING_ROUNDS = 8;
 
     private Signs() {}
 
@@ -58,11 +59,10 @@ final class Signs {
 
     /** A dead host's last write lands late on slow storage, and the observer's read of it waits behind other rounds. */
     private static long readLagNs(Sight sight, CellView view) {
-        return 8
-                * Math.max(
-                        view.storageRound().ms(),
-                        StorageRound.slowestMs(sight.answer().status()))
-                * NS_PER_MS;
+        long roundMs = Math.max(
+                view.storageRound().ms(), StorageRound.slowestMs(sight.answer().status()));
+        // The caller has already left out half a suspicion time, which covers fast storage.
+        return Math.max(0, SIGHTING_ROUNDS * roundMs - suspectMs(sight.view()) / 2) * NS_PER_MS;
     }
 
     private static Optional<Evidence> sign(
