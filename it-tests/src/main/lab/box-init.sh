@@ -68,6 +68,7 @@ build_disks() {
     bind "$BOX/disk/etc-ssh" "$ROOT/etc/ssh"
     bind "$BOX/disk/var-lib-libvirt" "$ROOT/var/lib/libvirt"
     bind "$BOX/disk/var-cache-libvirt" "$ROOT/var/cache/libvirt"
+    bind "$BOX/disk/var-lib-etcd" "$ROOT/var/lib/etcd"
     bind "$LAB/guest" "$ROOT/qf-guest"
     bind "$BOX/disk/var-lib-quorumfence" "$ROOT/.backing/journal"
     local storage
@@ -125,6 +126,8 @@ start_services() {
     mkdir -p /run/sshd /run/libvirt
     mkdir -m 700 /run/quorumfence # what RuntimeDirectory= does for a service
     [ -e /run/qf-lab/no-sshd ] || /usr/sbin/sshd -f /etc/ssh/sshd_config -E /var/log/qf/sshd.log
+    [ ! -e /etc/quorumfence/etcd.yaml ] ||
+        env -i /usr/bin/etcd --config-file /etc/quorumfence/etcd.yaml >>/var/log/qf/etcd.log 2>&1 &
     /usr/sbin/libvirtd -d --listen -f /etc/libvirt/libvirtd.conf
     (until virsh -q -c qemu:///system version >/dev/null 2>&1; do sleep 0.1; done; echo yes >/run/qf-lab/libvirt-up) &
 }

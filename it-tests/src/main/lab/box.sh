@@ -5,7 +5,7 @@
 #   box.sh power-on LAB HOST          a new boot of a box: new boot id, new namespaces, same disks
 #   box.sh power-off LAB HOST         the plug is pulled; prints when
 #   box.sh watchdog-reset LAB HOST    what the watchdog does after it pulled the plug (box.env: WATCHDOG_ACTION)
-#   box.sh attach LAB NAME ADDRESS    a further machine on the management plane (a coordinator's), as a namespace
+#   box.sh attach LAB NAME ADDRESS [PLANE]   a further machine, as a namespace; by default on the management plane
 #   box.sh spawn LAB GROUP LOG CMD... a process of the lab outside the boxes; prints its pid
 #   box.sh down LAB                   remove all of it, also when its owner is long dead
 #   box.sh guard LAB                  runs `down` when stdin closes (the owner holds the other end) unless told "keep"
@@ -135,15 +135,15 @@ watchdog_reset() {
     esac
 }
 
-attach() { # NAME ADDRESS
+attach() { # ADDRESS PLANE
     local name=$HOST pidfile=$LAB/$HOST.pid
     holder "$pidfile" "$name"
     read_pid "$pidfile" || die "$name died at once"
     local pid=$REPLY
-    printf '%s\n' "link add x$name type veth peer name management netns $pid" "link set x$name master management" \
+    printf '%s\n' "link add x$name type veth peer name $2 netns $pid" "link set x$name master $2" \
         "link set x$name up" | in_switch ip -batch -
-    nsenter -t "$pid" -n ip addr add "$1/24" dev management
-    nsenter -t "$pid" -n ip link set management up
+    nsenter -t "$pid" -n ip addr add "$1/24" dev "$2"
+    nsenter -t "$pid" -n ip link set "$2" up
 }
 
 spawn() { # GROUP LOG CMD...
@@ -194,7 +194,7 @@ case $VERB in
     power-on) power_on ;;
     power-off) power_off ;;
     watchdog-reset) watchdog_reset ;;
-    attach) attach "$4" ;;
+    attach) attach "$4" "${5:-management}" ;;
     down) down ;;
     spawn) spawn "${@:3}" ;;
     guard) guard ;;

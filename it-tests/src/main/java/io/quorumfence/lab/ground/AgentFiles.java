@@ -42,7 +42,7 @@ public final class AgentFiles {
         file.put("journal", "/var/lib/quorumfence/journal");
         file.put("planes", List.of("management", "storage"));
         file.put("members", members.stream().map(this::member).toList());
-        file.put("storages", plan.storages().stream().map(AgentFiles::storage).toList());
+        file.put("storages", plan.storages().stream().map(this::storage).toList());
         file.put("ports", Map.of("http", 7443, "datagram", 7444, "cluster", 5701));
         file.put("security", security(ETC + "tls/ca.pem", ETC + "tls/host.pem", ETC + "tls/host.key"));
         file.put("ssh", Map.of("keyFile", ETC + "ssh.key"));
@@ -80,13 +80,15 @@ public final class AgentFiles {
                 "ssh", ssh);
     }
 
-    static Map<String, Object> storage(LabPlan.Storage storage) {
+    private Map<String, Object> storage(LabPlan.Storage storage) {
         return switch (storage.kind()) {
             case DIRECTORY ->
                 Map.of(
                         "id", storage.id(),
                         "path", "/qf/" + storage.id() + "/quorumfence.cell",
                         "mount", "/qf/" + storage.id());
+            case RADOS -> StorageServices.rados(storage.id());
+            case ETCD -> StorageServices.etcd(storage.id(), plan);
             case BLOCK -> Map.of("id", storage.id(), "path", "/dev/qf-" + storage.id());
         };
     }

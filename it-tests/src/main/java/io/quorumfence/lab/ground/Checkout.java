@@ -68,7 +68,7 @@ public record Checkout(Path home) {
         List<String> words = new ArrayList<>(List.of(java(), "-Xms32m"));
         words.addAll(SMALL_JVM);
         words.addAll(hazelcastFlags());
-        words.addAll(List.of("-Dhazelcast.phone.home.enabled=false", "-Djava.net.preferIPv4Stack=true"));
+        words.add("-Dhazelcast.phone.home.enabled=false");
         words.add("-XX:SharedArchiveFile=" + archive()); // nobody minds where there is none
         words.add("-Dqf.native=" + hostPrograms());
         words.addAll(List.of("-cp", classPath("host-agent"), "io.quorumfence.agent.app.AgentMain"));

@@ -46,6 +46,8 @@ public final class LabBoot {
             blockDevices();
             files.write();
             lab.script("switch-on").check("cannot build the switch");
+            StorageServices services = new StorageServices(lab, checkout);
+            services.prepare();
             image.join();
             together(lab.boxes().stream().<Runnable>map(box -> box::powerOn).toList());
             progress.accept("boxes are on");
@@ -53,6 +55,7 @@ public final class LabBoot {
                 new Bmcs(lab, boxScript).start();
             }
             classes.join();
+            services.await();
             if (plan.agents()) {
                 together(List.of(() -> formatStorages(lab), () -> awaitLibvirt(lab)));
                 startAgents(lab);
@@ -179,7 +182,7 @@ public final class LabBoot {
         }
     }
 
-    private static void write(Path file, String text) {
+    static void write(Path file, String text) {
         try {
             Files.writeString(file, text);
         } catch (IOException e) {

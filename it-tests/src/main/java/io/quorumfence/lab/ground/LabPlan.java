@@ -98,7 +98,9 @@ public record LabPlan(
         /** How the hosts reach it. */
         public enum Kind {
             DIRECTORY,
-            BLOCK
+            BLOCK,
+            RADOS,
+            ETCD
         }
     }
 

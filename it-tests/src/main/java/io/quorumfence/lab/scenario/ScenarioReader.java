@@ -107,7 +107,7 @@ final class ScenarioReader {
         List<Storage> storages = new ArrayList<>();
         for (Yaml item : value.items()) {
             Keys keys = item.keys("a storage", "id");
-            String kind = keys.oneOf("kind", List.of("directory", "block"), "directory");
+            String kind = keys.oneOf("kind", List.of("directory", "block", "rados", "etcd"), "directory");
             storages.add(new Storage(keys.text("id"), Storage.Kind.valueOf(kind.toUpperCase(Locale.ROOT))));
             keys.end();
         }

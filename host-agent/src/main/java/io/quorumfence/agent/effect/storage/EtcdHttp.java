@@ -1,12 +1,11 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.config.RemoteStorage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
@@ -47,12 +46,7 @@ final class EtcdHttp {
             options.setKeyCertOptions(
                     new PemKeyCertOptions().setKeyValue(read(tls.key())).setCertValue(read(tls.certificate())));
         }
-        vertx = Vertx.vertx(new VertxOptions()
-                .setEventLoopPoolSize(1)
-                .setUseDaemonThread(true)
-                .setFileSystemOptions(new FileSystemOptions()
-                        .setClassPathResolvingEnabled(false)
-                        .setFileCachingEnabled(false)));
+        vertx = Vertx.vertx(LoopOptions.small().setUseDaemonThread(true));
         loop = vertx.getOrCreateContext();
         client = vertx.createHttpClient(options);
     }

@@ -23,6 +23,8 @@ interface StorageLink extends AutoCloseable {
     String OPERATOR = "_operator";
 
     /**
+     * Makes the link for the storage's kind; it connects with its first operation.
+     *
      * @param program the {@code qf-lane} executable
      * @param writers whose earlier writes must not land once this link has been used; none for a link that only reads
      * @param clockNs CLOCK_MONOTONIC_RAW, where the times of the answers matter

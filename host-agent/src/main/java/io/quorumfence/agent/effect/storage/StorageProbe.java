@@ -38,7 +38,7 @@ public final class StorageProbe implements AutoCloseable {
     /** The times of single requests, and what else an operator should know. */
     public record Result(Duration median, Duration slowest, List<String> notes) {}
 
-    /** @throws IOException in one line, when the storage is unfit */
+    /** Tries the storage; the exception says in one line why it is unfit. */
     public Result measure() throws IOException {
         if (storage.remote().isPresent()) {
             return time(storage, LaneOp.read(), 1);
