@@ -1,0 +1,33 @@
+package io.quorumfence.agent.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.testkit.Released;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReleasedJournalTest {
+    @Test
+    void everyLineOfAReleasedJournalIsUnderstood(@TempDir Path directory) throws IOException {
+        Released.unpack("journal.zip", directory);
+        List<JournalLine> lines = new ArrayList<>();
+
+        JournalReader.read(directory, lines::add);
+
+        assertThat(JournalCheck.verify(directory).bad()).isEmpty();
+        assertThat(lines).hasSize(1839);
+        assertThat(lines.get(1).start().orElseThrow().config().host()).hasToString("h2");
+        assertThat(lines)
+                .filteredOn(line -> line.kind().equals(Line.EVENT))
+                .isNotEmpty()
+                .allMatch(line -> line.event().isPresent());
+        assertThat(lines)
+                .filteredOn(line -> line.kind().equals(Line.OBSERVATION))
+                .isNotEmpty()
+                .allMatch(line -> line.observation().isPresent());
+    }
+}
