@@ -1235,6 +1235,14 @@ components:
         vmsComplete: {type: [boolean, "null"]}
         life: {type: [object, "null"], description: "of one host: its newest life in the record"}
         lost: {type: object, description: "of one host: the VMs it had when it fell silent, or why nobody knows them"}
+        lastVmNames: {type: object, description: "of a silent host: the names of its VMs by UUID"}
+        cluster:
+          type: [object, "null"]
+          description: the Hazelcast cluster as this host sees it
+          properties:
+            state: {enum: ["off", joining, joined]}
+            hosts: {type: array, items: {type: string}, description: "members, by host id or else by address"}
+            locksHeld: {type: array, items: {type: string}, description: the suspects whose fencing lock it holds}
         seenBy:
           type: array
           items:

@@ -113,7 +113,32 @@ final class HostsJson {
                 .put("leaseRenewedBy", own.map(HostsJson::renewedBy).orElse(null))
                 .put("vms", own.map(HostsJson::vms).orElse(null))
                 .put("vmsComplete", own.map(status -> status.own().complete()).orElse(null))
+                .put("lastVmNames", own.isPresent() ? new JsonObject() : lastVmNames(host, view))
+                .put(
+                        "cluster",
+                        own.map(AgentStatus::cluster).map(HostsJson::cluster).orElse(null))
                 .put("seenBy", seenBy);
+    }
+
+    /** Heartbeats carry only UUIDs, so the names of a silent host's VMs come from its last answer. */
+    private static JsonObject lastVmNames(HostId host, CellView view) {
+        JsonObject names = new JsonObject();
+        view.state().lastKnown().forEach((vm, seen) -> {
+            if (seen.host().equals(host)) {
+                names.put(vm.toString(), seen.name());
+            }
+        });
+        return names;
+    }
+
+    /** Null for an older agent, which does not report it. */
+    private static @Nullable JsonObject cluster(AgentStatus.Cluster cluster) {
+        return cluster.state().equals("unknown")
+                ? null
+                : new JsonObject()
+                        .put("state", cluster.state())
+                        .put("hosts", new JsonArray(cluster.hosts()))
+                        .put("locksHeld", VerdictJson.hosts(cluster.locksHeld()));
     }
 
     /** The plane that renewed the lease last. */

@@ -1,12 +1,15 @@
 package io.quorumfence.agent.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -20,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * This host's part in the cell's cluster: a second, clustered Vert.x that is started in the background and again
  * whenever it failed, on a thread of its own. Nothing waits for it; until it has joined there are simply no locks. Its
- * event bus carries nothing that anybody acts on.
+ * event bus is not used.
  *
  * <p>All methods may be called from any thread and never block.
  */
@@ -53,12 +56,24 @@ public final class CellCluster {
         ScheduledFuture<?> unused = starter.scheduleWithFixedDelay(this::tend, 0, RETRY_MS, TimeUnit.MILLISECONDS);
     }
 
-    public ClusterStatus status() {
+    /** The addresses in the local copy of the member list; empty unless joined. */
+    List<String> memberAddresses() {
         Joined now = joined;
-        if (now != null && now.hazelcast.getLifecycleService().isRunning()) {
-            return new ClusterStatus(
-                    ClusterStatus.State.JOINED,
-                    now.hazelcast.getCluster().getMembers().size());
+        try {
+            return now == null || !now.hazelcast.getLifecycleService().isRunning()
+                    ? List.of()
+                    : now.hazelcast.getCluster().getMembers().stream()
+                            .map(member -> member.getAddress().getHost())
+                            .toList();
+        } catch (HazelcastInstanceNotActiveException e) {
+            return List.of(); // It stopped after the check, which must not fail the agent's status.
+        }
+    }
+
+    public ClusterStatus status() {
+        int members = memberAddresses().size();
+        if (members > 0) {
+            return new ClusterStatus(ClusterStatus.State.JOINED, members);
         }
         boolean on = started && !closing;
         return new ClusterStatus(on ? ClusterStatus.State.JOINING : ClusterStatus.State.OFF, 0);
@@ -169,10 +184,10 @@ public final class CellCluster {
         return made;
     }
 
-    /** Bound to the one address. */
-    private VertxOptions options() {
+    /** A clustered Vert.x always opens an event bus port, without authentication. Loopback keeps it off the network. */
+    private static VertxOptions options() {
         VertxOptions options = LoopOptions.small();
-        options.getEventBusOptions().setHost(settings.own()).setClusterPublicHost(settings.own());
+        options.getEventBusOptions().setHost(InetAddress.getLoopbackAddress().getHostAddress());
         return options;
     }
 }

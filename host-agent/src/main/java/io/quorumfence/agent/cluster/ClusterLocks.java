@@ -8,7 +8,8 @@ import io.quorumfence.model.HostId;
  */
 interface ClusterLocks {
     /**
-     * Takes the lock, waiting for it at most {@code waitMs}; it ends by itself after {@code leaseMs}.
+     * Takes the lock, waiting for it at most {@code waitMs}; it ends by itself after {@code leaseMs}. Taking it again
+     * restarts the lease.
      *
      * @return false when another host holds it
      * @throws RuntimeException when the cluster gave no answer; the lock may have been taken

@@ -7,6 +7,7 @@ import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.Observation;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
  * own: the cluster's locks are re-entrant for a thread, so without the local one two works of this process could hold
  * one lock. (Vert.x's own distributed lock has that very hole, and neither lease nor owner.)
  *
+ * <p>The holder renews its lease by repeating the command. The lock of a holder that stops doing so expires.
+ *
  * <p>Every {@link LocalCommand.TakeLock} is answered by one {@link EffectObservation.LockAnswered} within
  * {@value #ANSWER_MS} ms, whatever the cluster does; a lock that is won later is given back at once. All methods may be
  * called from any thread and never block.
@@ -42,6 +45,9 @@ public final class CourtesyLock {
     /** The lease runs from the lock's owner's moment, before the one seen here; this is later than its end. */
     private static final long LOCAL_LEASE_NS = TimeUnit.MILLISECONDS.toNanos(LEASE_MS + 1_000);
 
+    /** Renewals closer together than this are not worth a call to the cluster. */
+    private static final long RENEWAL_GAP_NS = TimeUnit.SECONDS.toNanos(1);
+
     private enum State {
         /** The cluster is being asked. */
         ASKED,
@@ -57,11 +63,14 @@ public final class CourtesyLock {
         final long work;
         final long sinceNs;
         State state = State.ASKED;
+        long leaseStartNs;
+        boolean renewing;
 
         Hold(HostId suspect, long work, long sinceNs) {
             this.suspect = suspect;
             this.work = work;
             this.sinceNs = sinceNs;
+            this.leaseStartNs = sinceNs;
         }
     }
 
@@ -70,7 +79,7 @@ public final class CourtesyLock {
     private final Consumer<Observation> inbox;
     private final LongSupplier nowNs;
     private final Map<HostId, Hold> holds = new HashMap<>();
-    /** At most one task a suspect; once closed it takes none, and the timer answers. */
+    /** At most two tasks a suspect; once closed it takes none, and the timer answers. */
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             1,
             1,
@@ -100,7 +109,7 @@ public final class CourtesyLock {
     public void take(LocalCommand.TakeLock command) {
         Optional<ClusterLocks> locks = cluster.get();
         Hold hold = new Hold(command.suspect(), command.work(), nowNs.getAsLong());
-        Optional<LockAnswer> atOnce = locks.isEmpty() ? Optional.of(LockAnswer.UNAVAILABLE) : enter(hold);
+        Optional<LockAnswer> atOnce = locks.isEmpty() ? Optional.of(LockAnswer.UNAVAILABLE) : enter(hold, locks.get());
         if (atOnce.isPresent()) {
             answer(hold, atOnce.get());
             return;
@@ -134,20 +143,60 @@ public final class CourtesyLock {
         thread.shutdownNow();
     }
 
-    /** Takes the local lock; an answer means that the cluster is not asked. */
-    private Optional<LockAnswer> enter(Hold hold) {
+    /** Takes the local lock; an answer means that the caller does not wait for the cluster. */
+    private Optional<LockAnswer> enter(Hold hold, ClusterLocks locks) {
         synchronized (holds) {
             Hold known = holds.get(hold.suspect);
             if (known == null || isOver(known, hold.sinceNs)) {
                 holds.put(hold.suspect, hold);
                 return Optional.empty();
             }
+            if (known.state == State.HELD && known.work == hold.work) {
+                if (!known.renewing && hold.sinceNs - known.leaseStartNs >= RENEWAL_GAP_NS) {
+                    known.renewing = true;
+                    thread.execute(() -> renew(known, locks));
+                }
+                return Optional.of(LockAnswer.ACQUIRED);
+            }
             return Optional.of(
                     switch (known.state) {
-                        case HELD -> known.work == hold.work ? LockAnswer.ACQUIRED : LockAnswer.HELD_ELSEWHERE;
-                        case ASKED -> LockAnswer.HELD_ELSEWHERE;
+                        case HELD, ASKED -> LockAnswer.HELD_ELSEWHERE;
                         case GIVEN_UP, RETURNING -> LockAnswer.UNAVAILABLE;
                     });
+        }
+    }
+
+    /** A renewal that gets no answer leaves the current lease running. */
+    private void renew(Hold hold, ClusterLocks locks) {
+        long startNs = nowNs.getAsLong();
+        boolean renewed = false;
+        try {
+            renewed = locks.tryLock(hold.suspect, 0, LEASE_MS);
+            if (!renewed) {
+                leave(hold);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.debug("the lock of {} was not renewed: {}", hold.suspect, e.getMessage());
+        }
+        synchronized (holds) {
+            hold.renewing = false;
+            if (renewed) {
+                hold.leaseStartNs = startNs;
+            }
+        }
+    }
+
+    /** The suspects whose lock this host holds. */
+    List<HostId> held() {
+        long atNs = nowNs.getAsLong();
+        synchronized (holds) {
+            return holds.values().stream()
+                    .filter(hold -> hold.state == State.HELD && !isOver(hold, atNs))
+                    .map(hold -> hold.suspect)
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -158,7 +207,7 @@ public final class CourtesyLock {
     }
 
     private static boolean isOver(Hold known, long atNs) {
-        return known.state == State.HELD && atNs - known.sinceNs >= LOCAL_LEASE_NS;
+        return known.state == State.HELD && atNs - known.leaseStartNs >= LOCAL_LEASE_NS;
     }
 
     private boolean move(Hold hold, State from, State to) {

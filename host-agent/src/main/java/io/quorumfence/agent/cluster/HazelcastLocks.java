@@ -3,11 +3,22 @@ package io.quorumfence.agent.cluster;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import io.quorumfence.model.HostId;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Locks of keys of one Hazelcast map. Never forces a lock open: it might be another host's by then. */
-record HazelcastLocks(IMap<String, String> map) implements ClusterLocks {
+final class HazelcastLocks implements ClusterLocks {
     static final String MAP = "quorumfence.work";
+
+    private final IMap<String, String> map;
+    /** A renewal re-enters the lock, and Hazelcast wants one unlock for each entry. */
+    private final Map<HostId, Integer> entries = new ConcurrentHashMap<>();
+
+    HazelcastLocks(IMap<String, String> map) {
+        this.map = map;
+    }
 
     /**
      * Blocks. Takes and returns a lock of nobody's first, because the first call of a process loads classes and assigns
@@ -25,13 +36,21 @@ record HazelcastLocks(IMap<String, String> map) implements ClusterLocks {
 
     @Override
     public boolean tryLock(HostId suspect, long waitMs, long leaseMs) throws InterruptedException {
-        return map.tryLock(suspect.value(), waitMs, TimeUnit.MILLISECONDS, leaseMs, TimeUnit.MILLISECONDS);
+        boolean taken = map.tryLock(suspect.value(), waitMs, TimeUnit.MILLISECONDS, leaseMs, TimeUnit.MILLISECONDS);
+        if (taken) {
+            entries.merge(suspect, 1, Integer::sum);
+        } else {
+            entries.remove(suspect);
+        }
+        return taken;
     }
 
     @Override
     public void unlock(HostId suspect) {
         try {
-            map.unlock(suspect.value());
+            for (int left = Objects.requireNonNullElse(entries.remove(suspect), 1); left > 0; left--) {
+                map.unlock(suspect.value());
+            }
         } catch (IllegalMonitorStateException ignored) {
             // Its lease had ended.
         }

@@ -47,6 +47,7 @@ import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.MacKeys;
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -349,8 +350,8 @@ public final class AgentProcess {
         HookPlace place = hookPlace();
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
-                () -> withConfigAlert(
-                        new JsonObject(StatusReport.of(requireLoop().state(), clock.nowNs()))),
+                () -> withConfigAlert(new JsonObject(Messages.toMap(
+                        StatusReport.message(requireLoop().state(), local.clusterStatus(), clock.nowNs())))),
                 meters::scrape,
                 Map.of(
                         "/v1/hook",

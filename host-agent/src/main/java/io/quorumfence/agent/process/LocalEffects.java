@@ -2,8 +2,8 @@ package io.quorumfence.agent.process;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.cluster.CellCluster;
+import io.quorumfence.agent.cluster.ClusterReport;
 import io.quorumfence.agent.cluster.ClusterSettings;
-import io.quorumfence.agent.cluster.ClusterStatus;
 import io.quorumfence.agent.cluster.CourtesyLock;
 import io.quorumfence.agent.effect.local.KeeperPort;
 import io.quorumfence.agent.effect.local.TmpfsState;
@@ -26,6 +26,7 @@ import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
@@ -130,8 +131,8 @@ public final class LocalEffects {
         return power.looks();
     }
 
-    ClusterStatus clusterStatus() {
-        return cluster.status();
+    StatusMessage.Cluster clusterStatus() {
+        return ClusterReport.of(config.cell().members(), cluster, lock);
     }
 
     /** Returns at once; each command is carried out on its adapter's own thread. */

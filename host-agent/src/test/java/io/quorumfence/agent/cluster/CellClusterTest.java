@@ -4,18 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.instance.EndpointQualifier;
+import io.quorumfence.config.Member;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.LockAnswer;
+import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation.LockAnswered;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +71,28 @@ class CellClusterTest {
         a.release(1);
         acquires(b, 3);
         isRefused(a, 4);
+
+        Member h1 = new Member(new HostId("h1"), Map.of(new PlaneId("management"), "127.0.0.1"), Optional.empty());
+        assertThat(ClusterReport.of(List.of(h1), hosts.get(1), b.lock()))
+                .isEqualTo(new StatusMessage.Cluster(2, "joined", List.of("127.0.0.2", "h1"), List.of(SUSPECT)));
+        assertThat(ClusterReport.of(List.of(h1), hosts.get(0), a.lock()).locksHeld())
+                .isEmpty();
+    }
+
+    @Test
+    void theEventBusDoesNotListenOnTheHostsAddress() throws Exception {
+        int port = ClusterBench.freePort();
+        CellCluster host = bench.host(new CellId("quiet"), 0x4D, 1, port);
+
+        host.start();
+
+        ClusterBench.await(() -> host.status().members() == 1);
+        // Columns 1 and 3 are the local address in little-endian hex and the state, where 0A is LISTEN.
+        assertThat(Files.readAllLines(Path.of("/proc/self/net/tcp")).stream()
+                        .map(line -> line.trim().split(" +", -1))
+                        .filter(socket -> socket[1].startsWith("4D00007F:") && socket[3].equals("0A"))
+                        .map(socket -> socket[1]))
+                .containsExactly("4D00007F:%04X".formatted(port));
     }
 
     @Test

@@ -172,6 +172,34 @@ class CourtesyLockTest {
         assertThat(next()).isEqualTo(new LockAnswered(3, LockAnswer.HELD_ELSEWHERE));
     }
 
+    @Test
+    void aRepeatedCommandRenewsTheLeaseWithoutWaitingForTheCluster() throws Exception {
+        renewAfterTenSeconds(true);
+
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(10));
+        assertThat(lock().held()).contains(H2);
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(7));
+        assertThat(lock().held()).isEmpty();
+    }
+
+    @Test
+    void aRenewalThatFindsAnotherHolderEndsTheHold() throws Exception {
+        renewAfterTenSeconds(false);
+
+        assertThat(lock().held()).doesNotContain(H2);
+        assertThat(unlocked).isEmpty();
+    }
+
+    private void renewAfterTenSeconds(boolean granted) throws Exception {
+        hold(1, H2);
+        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(10));
+        lock().take(new LocalCommand.TakeLock(1, H2));
+        assertThat(next()).isEqualTo(new LockAnswered(1, LockAnswer.ACQUIRED));
+        assertThat(asked.poll(10, TimeUnit.SECONDS)).isEqualTo(H2);
+        given.add(granted);
+        hold(2, H3); // Runs on the same thread, so the renewal has finished.
+    }
+
     private void hold(long work, HostId suspect) throws Exception {
         given.add(true);
         lock().take(new LocalCommand.TakeLock(work, suspect));

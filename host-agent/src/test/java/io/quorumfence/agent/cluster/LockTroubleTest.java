@@ -60,6 +60,18 @@ class LockTroubleTest {
     }
 
     @Test
+    void aRenewedLockOutlivesItsFirstLeaseAndOneReleaseFreesIt() throws Exception {
+        List<CellCluster> hosts = bench.joined(2);
+        assertThat(lock(hosts, 0, 0, SHORT_MS)).isTrue();
+        assertThat(lock(hosts, 0, 0, LONG_MS)).isTrue();
+        assertThat(lock(hosts, 1, 2 * SHORT_MS, LONG_MS)).isFalse();
+
+        unlock(hosts, 0);
+
+        assertThat(lock(hosts, 1, 0, LONG_MS)).isTrue();
+    }
+
+    @Test
     void aHolderThatDiesWithoutAWordLeavesTheLock() throws Exception {
         List<CellCluster> hosts = bench.joined(2);
         assertThat(lock(hosts, 0, 0, LONG_MS)).isTrue();
