@@ -21,6 +21,17 @@ final class CellPages {
         return cell == null ? "" : "?cell=" + URLEncoder.encode(cell, StandardCharsets.UTF_8);
     }
 
+    /** The named cell with its hosts, or all cells. */
+    static List<JsonObject> cells(CoordinatorClient client, @Nullable String cell) {
+        List<JsonObject> cells = Screens.objects(client.get("/v1/hosts"), "cells").stream()
+                .filter(one -> cell == null || cell.equals(one.getString("cell")))
+                .toList();
+        if (cells.isEmpty()) {
+            throw new CliFault(Exit.USAGE, "this coordinator has no cell '" + cell + "'");
+        }
+        return cells;
+    }
+
     /** Returns the exit code: 0 when all cells are well. */
     static int show(Qf qf, String path, @Nullable String cell, Predicate<JsonObject> well, Form form) {
         JsonObject page = qf.client().get(path + query(cell));

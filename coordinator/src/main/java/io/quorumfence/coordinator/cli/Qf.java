@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,18 @@ import picocli.CommandLine.Spec;
         description = "Asks a Quorumfence coordinator.",
         exitCodeOnInvalidInput = Exit.USAGE,
         exitCodeOnExecutionException = Exit.SOFTWARE,
-        subcommands = {
+        footer = {
+            "",
+            "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;",
+            "64 the command line or the request is wrong; 69 nobody answers; 70 a fault in qf or the coordinator;",
+            "77 no valid credentials, or their role does not allow it."
+        })
+public final class Qf implements Runnable {
+    private static final String COORDINATOR = "QF_COORDINATOR";
+    private static final List<Class<?>> COMMANDS = List.of(
             StatusCommand.class,
+            WatchCommand.class,
+            ExplainCommand.class,
             HostsCommand.class,
             HostCommand.class,
             CellCommand.class,
@@ -37,16 +48,7 @@ import picocli.CommandLine.Spec;
             PermitCommand.class,
             DecisionsCommand.class,
             TokenCommand.class,
-            AutoComplete.GenerateCompletion.class
-        },
-        footer = {
-            "",
-            "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;",
-            "64 the command line or the request is wrong; 69 nobody answers; 70 a fault in qf or the coordinator;",
-            "77 no valid credentials, or their role does not allow it."
-        })
-public final class Qf implements Runnable {
-    private static final String COORDINATOR = "QF_COORDINATOR";
+            AutoComplete.GenerateCompletion.class);
 
     @Option(
             names = "--coordinator",
@@ -84,13 +86,21 @@ public final class Qf implements Runnable {
     public static void main(String[] args) {
         // Before the first logger: what qf has to say is on its own lines.
         System.setProperty("qf.log", "OFF");
-        System.exit(command(System.getenv()).execute(args));
+        System.exit(command(System.getenv(), args).execute(args));
     }
 
     /** The command line, for the main and for tests that give it their own streams. */
-    static CommandLine command(Map<String, String> environment) {
-        return new CommandLine(new Qf(environment))
-                .setCaseInsensitiveEnumValuesAllowed(true)
+    static CommandLine command(Map<String, String> environment, String... args) {
+        CommandLine line = new CommandLine(new Qf(environment));
+        // Inspecting every command takes picocli longer than most commands take to run.
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(type -> type != AutoComplete.GenerateCompletion.class)
+                .filter(type -> args.length > 0
+                        && type.getAnnotation(Command.class).name().equals(args[0]))
+                .limit(1)
+                .toList();
+        (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
+        return line.setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Qf::wrongUsage)
                 .setExecutionExceptionHandler(Qf::failed);
     }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The coordinator's answers as lines for a tired person: the verdict first, then why, then the rest. Pure. */
 final class Screens {
+    private static final String IDLE = "idle, arms with its first VM";
+
     private Screens() {}
 
     /** {@code qf status}. */
@@ -23,6 +25,7 @@ final class Screens {
             cell.getJsonArray("problems").forEach(problem -> lines.add("  ! " + problem));
             lines.addAll(indented(hostTable(cell)));
             lines.addAll(indented(failover(cell.getJsonObject("failover"))));
+            lines.addAll(indented(ClusterLines.of(objects(cell, "hosts"))));
             objects(cell, "claims").forEach(claim -> lines.add("  claim " + claim(claim)));
             objects(cell, "permits").stream()
                     .filter(permit -> !"ENDED".equals(permit.getString("stage")))
@@ -103,7 +106,22 @@ final class Screens {
                 .orElse("?");
     }
 
+    /** Whether the host is unarmed only because it has no VM. */
+    static boolean isIdle(JsonObject host) {
+        List<JsonObject> observers = objects(host, "seenBy");
+        return Boolean.TRUE.equals(host.getBoolean("vmsComplete"))
+                && objects(host, "vms").isEmpty()
+                && !observers.isEmpty()
+                && observers.stream()
+                        .allMatch(seen -> seen.getJsonObject("timeRung")
+                                .getString("reason")
+                                .startsWith("unarmed:"));
+    }
+
     private static String timeProof(JsonObject host) {
+        if (isIdle(host)) {
+            return IDLE;
+        }
         List<JsonObject> rungs = objects(host, "seenBy").stream()
                 .map(seen -> seen.getJsonObject("timeRung"))
                 .toList();
@@ -132,9 +150,10 @@ final class Screens {
             objects(own, "alerts")
                     .forEach(alert -> lines.add("  ! " + alert.getString("code") + ": " + alert.getString("text")));
         }
+        lines.addAll(indented(ClusterLines.of(List.of(host))));
         vmLines(host, lines);
         lines.add("who sees it");
-        objects(host, "seenBy").forEach(seen -> lines.add("  " + sight(seen)));
+        objects(host, "seenBy").forEach(seen -> lines.add("  " + sight(seen, isIdle(host))));
         objects(host, "claims").forEach(claim -> lines.add("claim " + claim(claim)));
         objects(host, "permits").forEach(permit -> lines.add("permit " + permit(permit)));
         return lines;
@@ -152,16 +171,17 @@ final class Screens {
                         "    " + vm.getString("vm") + "  " + vm.getString("state") + "  " + vm.getString("name")));
     }
 
-    private static String sight(JsonObject seen) {
+    private static String sight(JsonObject seen, boolean idle) {
         String planes = seen.getJsonObject("planes").stream()
                 .map(plane -> plane.getKey() + " " + age((Number) plane.getValue()))
                 .collect(Collectors.joining(", "));
         JsonObject rung = seen.getJsonObject("timeRung");
+        String lacking = idle ? IDLE : "no: " + rung.getString("reason");
         JsonObject work = seen.getJsonObject("work");
         return seen.getString("who") + ": beat " + age(seen.getLong("storageAgeMs")) + "; acknowledged on " + planes
                 + (seen.getBoolean("suspected") ? "; SUSPECTS it" : "")
                 + "; time proof "
-                + (rung.getBoolean("possible") ? opens(rung.getLong("opensInMs")) : "no: " + rung.getString("reason"))
+                + (rung.getBoolean("possible") ? opens(rung.getLong("opensInMs")) : lacking)
                 + (work == null ? "" : "; works on it: " + work(work));
     }
 
@@ -236,7 +256,12 @@ final class Screens {
         return json.getString(name).toUpperCase(Locale.ROOT);
     }
 
-    private static String text(JsonObject json, String name, String before) {
+    /** Keeps a user's text, such as a VM name, from controlling the terminal. */
+    static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
+    }
+
+    static String text(JsonObject json, String name, String before) {
         String text = json.getString(name);
         return text == null || text.isEmpty() ? "" : before + text;
     }

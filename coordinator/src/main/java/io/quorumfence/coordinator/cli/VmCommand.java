@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 /** {@code qf vm list|class}: which VMs are of another class than protected. */
 @Command(
         name = "vm",
-        description = "Classes of VMs.",
+        description = "VMs: where they run, their classes and their restart policies.",
         subcommands = {
             VmCommand.ListClasses.class,
             VmCommand.SetClass.class,
@@ -61,10 +61,19 @@ final class VmCommand implements Runnable {
         @Option(names = "--cell", paramLabel = "CELL")
         private @Nullable String cell;
 
+        @Option(
+                names = {"-a", "--all"},
+                description = "every VM, with its host and state")
+        private boolean all;
+
         @Override
         public void run() {
             JsonObject shown = parent.qf.client().get("/v1/vms/classes" + CellPages.query(cell));
-            if (parent.qf.wantsJson()) {
+            if (all) {
+                VmInventory vms = VmInventory.of(CellPages.cells(parent.qf.client(), cell), shown);
+                List<String> lines = parent.qf.wantsJson() ? List.of(vms.json().encodePrettily()) : vms.lines();
+                lines.forEach(parent.qf.out()::println);
+            } else if (parent.qf.wantsJson()) {
                 parent.qf.out().println(shown.encodePrettily());
             } else {
                 lines(shown).forEach(parent.qf.out()::println);

@@ -11,14 +11,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReleasedHistoryTest {
-@Test
-void aReleasedDatabaseKeepsItsVerdictsAndItsPermit(@TempDir Path directory) throws IOException {
-Released.unpack("history.zip", directory);
+    @Test
+    void aReleasedDatabaseKeepsItsVerdictsAndItsPermit(@TempDir Path directory) throws IOException {
+        Released.unpack("history.zip", directory);
 
-SqliteHistory history = SqliteHistory.open(directory.resolve("history.db"), 100, 30_000);
-try {
-assertThat(Waits.on(history.latest(10))).extracting(row -> row.getString("id") + " " + row.getString("verdict")).containsSubsequence("after-power-loss ALLOW", "while-cut REFUSE", "while-it-lives REFUSE");
-assertThat(history.sticky()).singleElement().extracting(kept -> ((Verdict.Allow) kept.verdict()).permit().id()).isEqualTo(2L);
-} finally { history.close(); }
-}
+        SqliteHistory history = SqliteHistory.open(directory.resolve("history.db"), 100, 30_000);
+        try {
+            assertThat(Waits.on(history.latest(10)))
+                    .extracting(row -> row.getString("id") + " " + row.getString("verdict"))
+                    .containsSubsequence("after-power-loss ALLOW", "while-cut REFUSE", "while-it-lives REFUSE");
+            assertThat(history.sticky())
+                    .singleElement()
+                    .extracting(
+                            kept -> ((Verdict.Allow) kept.verdict()).permit().id())
+                    .isEqualTo(2L);
+        } finally {
+            history.close();
+        }
+    }
 }

@@ -1,0 +1,123 @@
+package io.quorumfence.coordinator.cli;
+
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code qf watch}. */
+@Command(name = "watch", description = "Prints one line for each change of hosts, VMs and requests, until interrupted.")
+final class WatchCommand implements Callable<Integer> {
+    private static final long INTERVAL_MS = 1_000;
+    private static final int FEW = 20;
+    private static final int MOST = 1_000;
+
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init")
+    private Qf qf;
+
+    @Option(names = "--cell", paramLabel = "CELL")
+    private @Nullable String cell;
+
+    @Option(names = "--count", paramLabel = "N", description = "end after N polls, which are a second apart")
+    private long count = Long.MAX_VALUE;
+
+    private final Map<String, CellChanges> changes = new HashMap<>();
+    private @Nullable Set<String> knownVerdicts;
+    private boolean lost;
+    private boolean historyLost;
+
+    @Override
+    public Integer call() {
+        if (count < 1) {
+            throw new CliFault(Exit.USAGE, "--count must be 1 or more");
+        }
+        CoordinatorClient client = qf.client();
+        poll(client);
+        try {
+            // checkError flushes, and is true once the reader of a pipe has gone.
+            for (long done = 1; !qf.out().checkError() && !System.out.checkError() && done < count; done++) {
+                Thread.sleep(INTERVAL_MS);
+                pollOrReportLoss(client);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return lost ? Exit.UNAVAILABLE : Exit.OK;
+    }
+
+    private void pollOrReportLoss(CoordinatorClient client) {
+        try {
+            poll(client);
+        } catch (CliFault fault) {
+            if (fault.exit() == Exit.NOT_PERMITTED || fault.exit() == Exit.USAGE) {
+                throw fault;
+            }
+            if (!lost) {
+                print("CONNECTION LOST, the state is unknown: " + fault.getMessage());
+            }
+            lost = true;
+        }
+    }
+
+    private void poll(CoordinatorClient client) {
+        List<JsonObject> cells = CellPages.cells(client, cell);
+        if (lost) {
+            print("The coordinator answers again.");
+            lost = false;
+        }
+        for (JsonObject one : cells) {
+            changes.computeIfAbsent(one.getString("cell"), id -> new CellChanges())
+                    .next(one)
+                    .forEach(this::print);
+        }
+        printNewVerdicts(client);
+    }
+
+    /** Reads a short page of the history each time, and the long one only when there is news. */
+    private void printNewVerdicts(CoordinatorClient client) {
+        Set<String> before = knownVerdicts;
+        if (before != null
+                && verdicts(client, FEW).orElse(List.of()).stream()
+                        .map(Explanations::verdict)
+                        .allMatch(before::contains)) {
+            return;
+        }
+        verdicts(client, MOST).ifPresent(rows -> {
+            rows.stream()
+                    .filter(row -> cell == null || cell.equals(row.getString("cell", cell)))
+                    .map(Explanations::verdict)
+                    .filter(line -> before != null && !before.contains(line))
+                    .forEach(this::print);
+            knownVerdicts = rows.stream().map(Explanations::verdict).collect(Collectors.toSet());
+        });
+    }
+
+    private Optional<List<JsonObject>> verdicts(CoordinatorClient client, int limit) {
+        CoordinatorClient.Answer answer = client.look("/v1/decisions?limit=" + limit);
+        if (answer.status() != 200 && !historyLost) {
+            print("Requests cannot be shown: " + answer.text("detail"));
+        }
+        historyLost = answer.status() != 200;
+        return historyLost ? Optional.empty() : Optional.of(Explanations.verdicts(answer.body()));
+    }
+
+    private void print(String text) {
+        String at = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        qf.out()
+                .println(
+                        qf.wantsJson()
+                                ? JsonObject.of("at", at, "text", text).encode()
+                                : at + "  " + Screens.printable(text));
+    }
+}

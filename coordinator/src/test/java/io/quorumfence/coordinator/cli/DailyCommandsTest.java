@@ -1,0 +1,130 @@
+package io.quorumfence.coordinator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.fake.Rig;
+import io.quorumfence.coordinator.fake.Waits;
+import io.quorumfence.model.VmId;
+import io.vertx.core.json.JsonObject;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Watching, explaining and listing through a real coordinator. */
+class DailyCommandsTest {
+    private static final VmId VM = new VmId(new UUID(1, 2));
+    private final QfRun qf = new QfRun();
+    private Rig rig;
+
+    @BeforeEach
+    void aCellWithOneVm(@TempDir Path directory) {
+        rig = new Rig(directory);
+        rig.cell.run("h1", VM);
+        shows("HEALTHY", "status");
+        shows("running", "vm", "list", "--all");
+    }
+
+    @AfterEach
+    void close() {
+        rig.close();
+    }
+
+    @Test
+    void aRefusalIsExplainedWithEvidenceAndRemedy() {
+        ask("r1");
+
+        shows("was refused at", "explain", "request", "r1");
+        assertThat(qf.out).contains("(host-alive)", "Evidence from h1", "What would change the answer");
+        shows("Request r1", "explain", "vm", "vm-1");
+        assertThat(qf.out).startsWith("VM vm-1 (" + VM + ") is on host h1, in state running.");
+        shows("It has 1 VM.", "explain", "host", "h1");
+        for (String kind : List.of("vm", "host", "request")) {
+            assertThat(run("explain", kind, "nothing")).isEqualTo(Exit.USAGE);
+            assertThat(qf.err.lines()).singleElement().asString().contains("nothing");
+        }
+        rig.cell.run("h2", new VmId(new UUID(1, 3)));
+        Waits.until("two of one name", () -> run("explain", "vm", "vm-1") == Exit.USAGE);
+        assertThat(qf.err).contains("several VMs are named 'vm-1'");
+    }
+
+    @Test
+    void aFailoverIsFollowedUntilTheCoordinatorIsLost() throws InterruptedException {
+        StringWriter out = new StringWriter();
+        CommandLine line = Qf.command(Map.of("QF_COORDINATOR", rig.url())).setOut(new PrintWriter(out));
+        Thread watch = new Thread(() -> line.execute("watch", "--count", "120"));
+        watch.start();
+        try {
+            Waits.until("first poll", () -> out.toString().contains("Cell lab1 is healthy."));
+            rig.cell.powerLoss("h1");
+            shows("last-seen", "vm", "list", "--all");
+            assertThat(qf.out).contains("! host h1 has not reported");
+            rig.cell.provenByTime("h1", "h2");
+            shows("Host h1 is fenced", "explain", "vm", "vm-1");
+            ask("r2");
+            rig.cell.run("h2", VM);
+            Waits.until(
+                    "the move",
+                    () -> out.toString().contains("is on host h2")
+                            && out.toString().contains("was allowed"));
+            rig.restart(); // On another port.
+            Waits.until("the loss", () -> out.toString().contains("CONNECTION LOST"));
+        } finally {
+            watch.interrupt();
+            watch.join();
+        }
+        assertThat(out.toString())
+                .containsOnlyOnce("Host h1 is fenced")
+                .containsOnlyOnce("was allowed")
+                .containsOnlyOnce("is no longer on host h1");
+    }
+
+    @Test
+    void statusShowsASplitClusterAndTheLockHolder() {
+        cluster("h1", List.of("h1"), List.of());
+        cluster("h2", List.of("h2", "h3"), List.of("h1"));
+
+        shows("Hazelcast members: h2, h3 (as seen by h2)", "status");
+        assertThat(qf.out).contains("h2 holds the lock for fencing h1");
+    }
+
+    @Test
+    void anUnarmedHostIsIdleOnlyWithoutVms() {
+        JsonObject unarmed = JsonObject.of("possible", false, "reason", "unarmed: no expiry");
+        rig.cell
+                .agents()
+                .forEach(agent -> agent.statusEdit = status -> {
+                    Screens.objects(status, "hosts").forEach(host -> host.put("timeRung", unarmed));
+                    return status;
+                });
+
+        shows("Host h2 is idle", "explain", "host", "h2");
+        shows("no: unarmed", "hosts");
+        assertThat(qf.out).containsPattern("h1 .* no: unarmed").containsPattern("h2 .* idle, arms with its first VM");
+    }
+
+    private void cluster(String host, List<String> members, List<String> locks) {
+        JsonObject cluster = JsonObject.of("state", "joined", "hosts", members, "locksHeld", locks);
+        rig.cell.agent(host).statusEdit = status -> status.put("cluster", cluster);
+    }
+
+    private void ask(String id) {
+        rig.ask(JsonObject.of(
+                "requestId", id, "vm", VM.toString(), "lastHost", "h1", "destination", "h2", "wait", "10s"));
+    }
+
+    private void shows(String text, String... args) {
+        Waits.until(text, () -> run(args) <= Exit.CRITICAL && qf.out.contains(text));
+    }
+
+    private int run(String... args) {
+        return qf.run(Map.of("QF_COORDINATOR", rig.url()), args);
+    }
+}
