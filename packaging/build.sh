@@ -134,7 +134,7 @@ coordinator() {
   mkdir -p "$root/usr/bin" "$root/usr/share/doc/$package/examples"
   install -D "$here/bin/qf-java" "$root/usr/libexec/quorumfence/qf-coordinator-java"
   cp "$here/bin/qf" "$root/usr/bin"
-  cp "$home/conf/coordinator.yaml" "$root/usr/share/doc/$package/examples"
+  cp "$home/conf/coordinator.yaml" "$home/conf/grafana/quorumfence.json" "$root/usr/share/doc/$package/examples"
   manual qf 1 "asks a Quorumfence coordinator" coordinator io.quorumfence.coordinator.cli.Qf
   completion qf coordinator io.quorumfence.coordinator.cli.Qf
   finish

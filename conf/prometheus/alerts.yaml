@@ -134,6 +134,23 @@ groups:
           summary: "{{ $labels.instance }}: the coordinator cannot be read"
           description: "Nobody asks the gate through it; VMs run on. Another coordinator may serve the same cells."
 
+      # The best view counts: a coordinator that is cut off from the cell reports 0.
+      - alert: QuorumfenceNoFailover
+        expr: max by (cell) (quorumfence_failures_survived) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The next host failure in cell {{ $labels.cell }} would need an operator"
+          description: "qf status names the cause. This is expected in shadow mode."
+
+      - alert: QuorumfenceAccessUnsafe
+        expr: quorumfence_access_warnings > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: the API lacks TLS or authentication, or its token file is damaged"
+          description: "qf status shows the warning; docs/security.md has the settings."
+
       - alert: QuorumfenceCertificateEnds
         expr: quorumfence_certificate_remaining_seconds < 30 * 86400
         for: 1m

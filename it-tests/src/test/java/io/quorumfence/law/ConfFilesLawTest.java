@@ -63,6 +63,7 @@ class ConfFilesLawTest {
                     .containsExactlyInAnyOrder(
                             "agent.yaml",
                             "coordinator.yaml",
+                            "grafana/quorumfence.json",
                             "logback.xml",
                             "prometheus/alerts.yaml",
                             "systemd/quorumfence-agent.service",

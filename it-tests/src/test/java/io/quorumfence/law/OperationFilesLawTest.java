@@ -175,7 +175,7 @@ class OperationFilesLawTest {
     }
 
     /** As Prometheus shows them: dots become underscores, counters end in _total, timers in a unit and a part. */
-    private static Set<String> meters() throws IOException {
+    static Set<String> meters() throws IOException {
         Set<String> names = new TreeSet<>();
         for (Path source : SourceTree.files(".java")) {
             if (!source.toString().contains("src/main/") || source.toString().contains("it-tests")) {

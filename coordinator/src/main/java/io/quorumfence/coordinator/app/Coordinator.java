@@ -19,6 +19,7 @@ import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.StartRequest;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.DecisionLog;
+import io.quorumfence.coordinator.shell.FailoverMetrics;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.shell.GateMetrics;
 import io.quorumfence.coordinator.shell.HistoryFeed;
@@ -146,6 +147,7 @@ public final class Coordinator implements AutoCloseable {
             gate.listen(new HistoryFeed(history, Clock.systemUTC()));
             gate.listen(new DecisionLog());
             gate.listen(new GateMetrics(registry, history, gate::state));
+            FailoverMetrics.bind(registry, gate);
             GateApi api = new GateApi(vertx, gate, history, registry::scrape, document);
             Router router = api.router();
             new PermitRedemption(gate, calls).mount(router);

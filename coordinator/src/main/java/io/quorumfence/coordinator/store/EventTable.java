@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The event log's table. An older coordinator on the same file ignores it. */
 final class EventTable {
     private static final int EVENTS_KEPT = 50_000;
 
-    /** Limits each source before the two are merged, so that no query sorts a whole table. */
+    /** Limits each source before they are merged, so that no query sorts a whole table. */
     private static final String NEWEST = """
             SELECT * FROM (SELECT * FROM (%s)
               WHERE (?1 IS NULL OR cell = ?1) AND (?2 IS NULL OR host = ?2) AND (?3 IS NULL OR vm = lower(?3))
@@ -27,16 +29,28 @@ final class EventTable {
               ORDER BY seq DESC LIMIT ?7)
             """;
 
-    private static final String EVENTS =
-            "SELECT seq, at_ms, cell, kind, host, vm, text, evidence, NULL AS code, NULL AS destination FROM events";
+    private static final String EVENTS = """
+            SELECT 'e' || seq AS id, seq, at_ms, cell, kind, host, vm, text, evidence, NULL AS code, NULL AS destination
+            FROM events
+            """;
 
     private static final String DECISIONS = """
-            SELECT seq, at_ms, cell, lower(verdict) AS kind, last_host AS host, vm, text, evidence, code, destination
+            SELECT 'd' || seq, seq, at_ms, cell, lower(verdict) AS kind, last_host AS host, vm, text, evidence,
+              code, destination
             FROM verdicts JOIN requests ON requests.id = verdicts.request
             """;
 
-    private static final String SELECT = NEWEST.formatted(EVENTS) + " UNION ALL " + NEWEST.formatted(DECISIONS)
-            + " ORDER BY at_ms DESC, seq DESC LIMIT ?7";
+    private static final String FENCE_ANSWERS = """
+            SELECT 'f' || seq, seq, round(unixepoch(answer ->> 'at', 'subsec') * 1000) AS at_ms,
+              answer ->> 'cell' AS cell, lower(answer ->> 'verdict') AS kind, answer ->> 'host' AS host,
+              answer ->> 'vm' AS vm, 'Fence request: ' || (answer ->> 'detail'), answer -> 'evidence',
+              answer ->> 'reason', NULL
+            FROM fence_verdicts
+            """;
+
+    private static final String SELECT = Stream.of(EVENTS, DECISIONS, FENCE_ANSWERS)
+            .map(NEWEST::formatted)
+            .collect(Collectors.joining(" UNION ALL ", "", " ORDER BY at_ms DESC, seq DESC LIMIT ?7"));
 
     private EventTable() {}
 
@@ -90,8 +104,7 @@ final class EventTable {
 
     private static JsonObject json(ResultSet row) throws SQLException {
         String code = row.getString("code");
-        JsonObject json =
-                JsonObject.of("id", (code == null ? "e" : "d") + row.getLong("seq"), "atMs", row.getLong("at_ms"));
+        JsonObject json = JsonObject.of("id", row.getString("id"), "atMs", row.getLong("at_ms"));
         for (String column : List.of("cell", "kind", "host", "vm", "text", "code", "destination")) {
             json.put(column, row.getString(column));
         }

@@ -30,6 +30,8 @@ class EventHistoryTest {
             JsonObject ask = JsonObject.of("vm", VM, "lastHost", "h1", "destination", "h2", "wait", "30s");
             rig.cell.run("h1", VmId.of(VM));
             rig.ask(ask);
+            rig.send(rig.url(), "POST", "/v1/fence-requests", "{\"host\":\"h1\",\"wait\":\"30s\"}", "application/json");
+            assertThat(rig.get("/metrics").body()).contains("quorumfence_failures_survived{cell=\"lab1\"} 2.0");
             Waits.until("h1 lists the VM", () -> rig.get("/v1/hosts/h1").body().contains("vm-1"));
             rig.cell.powerLoss("h1");
             Waits.until("h1 is suspected", () -> kinds(rig, "").contains("suspected"));
@@ -43,7 +45,8 @@ class EventHistoryTest {
             rig.restart();
 
             assertThat(kinds(rig, "host=h1"))
-                    .containsExactly("host-up", "vm-moved", "allow", "fenced", "suspected", "host-down", "refuse");
+                    .containsExactly(
+                            "host-up", "vm-moved", "allow", "fenced", "suspected", "host-down", "refuse", "refuse");
             assertThat(kinds(rig, "vm=" + VM.toUpperCase(Locale.ROOT))).containsExactly("vm-moved", "allow", "refuse");
             assertThat(List.of("cell=other", "untilMs=1", "kind=x'--"))
                     .allMatch(query -> kinds(rig, query).isEmpty());
