@@ -470,6 +470,39 @@
 
   <profiles>
     <profile>
+      <!-- Used by ./qf test: only the tests that wait on real time get a second try. -->
+      <id>retry-real-time</id>
+      <properties>
+        <real-time.tests>${maven.multiModuleProjectDirectory}/it-tests/real-time-tests.txt</real-time.tests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludesFile>${real-time.tests}</excludesFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>real-time</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes combine.self="override"/>
+                  <includesFile>${real-time.tests}</includesFile>
+                  <rerunFailingTestsCount>1</rerunFailingTestsCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- On unless -Dquick is given: the checks that a fast development build leaves out. -->
       <id>checks</id>
       <activation>

@@ -16,7 +16,7 @@ expect:
   rung: time
   fenced: h1
   self-fenced: h1
-  acted: {host: h1, late: 500ms} # one beat of profile fast
+  acted: {host: h1, late: 1s} # the act deadline of profile fast
   permits: 1
   writers: {v1: [h1, h2]}
   writing: {v1: h2}

@@ -1,3 +1,4 @@
+tier: nightly
 hosts: 3
 settings: {hook: {mode: enforce, deadline: 4s}, storm: {limit: 1}}
 vms:

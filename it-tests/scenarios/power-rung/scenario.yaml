@@ -1,4 +1,4 @@
-tier: ci
+tier: nightly
 hosts: 3
 storages: 1
 profile: fast

@@ -1,3 +1,4 @@
+tier: nightly
 hosts: 2
 storages: 1
 vms:

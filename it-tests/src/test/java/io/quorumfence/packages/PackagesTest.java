@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
+import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a stranger does with the packages, by dpkg on a spare host: no systemd there, and no network. */
+@Nightly
 class PackagesTest {
     private static final Path HOME = Checkout.find().home();
     private static final String INSTALL = "dpkg --force-unsafe-io -i /run/packages/quorumfence-agent_*.deb\n";

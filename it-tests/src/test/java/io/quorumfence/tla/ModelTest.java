@@ -3,6 +3,7 @@ package io.quorumfence.tla;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.quorumfence.testkit.Nightly;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -128,6 +129,7 @@ class ModelTest {
 
     @ParameterizedTest
     @MethodSource("rules")
+    @Nightly
     void withoutTheRuleItIsViolated(String configuration, Set<String> rules, String property) throws Exception {
         Tlc.Verdict verdict = Tlc.checkWithout(configuration, rules, property);
         assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(property);

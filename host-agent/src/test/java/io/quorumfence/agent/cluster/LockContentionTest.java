@@ -7,6 +7,7 @@ import io.quorumfence.model.LockAnswer;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation.LockAnswered;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.Nightly;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * depends on which worker thread serves whom.
  */
 @ExtendWith(VertxExtension.class)
+@Nightly
 class LockContentionTest {
     private static final Logger LOG = LoggerFactory.getLogger(LockContentionTest.class);
     private static final HostId SUSPECT = new HostId("h9");

@@ -9,6 +9,7 @@ import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.spi.MemberAddressProvider;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.Nightly;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * Two members under the production configuration, and a cable to each that is cut and healed. While it is whole one
  * host is inside; cut, both halves give the lock; after the merge it is one lock again.
  */
+@Nightly
 class LockPartitionTest {
     private static final HostId SUSPECT = new HostId("h9");
     private static final long LONG_MS = 600_000;

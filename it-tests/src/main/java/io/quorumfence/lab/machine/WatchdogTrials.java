@@ -28,12 +28,11 @@ public final class WatchdogTrials implements AutoCloseable {
     /**
      * What is tried on one machine.
      *
-     * @param nightly left out of the ordinary tests
      * @param systemd on a machine whose systemd has a watchdog of its own
      */
-    public record Trial(String name, boolean nightly, boolean systemd, Consumer<Machine> play) {
-        Trial(String name, boolean nightly, Consumer<Machine> play) {
-            this(name, nightly, false, play);
+    public record Trial(String name, boolean systemd, Consumer<Machine> play) {
+        Trial(String name, Consumer<Machine> play) {
+            this(name, false, play);
         }
 
         @Override
@@ -43,19 +42,19 @@ public final class WatchdogTrials implements AutoCloseable {
     }
 
     public static final List<Trial> ALL = List.of(
-            new Trial("expired-lease-resets", false, WatchdogTrials::expires),
-            new Trial("orderly-stop-disarms", true, WatchdogTrials::stops),
-            new Trial("nowayout-is-never-stopped", true, WatchdogTrials::hasNoWayOut),
-            new Trial("killed-keeper-resets", true, WatchdogTrials::isKilled),
-            new Trial("upgraded-keeper-does-not", true, WatchdogTrials::isUpgraded),
-            new Trial("softdog-needs-consent", true, WatchdogTrials::isSoftdog),
-            new Trial("refused-without-a-way-out-does-not-reset", true, WatchdogTrials::isSoftdogForGood),
-            new Trial("missing-device-is-explained", true, WatchdogTrials::isMissing),
-            new Trial("foreign-holder-is-named", true, WatchdogTrials::isHeld),
-            new Trial("systemds-own-watchdog-is-named", true, true, WatchdogTrials::isSystemds),
-            new Trial("out-of-memory-spares-the-keeper", true, WatchdogTrials::runsOutOfMemory),
-            new Trial("busy-processors-do-not-starve-it", true, WatchdogTrials::isBusy),
-            new Trial("sysrq-resets-at-once", true, WatchdogTrials::pullsSysrq));
+            new Trial("expired-lease-resets", WatchdogTrials::expires),
+            new Trial("orderly-stop-disarms", WatchdogTrials::stops),
+            new Trial("nowayout-is-never-stopped", WatchdogTrials::hasNoWayOut),
+            new Trial("killed-keeper-resets", WatchdogTrials::isKilled),
+            new Trial("upgraded-keeper-does-not", WatchdogTrials::isUpgraded),
+            new Trial("softdog-needs-consent", WatchdogTrials::isSoftdog),
+            new Trial("refused-without-a-way-out-does-not-reset", WatchdogTrials::isSoftdogForGood),
+            new Trial("missing-device-is-explained", WatchdogTrials::isMissing),
+            new Trial("foreign-holder-is-named", WatchdogTrials::isHeld),
+            new Trial("systemds-own-watchdog-is-named", true, WatchdogTrials::isSystemds),
+            new Trial("out-of-memory-spares-the-keeper", WatchdogTrials::runsOutOfMemory),
+            new Trial("busy-processors-do-not-starve-it", WatchdogTrials::isBusy),
+            new Trial("sysrq-resets-at-once", WatchdogTrials::pullsSysrq));
 
     private final Path dir;
 

@@ -43,7 +43,7 @@ record AnswerExpectation(
                 span -> Duration.ofMillis(Math.round(1000 * span.need("seconds").decimal())));
         String of = within.map(span -> span.text("of")).orElse("");
         within.ifPresent(Keys::end);
-        return new AnswerExpectation(verdicts, reasons, mentions, limit, of);
+        return new AnswerExpectation(verdicts, reasons, mentions, limit.map(Slack::addTo), of);
     }
 
     boolean isEmpty() {

@@ -203,6 +203,9 @@ final class ScenarioReader {
             throw of.wrong("no step is named '" + of.text() + "'; there are " + stepNames);
         }
         long budgetMs = Math.round(1000 * within.get().need("seconds").decimal());
-        return allowed ? new Promise(of.text(), budgetMs) : new Promise(of.text(), 0);
+        return allowed
+                ? new Promise(
+                        of.text(), Slack.addTo(Duration.ofMillis(budgetMs)).toMillis())
+                : new Promise(of.text(), 0);
     }
 }

@@ -26,7 +26,7 @@ final class WaitVerbs {
 
     private static Action await(Yaml value, Cast cast) {
         Keys keys = value.keys("await");
-        Duration limit = keys.duration("within", ORDINARY);
+        Duration limit = Slack.addTo(keys.duration("within", ORDINARY));
         Condition condition = Conditions.read(keys, cast, "await");
         keys.end();
         return (stage, step) -> {

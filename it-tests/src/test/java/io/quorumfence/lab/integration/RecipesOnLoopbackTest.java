@@ -11,6 +11,7 @@ import io.quorumfence.lab.ground.LabPlan;
 import io.quorumfence.lab.ground.Labs;
 import io.quorumfence.lab.loop.LoopCell;
 import io.quorumfence.lab.watch.Timeline;
+import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The scripts of docs/integrations against a real cell of plain processes, and what it tells of its secrets. */
 @Timeout(240)
+@Nightly
 class RecipesOnLoopbackTest {
     private static final String TOKEN = "planted-webhook-token-3f9d2c";
     private static final List<String> OWN_FILES = List.of(".key", "alert.token", ".cell", ".raw");

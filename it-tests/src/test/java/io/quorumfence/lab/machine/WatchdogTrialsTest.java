@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.LabException;
 import io.quorumfence.lab.machine.WatchdogTrials.Trial;
+import io.quorumfence.testkit.Nightly;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,16 +17,15 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** One trial in the ordinary tests, all with {@code -Dqf.test.tier=nightly}. Skipped where no machine can be made. */
+/** Skipped where no machine can be made. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Nightly
 class WatchdogTrialsTest {
-    private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));
-
     @SuppressWarnings("NullAway.Init") // set before the first test, or no test runs
     private WatchdogTrials trials;
 
-    static Stream<Trial> trialsOfThisTier() {
-        return WatchdogTrials.ALL.stream().filter(trial -> NIGHTLY || !trial.nightly());
+    static Stream<Trial> allTrials() {
+        return WatchdogTrials.ALL.stream();
     }
 
     @BeforeAll
@@ -49,7 +49,7 @@ class WatchdogTrialsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("trialsOfThisTier")
+    @MethodSource("allTrials")
     void holdsOnARealKernel(Trial trial) {
         trials.play(trial);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,17 +18,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every guard that is taken out of the core must break a promise. An ordinary run takes those that a script or a few
- * seeds kill; {@code -Dqf.test.tier=nightly} takes all, and plays the scripts of the pairs with each of their guards
- * alone, as {@code qf sim mutants} does.
+ * Every guard that is taken out of the core must break a promise. An ordinary run takes one quick mutant for each
+ * rule; {@code -Dqf.test.tier=nightly} takes all, and plays the scripts of the pairs with each of their guards alone,
+ * as {@code qf sim mutants} does.
  */
 class MutantsTest {
     private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     static Stream<String> mutants() {
+        Set<String> covered = new HashSet<>();
         return Mutants.all().stream()
-                .filter(mutant -> NIGHTLY || mutant.isQuick())
+                .filter(mutant -> NIGHTLY || (mutant.isQuick() && covered.add(mutant.rule())))
                 .map(Mutant::name);
     }
 

@@ -13,6 +13,7 @@ import io.quorumfence.model.PowerAnswer;
 import io.quorumfence.model.command.LocalCommand.RunPower;
 import io.quorumfence.model.observation.EffectObservation.PowerAnswered;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.Nightly;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real fence_virsh, by a real sshd, against a real libvirtd. */
+@Nightly
 class FenceVirshTest {
     private static final HostId HOST = new HostId("h3");
 
