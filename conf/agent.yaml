@@ -179,19 +179,19 @@ members:
       # Whose login there is the fence helper; quorumfence-fence is the account that the package makes. Default: root.
       user: quorumfence-fence
       # The host's public key, from /etc/ssh/ssh_host_ed25519_key.pub. Another key is refused. No default.
-      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample1"
+      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB+MJ0EyRRMp42Q6d3btZd2YbP70qIAb1SoZtYBA4MBB"
   - host: kvm2
     addresses: {management: 192.0.2.12, storage: 198.51.100.12}
     ssh:
       addresses: [192.0.2.12, 198.51.100.12]
       user: quorumfence-fence
-      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample2"
+      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINqlaUWj8iPNPHQ5gFCtAO54XFfW3DF8eHSc5idZlR+A"
   - host: kvm3
     addresses: {management: 192.0.2.13, storage: 198.51.100.13}
     ssh:
       addresses: [192.0.2.13, 198.51.100.13]
       user: quorumfence-fence
-      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExample3"
+      hostKey: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEGSzGZD+3m9uxuec12/VA00MqVwqvMBtZRiCVoasjf9"
 
 # Quorum storages, 1 to 5, odd is best; on storage systems that do not fail together. Formatted once per cell by
 # storage-init. With one, its loss leaves the network plane alone. No default.

@@ -1,0 +1,103 @@
+package io.quorumfence.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorumfence.lab.ground.Checkout;
+import io.quorumfence.lab.ground.Command;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The RPMs, installed by rpm on a spare host of this machine's distribution, and hosts that are set up differently. */
+@EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
+class PlatformsTest {
+    private static final String HOOK = "/etc/libvirt/hooks/qemu.d/quorumfence";
+
+    @TempDir
+    private static Path packages;
+
+    private SpareHost host;
+
+    @BeforeAll
+    static void build() {
+        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: packages are installed as root");
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/rpmbuild")), "skipped: rpm is not installed");
+        Command.of("bash", Checkout.find().home().resolve("packaging/build.sh"), packages, "rpm")
+                .within(Duration.ofMinutes(5))
+                .check("cannot build the packages");
+    }
+
+    @BeforeEach
+    void install() throws IOException {
+        host = new SpareHost(packages);
+        host.check("rm /usr/bin/dpkg*; HOME=/root rpm -i --nodeps /run/packages/*.rpm");
+    }
+
+    @AfterEach
+    void close() {
+        host.close();
+    }
+
+    @Test
+    void theRpmsSurviveAReinstallAndTakeTheHookAwayWhenErased() {
+        host.check("HOME=/root rpm --reinstall --nodeps /run/packages/quorumfence-agent-*.rpm");
+        assertThat(host.check("stat -c '%a %G' /usr/libexec/quorumfence/qf-fence-shell; id -gn quorumfence-fence"))
+                .isEqualTo("4750 quorumfence-fence\nquorumfence-fence\n");
+        assertThat(host.check("readlink -e " + HOOK + "; qf --help; qf-agent storage check /run"))
+                .contains("/usr/sbin/qf-hook", "Usage: qf", "/run: fit");
+        host.check("HOME=/root rpm -e quorumfence-agent quorumfence-coordinator quorumfence-integrations");
+        assertThat(host.run("test -L " + HOOK + " -o -e /usr/share/quorumfence").code())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void javaIsFoundWhereAnOlderOneIsTheChosenAlternative() {
+        assertThat(host.check("""
+                mkdir -p /usr/lib/jvm/a-11/bin
+                cp /bin/false /usr/lib/jvm/a-11/bin/java
+                echo 'JAVA_VERSION="11.0.2"' >/usr/lib/jvm/a-11/release
+                ln -sf /usr/lib/jvm/a-11/bin/java /usr/bin/java
+                qf-agent --help""")).contains("Usage: qf-agent");
+        assertThat(host.run("mount -t tmpfs none /usr/lib/jvm; qf --help").err())
+                .contains("no Java 17 or later");
+    }
+
+    @Test
+    void twoAgentsFindEachOtherOverIpv6() {
+        host.check("""
+                qf-agent keys /run/keys h1 h2
+                for n in 1 2; do
+                ip addr add fd00::$n/64 dev lo nodad
+                k=/run/keys/h$n
+                cat >/run/h$n.yaml <<END
+                {cell: six, host: h$n, run: /run/r$n, journal: /run/j$n, watchdog: {kind: none}, planes: [a],
+                 members: [{host: h1, addresses: {a: 'fd00::1'}}, {host: h2, addresses: {a: 'fd00::2'}}],
+                 storages: [{id: s1, path: /run/s1, mount: /run}], libvirt: {uri: 'test:///default'},
+                 security: {macKeyFile: $k/mac.key,
+                   tls: {ca: $k/tls/ca.pem, certificate: $k/tls/host.pem, key: $k/tls/host.key}}}
+                END
+                done
+                qf-agent storage-init --config /run/h1.yaml
+                unit=/usr/lib/systemd/system/quorumfence-agent.service
+                start=$(sed -z 's/\\\\\\n *//g' $unit | sed -n 's/^ExecStart=//p')
+                for n in 1 2; do ${start% *} /run/h$n.yaml >/run/log$n 2>&1 & done""");
+        assertThat(host.check("""
+                cd /run/keys/h2/tls
+                while [ $SECONDS -lt 55 ]; do
+                    curl -s -m 3 --cacert ca.pem --cert host.pem --key host.key --resolve 'h1:7443:[fd00::1]' \\
+                        https://h1:7443/v1/status >/run/status || true
+                    ss -tn | grep -q ']:5701' &&
+                        jq '(.hosts[1].networkAgeMs // 9999) < 2000' /run/status | grep true && exit
+                    sleep 1
+                done
+                cat /run/status /run/log1""")).isEqualTo("true\n");
+    }
+}
