@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The coordinator's log: one INFO a decision. The command line sets qf.log to OFF: its one line is the whole message. -->
+<!-- The coordinator's log: one INFO a decision. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">

@@ -85,7 +85,9 @@ public final class Qf implements Runnable {
 
     public static void main(String[] args) {
         // Before the first logger: what qf has to say is on its own lines.
-        System.setProperty("qf.log", "OFF");
+        // Configuring Logback only to silence it would take a third of the run.
+        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+        System.setProperty("slf4j.internal.verbosity", "WARN");
         System.exit(command(System.getenv(), args).execute(args));
     }
 
