@@ -169,12 +169,11 @@ public final class AgentProcess {
         vertx.deployVerticle(calls);
         vertx.deployVerticle(api);
         local.start();
-        configAlert.ifPresent(local::execute);
         hook.start();
         recovery.start();
         CertificateWatch.start(config.security(), cell.host(), inbox);
         LastLines.after(() -> leave(agent));
-        tellStart();
+        tellStart(local);
     }
 
     private void observe(KeeperPort keeper, AgentLoop agent) {
@@ -263,7 +262,8 @@ public final class AgentProcess {
                 Objects.requireNonNull(storages, "opened at the start").capacity());
     }
 
-    private void tellStart() {
+    private void tellStart(LocalEffects local) {
+        configAlert.ifPresent(local::execute);
         LOG.info(
                 "agent of host {} in cell {}: action {}, watchdog {}, {} members, {} storages",
                 cell.host(),
