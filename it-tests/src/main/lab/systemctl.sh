@@ -35,6 +35,7 @@ agent() {
 }
 
 coordinator() {
+    [ ! -e /run/coordinator ] || return 0
     mkdir -p /var/lib/quorumfence/coordinator
     chown quorumfence /var/lib/quorumfence/coordinator
     # shellcheck disable=SC2046 # the words of the unit

@@ -40,28 +40,59 @@ class InstallGuideTest {
 
     /** What the lab calls otherwise than the guide. Its hosts share processors, and their agents start slowly. */
     private static final Map<String, String> NAMES = Map.of(
-            "kvm", "h",
-            "192\\.0\\.2\\.1", "10.77.1.",
-            "198\\.51\\.100\\.1", "10.77.2.",
-            "/srv/quorum", "/qf/s",
-            "\nplanes: ", "\nprofile: patient\nplanes: ",
-            "\\{kind: device, device: /dev/watchdog\\}", "{kind: fifo-lab, device: /run/qf-watchdog}");
+            "kvm",
+            "h",
+            "192\\.0\\.2\\.1",
+            "10.77.1.",
+            "198\\.51\\.100\\.1",
+            "10.77.2.",
+            "/srv/quorum",
+            "/qf/s",
+            "\nstorages: ",
+            "\nagent: {profile: patient," + " watchdog: {kind: fifo-lab, device: /run/qf-watchdog}}\nstorages: ");
 
     private record Block(boolean everywhere, String script) {}
 
     @Test
     void threeBareHostsBecomeACellThatSurvivesTheLossOfOne() throws IOException {
+        onBareHosts((blocks, lab, packages) -> {
+            follow(blocks, lab, packages);
+            assertInitIsRepeatable(lab.box("h1"), packages);
+            loseTheAgentOf("h3", lab, packages);
+        });
+    }
+
+    @Test
+    void aReinstalledHostRejoinsByTheRunbook() throws IOException {
+        onBareHosts((blocks, lab, packages) -> {
+            follow(
+                    blocks.stream()
+                            .filter(block -> !block.script().matches("(?s)qf doctor.*|.*--reinstall.*"))
+                            .toList(),
+                    lab,
+                    packages);
+            resetAndReinstall(lab.box("h2"), blocks.get(0), lab, packages);
+        });
+    }
+
+    private interface Procedure {
+        void follow(List<Block> guide, Lab lab, Path packages) throws IOException;
+    }
+
+    private static void onBareHosts(Procedure procedure) throws IOException {
         // Not below /tmp: the hosts see the machine's files as they were when they were switched on.
         Path packages = HOME.resolve("it-tests/target/packages");
         Command.of("bash", HOME.resolve("packaging/build.sh"), packages)
                 .within(Duration.ofMinutes(5))
                 .check("cannot build the packages");
-        List<Block> blocks = blocks();
-        assertThat(blocks).hasSizeGreaterThan(9);
+        List<Block> blocks = blocks("docs/install.md");
+        assertThat(blocks).filteredOn(block -> block.script().startsWith("qf ")).hasSize(3);
         try (Lab lab = new LabBoot(plan(), Checkout.find(), line -> {}).up()) {
             try {
-                follow(blocks, lab, packages);
-                loseTheAgentOf("h3", lab, packages);
+                lab.boxes().forEach(box -> run(box, packages, bare()));
+                run(lab.box("h1"), packages, "ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519");
+                lab.boxes().forEach(box -> admitOperator(box, lab, packages));
+                procedure.follow(blocks, lab, packages);
             } finally {
                 lab.collect(HOME.resolve("it-tests/target/install-guide")
                         .resolve(lab.plan().id()));
@@ -69,16 +100,59 @@ class InstallGuideTest {
         }
     }
 
-    private static void follow(List<Block> blocks, Lab lab, Path packages) {
-        lab.boxes().forEach(box -> run(box, packages, bare()));
-        run(lab.box("h1"), packages, "ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519");
+    private static void admitOperator(Box box, Lab lab, Path packages) {
         String key =
                 run(lab.box("h1"), packages, "cat /root/.ssh/id_ed25519.pub").strip();
-        lab.boxes().forEach(box -> run(box, packages, "echo '" + key + "' >/root/.ssh/authorized_keys"));
+        run(box, packages, "echo '" + key + "' >/root/.ssh/authorized_keys");
+    }
+
+    private static void assertInitIsRepeatable(Box box, Path packages) {
+        String files = "find /etc/quorumfence /root/cell1-keys -type f -printf '%p %T@\\n' | sort";
+        String before = run(box, packages, files);
+        assertThat(run(box, packages, "qf cell init /root/cell.yaml"))
+                .contains("h3: joined; self-fence stop-vms, hook enforce");
+        assertThat(run(box, packages, "! qf cell init /root/cell.yaml --keys /root/other"))
+                .contains("belongs to an existing cell");
+        assertThat(run(box, packages, files)).isEqualTo(before);
+        assertThat(run(box, packages, "! qf-agent cell require-silent h3")).contains("still beats");
+        assertThat(run(
+                        box,
+                        packages,
+                        "curl -s -w '%{http_code}' --cacert /etc/quorumfence/tls/ca.pem"
+                                + " https://10.77.1.2:8080/v1/hosts"))
+                .endsWith("401");
+    }
+
+    /** A box loses its packages with its power, so the watchdog test also leaves a blank system. */
+    private static void resetAndReinstall(Box box, Block install, Lab lab, Path packages) throws IOException {
+        box.keepAgentDown(true);
+        Command.Output said = box.inside("qf", "doctor", "--test-watchdog", box.name())
+                .within(Duration.ofMinutes(1))
+                .run();
+        LiveCell.await(() -> !box.isOn(), Duration.ofSeconds(10), "no reset: " + said.out() + said.err());
+        box.powerOff();
+        box.powerOn();
+        LiveCell.await(box::libvirtAnswers, Duration.ofSeconds(60), "libvirt does not start");
+        run(box, packages, """
+                rm -r /run/qf-lab/agent-command /etc/ssh/host_key* /var/lib/quorumfence/{journal,hook,coordinator}
+                ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/host_key
+                """ + bare() + install.script());
+        box.keepAgentDown(false);
+        admitOperator(box, lab, packages);
+        run(lab.box("h1"), packages, "ssh-keygen -R " + box.name());
+        follow(blocks("docs/operations/reinstall.md"), lab, packages);
+        assertThat(run(lab.box("h1"), packages, "qf doctor /root/cell.yaml || [ $? = 1 ]"))
+                .contains("the host was reset after", "equal on the 3 hosts");
+        run(box, packages, "qf status\nqf hook status");
+    }
+
+    private static void follow(List<Block> blocks, Lab lab, Path packages) {
         for (Block block : blocks) {
             for (Box box : block.everywhere() ? lab.boxes() : List.of(lab.box("h1"))) {
                 run(box, packages, block.script());
-                settle(lab.box("h1"), packages);
+                if (block.everywhere()) {
+                    settle(lab.box("h1"), packages);
+                }
             }
         }
     }
@@ -132,7 +206,7 @@ class InstallGuideTest {
                 Labs.freshId(),
                 3,
                 LabPlan.directories(3),
-                Profile.NORMAL,
+                Profile.PATIENT,
                 Map.of(),
                 Map.of(),
                 0,
@@ -142,9 +216,9 @@ class InstallGuideTest {
                 false);
     }
 
-    private static List<Block> blocks() throws IOException {
+    private static List<Block> blocks(String path) throws IOException {
         List<Block> blocks = new ArrayList<>();
-        Matcher found = BLOCK.matcher(page("docs/install.md"));
+        Matcher found = BLOCK.matcher(page(path));
         while (found.find()) {
             blocks.add(new Block(found.group(1).equals("every host"), found.group(2)));
         }
@@ -178,6 +252,9 @@ class InstallGuideTest {
                 .run();
         Command.Output said = box.inside("bash", "-c", "set -e\ncd " + packages + "\nexec 2>&1\n" + script)
                 .within(Duration.ofMinutes(3))
+                .run();
+        box.inside("bash", "-c", "cat >>/var/log/qf/guide.log")
+                .input(said.out())
                 .run();
         assertThat(said.code())
                 .as(box.name() + ":\n" + script + "\n" + said.out())

@@ -13,7 +13,11 @@ public final class TextFile {
     private TextFile() {}
 
     public static String read(Path path) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(path));
+        return decode(Files.readAllBytes(path));
+    }
+
+    public static String decode(byte[] content) {
+        ByteBuffer bytes = ByteBuffer.wrap(content);
         char mark = bytes.remaining() < 2 ? 0 : bytes.getChar(0);
         if (mark == 0xFEFF || mark == 0xFFFE) {
             return StandardCharsets.UTF_16.decode(bytes).toString();

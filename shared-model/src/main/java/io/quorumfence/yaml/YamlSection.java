@@ -301,7 +301,8 @@ public final class YamlSection {
         return words;
     }
 
-    private List<YamlValue> array(String key) {
+    /** The items of a list, unchecked. */
+    public List<YamlValue> array(String key) {
         if (!(need(node(key), key) instanceof Sequence list)) {
             throw wrong(key, "must be a list");
         }

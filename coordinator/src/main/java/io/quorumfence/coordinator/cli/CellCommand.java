@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cell",
         description = "A whole cell.",
+        footer = "With the agent's package also: init, enforce, rejoin.",
         subcommands = {
             CellCommand.Disarm.class,
             CellCommand.Arm.class,

@@ -23,6 +23,8 @@ import picocli.CommandLine.Spec;
         exitCodeOnExecutionException = Exit.SOFTWARE,
         footer = {
             "",
+            "With the agent's package also: doctor, cell init, cell enforce, cell rejoin, record, replay, config.",
+            "",
             "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;",
             "64 the command line or the request is wrong; 69 nobody answers; 70 a fault in qf or the coordinator;",
             "77 no valid credentials, or their role does not allow it."

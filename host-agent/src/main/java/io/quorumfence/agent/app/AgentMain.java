@@ -1,6 +1,8 @@
 package io.quorumfence.agent.app;
 
+import io.quorumfence.agent.cli.CellSetupCommand;
 import io.quorumfence.agent.cli.ConfigCommand;
+import io.quorumfence.agent.cli.DoctorCommand;
 import io.quorumfence.agent.cli.KeysCommand;
 import io.quorumfence.agent.cli.PowerCommand;
 import io.quorumfence.agent.cli.Rehearsal;
@@ -48,6 +50,8 @@ import picocli.CommandLine.Spec;
             ConfigCommand.class,
             PowerCommand.class,
             KeysCommand.class,
+            CellSetupCommand.class,
+            DoctorCommand.class,
             Rehearsal.class,
             AutoComplete.GenerateCompletion.class
         },
@@ -86,7 +90,7 @@ public final class AgentMain implements Callable<Integer> {
 
     /** The command line, where a wrong one is 64 and one line. */
     public static CommandLine commandLine() {
-        CommandLine line = new CommandLine(new AgentMain());
+        CommandLine line = new CommandLine(new AgentMain()).setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler((problem, words) -> {
             problem.getCommandLine()
                     .getErr()

@@ -1,6 +1,8 @@
 package io.quorumfence.agent.cli;
 
+import io.netty.util.NetUtil;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.setup.CellKeyFiles;
 import io.quorumfence.model.HostId;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,6 +49,12 @@ public final class KeysCommand implements Callable<Integer> {
     @Option(names = "--days", paramLabel = "N", description = "how long the new certificates are good; default 3650")
     private int days = 3650;
 
+    @Option(
+            names = "--address",
+            paramLabel = "IP",
+            description = "also name this address in the new certificates, for a coordinator's HTTPS; repeatable")
+    private List<String> addresses = new ArrayList<>();
+
     @Spec
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
@@ -56,6 +64,11 @@ public final class KeysCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         try {
             names.forEach(HostId::new);
+            for (String address : addresses) {
+                if (NetUtil.createByteArrayFromIpAddressString(address) == null) {
+                    throw new IllegalArgumentException("--address " + address + " is not an IP address");
+                }
+            }
         } catch (IllegalArgumentException e) {
             err.println("qf-agent keys: " + e.getMessage());
             return StartException.USAGE;
@@ -70,7 +83,7 @@ public final class KeysCommand implements Callable<Integer> {
                 Path folder = directory.resolve(name);
                 boolean fresh = !Files.exists(folder);
                 if (fresh) {
-                    keys.make(name);
+                    keys.make(name, addresses);
                 }
                 spec.commandLine().getOut().println(folder + (fresh ? "" : ": left as it is"));
             }

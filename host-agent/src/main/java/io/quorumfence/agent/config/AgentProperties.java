@@ -26,7 +26,8 @@ public final class AgentProperties {
     static final String COOLDOWN = "kvm.heartbeat.fence.cooldown.seconds";
     static final String REACTION = "reboot.host.and.alert.management.on.heartbeat.timeout";
 
-    private static final List<String> KEYS = List.of(ACTION, FAILURES, COOLDOWN, REACTION);
+    private static final String SCRIPTS = "kvm.scripts.dir";
+    private static final List<String> KEYS = List.of(ACTION, FAILURES, COOLDOWN, REACTION, SCRIPTS);
     private static final List<SelfFenceAction> ACTIONS = List.of(
             SelfFenceAction.REBOOT,
             SelfFenceAction.GRACEFUL_REBOOT,
@@ -119,7 +120,13 @@ public final class AgentProperties {
 
     /** Whether CloudStack resets this host itself when a storage is slow, which is its default. */
     public boolean cloudStackResets() {
-        return file.isPresent() && reaction().map(Given::value).orElse(true);
+        Raw scripts = found.get(SCRIPTS);
+        boolean replaced = scripts != null && scripts.text.contains("/quorumfence-cloudstack/");
+        return file.isPresent() && !replaced && !isBypassed();
+    }
+
+    private boolean isBypassed() {
+        return !reaction().map(Given::value).orElse(true);
     }
 
     /** @param ownReaction whether agent.yaml sets {@code selfFence.reaction} */
@@ -129,8 +136,9 @@ public final class AgentProperties {
             warnings.add(file.orElseThrow() + ": CloudStack's own heartbeat script still resets this host when one"
                     + " storage is slow. Set " + REACTION + "=false there and selfFence.reaction: on in agent.yaml,"
                     + " together with the fencer settings of docs/integrations/cloudstack.md");
-        } else if (file.isPresent() && !ownReaction) {
-            warnings.add(file.get() + ": " + REACTION + "=false also switches self-fencing off, so this host is never"
+        } else if (isBypassed() && !ownReaction) {
+            warnings.add(file.orElseThrow() + ": " + REACTION
+                    + "=false also switches self-fencing off, so this host is never"
                     + " proven gone by time or by power. Set selfFence.reaction: on in agent.yaml (or off)");
         }
         action().filter(action -> action.value == SelfFenceAction.STOP_VMS)

@@ -23,11 +23,14 @@ import java.util.stream.IntStream;
 public final class AgentPages implements AutoCloseable {
     private static final int LIMIT_MS = 10_000;
 
-    private final Vertx vertx = Vertx.vertx(LoopOptions.small());
+    private final Vertx vertx;
     private final AgentConfig config;
     private final WebClient client;
 
     public AgentPages(AgentConfig config) {
+        // Every address is a literal: nothing here asks a name server.
+        System.setProperty("vertx.disableDnsResolver", "true");
+        vertx = Vertx.vertx(LoopOptions.small());
         this.config = config;
         AgentConfig.Security security = config.security();
         TlsFiles tls = new TlsFiles(security.tlsCa(), security.tlsCertificate(), security.tlsKey());

@@ -109,4 +109,10 @@ class ConfigSpellingsTest {
         assertThat(with("", AgentProperties.ACTION + "=stop-vms").notices())
                 .anyMatch(line -> line.contains("does not know stop-vms"));
     }
+
+    @Test
+    void theReplacedHeartbeatScriptsNeedNoWarning() throws IOException {
+        assertThat(with("", "kvm.scripts.dir=/var/lib/quorumfence-cloudstack/kvm"))
+                .isEqualTo(sample("clean"));
+    }
 }

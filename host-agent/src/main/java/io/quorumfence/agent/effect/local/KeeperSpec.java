@@ -25,7 +25,7 @@ public record KeeperSpec(Path program, Path shm, WatchdogKind kind, Path watchdo
         };
     }
 
-    List<String> command() {
+    public List<String> command() {
         List<String> common = List.of(
                 program.toString(),
                 "--daemon",

@@ -22,6 +22,11 @@ public record RunDirectory(Path path) {
                 .isPresent();
     }
 
+    /** Whether an agent has run in this boot. */
+    public boolean hadAgent() {
+        return Files.exists(path.resolve(TmpfsState.TERMS));
+    }
+
     /** What {@link #keepConfig} stored in this boot. */
     public Optional<String> config() throws IOException {
         Path file = path.resolve(CONFIG);

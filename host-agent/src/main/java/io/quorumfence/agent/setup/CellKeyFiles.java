@@ -1,4 +1,4 @@
-package io.quorumfence.agent.cli;
+package io.quorumfence.agent.setup;
 
 import java.io.IOException;
 import java.io.StringWriter;
@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -38,9 +39,9 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 
 /** Writes the keys of a cell: a folder for what makes them, one for each machine. Secrets are their owner's alone. */
-final class CellKeyFiles {
+public final class CellKeyFiles {
     /** No host id has an underscore in front. */
-    private static final String CELL = "_cell";
+    static final String CELL = "_cell";
 
     private static final X500Principal ISSUER = new X500Principal("CN=Quorumfence cell");
     /** A certificate of today must be good on a machine whose clock is behind. */
@@ -58,7 +59,7 @@ final class CellKeyFiles {
     }
 
     /** Makes what the whole cell shares, unless it is there. */
-    static CellKeyFiles in(Path directory, int days)
+    public static CellKeyFiles in(Path directory, int days)
             throws IOException, GeneralSecurityException, OperatorCreationException {
         CellKeyFiles keys = new CellKeyFiles(directory, days);
         if (!Files.exists(keys.cell)) {
@@ -82,18 +83,22 @@ final class CellKeyFiles {
         Files.writeString(cell.resolve("ssh.key.pub"), "ssh-ed25519 " + half + " quorumfence\n");
         KeyPair authority = keyPair();
         secret(cell.resolve("ca.key"), pem(authority.getPrivate()));
-        Files.writeString(cell.resolve("ca.pem"), pem(certificate(ISSUER, "", authority, authority.getPrivate())));
+        Files.writeString(
+                cell.resolve("ca.pem"), pem(certificate(ISSUER, "", List.of(), authority, authority.getPrivate())));
     }
 
-    /** The folder of one machine, whole or not at all. */
-    void make(String name) throws IOException, GeneralSecurityException, OperatorCreationException {
+    /** The folder of one machine, whole or not at all. Its certificate also names the given IP addresses. */
+    public void make(String name, List<String> addresses)
+            throws IOException, GeneralSecurityException, OperatorCreationException {
         boolean host = !name.startsWith("coordinator");
         Path fresh = Files.createTempDirectory(directory, "." + name);
         Path tls = Files.createDirectories(fresh.resolve("tls"));
         KeyPair own = keyPair();
         String file = host ? "host" : "coordinator";
         secret(tls.resolve(file + ".key"), pem(own.getPrivate()));
-        open(tls.resolve(file + ".pem"), pem(certificate(new X500Principal("CN=" + name), name, own, authorityKey())));
+        open(
+                tls.resolve(file + ".pem"),
+                pem(certificate(new X500Principal("CN=" + name), name, addresses, own, authorityKey())));
         open(tls.resolve("ca.pem"), Files.readString(cell.resolve("ca.pem")));
         if (host) {
             secret(fresh.resolve("mac.key"), Files.readString(cell.resolve("mac.key")));
@@ -120,7 +125,8 @@ final class CellKeyFiles {
     }
 
     /** For a machine with its name, or for the authority itself without one. */
-    private X509Certificate certificate(X500Principal subject, String name, KeyPair own, PrivateKey signer)
+    private X509Certificate certificate(
+            X500Principal subject, String name, List<String> addresses, KeyPair own, PrivateKey signer)
             throws IOException, GeneralSecurityException, OperatorCreationException {
         Instant now = Instant.now();
         JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
@@ -132,7 +138,10 @@ final class CellKeyFiles {
                 own.getPublic());
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(name.isEmpty()));
         if (!name.isEmpty()) {
-            GeneralNames names = new GeneralNames(new GeneralName(GeneralName.dNSName, name));
+            GeneralNames names = new GeneralNames(Stream.concat(
+                            Stream.of(new GeneralName(GeneralName.dNSName, name)),
+                            addresses.stream().map(address -> new GeneralName(GeneralName.iPAddress, address)))
+                    .toArray(GeneralName[]::new));
             builder.addExtension(Extension.subjectAlternativeName, false, names);
         }
         return new JcaX509CertificateConverter()
@@ -162,7 +171,7 @@ final class CellKeyFiles {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     }
 
-    private static void secret(Path file, String text) throws IOException {
+    static void secret(Path file, String text) throws IOException {
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, text);
     }

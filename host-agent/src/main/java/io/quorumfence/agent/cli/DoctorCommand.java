@@ -1,0 +1,87 @@
+package io.quorumfence.agent.cli;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.doctor.HostDoctor;
+import io.quorumfence.agent.doctor.HostReport;
+import io.quorumfence.agent.doctor.WatchdogTrial;
+import io.quorumfence.agent.setup.CellDoctor;
+import io.quorumfence.agent.setup.CellFile;
+import io.quorumfence.agent.setup.RemoteShell;
+import io.vertx.core.json.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code qf doctor}. */
+@Command(
+        name = "doctor",
+        mixinStandardHelpOptions = true,
+        description = "Checks the preconditions of this host, or of a whole cell, and prints the remedies.",
+        footer = "Exit codes: 0 all is well; 1 warnings; 2 failures.")
+public final class DoctorCommand implements Callable<Integer> {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CELL-FILE",
+            description = "check all its hosts over ssh, and compare them")
+    private @Nullable Path cellFile;
+
+    @Option(names = "--config", paramLabel = "FILE", description = "agent.yaml of this host")
+    private Path config = Path.of("/etc/quorumfence/agent.yaml");
+
+    @Option(names = "--json", description = "one JSON document instead of text")
+    private boolean json;
+
+    @Option(
+            names = "--test-watchdog",
+            paramLabel = "HOST",
+            description = "RESETS this host, which must be HOST and have no VM, to show that its watchdog works")
+    private @Nullable String tested;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        return Operation.reported(spec, () -> {
+            List<HostReport> reports = reports();
+            if (json) {
+                out.println(Json.encodePrettily(reports));
+            } else {
+                for (HostReport report : reports) {
+                    out.println(report.host());
+                    report.findings().forEach(finding -> out.println(finding.shown()));
+                }
+            }
+            return reports.stream().mapToInt(HostReport::exitCode).max().orElseThrow();
+        });
+    }
+
+    private List<HostReport> reports() throws IOException, InterruptedException {
+        if (tested == null) {
+            return cellFile == null
+                    ? List.of(HostDoctor.examine(config))
+                    : new CellDoctor(CellFile.read(cellFile), RemoteShell.overSsh()).examine();
+        }
+        AgentConfig own = AgentConfigFile.read(config);
+        if (cellFile != null || !own.cell().host().value().equalsIgnoreCase(tested)) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(),
+                    "run --test-watchdog on " + tested + " itself, without a cell file; this is "
+                            + own.cell().host());
+        }
+        return List.of(new HostReport(
+                tested, new WatchdogTrial(own).run(spec.commandLine().getErr()::println)));
+    }
+}

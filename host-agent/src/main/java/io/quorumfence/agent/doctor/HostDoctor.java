@@ -1,0 +1,81 @@
+package io.quorumfence.agent.doctor;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.config.LastGoodConfig;
+import io.quorumfence.agent.config.Natives;
+import io.quorumfence.agent.effect.local.HookPlace;
+import io.quorumfence.agent.process.PtraceScope;
+import io.quorumfence.agent.process.StartConfig;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs every check on this host. Changes nothing, and never opens the watchdog. */
+public final class HostDoctor {
+    private static final Path CLOUDSTACK = Path.of("/etc/cloudstack/agent/agent.properties");
+
+    private HostDoctor() {}
+
+    public static HostReport examine(Path file) throws IOException, InterruptedException {
+        StartConfig start;
+        try {
+            start = StartConfig.checked(AgentConfigFile.explained(file, AgentProperties.none()));
+        } catch (StartException e) {
+            return new HostReport(
+                    "this host",
+                    Finding.fail(
+                            "config",
+                            String.valueOf(e.getMessage()),
+                            "correct it; qf cell init writes the files of a new cell"));
+        }
+        AgentConfigFile.Explained read = start.explained();
+        AgentConfig config = read.config();
+        List<Finding> findings = new ArrayList<>(List.of(loaded(file, read), SettingChecks.selfFence(config.cell())));
+        findings.addAll(Finding.orOk(
+                start.warnings().stream()
+                        .map(text ->
+                                Finding.warn("certificates", text, "renew it: docs/operations/README.md#certificate"))
+                        .toList(),
+                "certificates",
+                "valid for more than 30 days"));
+        findings.add(SettingChecks.hook(config.cell().hook().mode(), hook(config)));
+        SettingChecks.cloudStack(read.properties(), CLOUDSTACK).ifPresent(findings::add);
+        PtraceScope.notice(PtraceScope.FILE)
+                .ifPresent(text ->
+                        findings.add(Finding.warn("ptrace", text, "set kernel.yama.ptrace_scope below 3 and reboot")));
+        findings.addAll(StorageChecks.of(config));
+        try (AgentPages pages = new AgentPages(config)) {
+            Optional<JsonObject> status = pages.status();
+            findings.addAll(status.map(page -> StatusChecks.of(config, page))
+                    .orElseGet(() -> StatusChecks.withoutAgent(config)));
+            findings.addAll(MountChecks.ofHost(config.cell(), status));
+            findings.addAll(new PeerChecks(config, pages).all());
+        }
+        if (config.watchdogPath().isPresent()) {
+            findings.add(new WatchdogTrial(config).lastResult());
+        }
+        return new HostReport(config.cell().host().value(), findings, SettingsDrift.comparable(read));
+    }
+
+    public static HookPlace.Found hook(AgentConfig config) {
+        return HookPlace.ofHost(Natives.directory().resolve("qf-hook"), config.hookFile())
+                .look();
+    }
+
+    private static Finding loaded(Path file, AgentConfigFile.Explained read) throws IOException {
+        return LastGoodConfig.find(file)
+                        .filter(copy -> !copy.equals(LastGoodConfig.of(read)))
+                        .isPresent()
+                ? Finding.warn(
+                        "config",
+                        "the configuration has changed since the agent started",
+                        "systemctl reload quorumfence-agent")
+                : Finding.ok("config", file + " is valid");
+    }
+}

@@ -1,0 +1,33 @@
+package io.quorumfence.agent.doctor;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+
+/** Does blocking work for several hosts at once. */
+public final class Parallel {
+    /** Below the ten unauthenticated connections that sshd accepts by default, should all go to one host. */
+    private static final int WIDTH = 8;
+
+    private Parallel() {}
+
+    /** The results in order. If some fail, all still finish, and the first failure is thrown. */
+    public static <T, R> List<R> map(List<T> items, Function<T, R> work) {
+        ExecutorService threads = Executors.newFixedThreadPool(WIDTH);
+        try {
+            List<CompletableFuture<R>> results = items.stream()
+                    .map(item -> CompletableFuture.supplyAsync(() -> work.apply(item), threads))
+                    .toList();
+            CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+                    .join();
+            return results.stream().map(CompletableFuture::join).toList();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        } finally {
+            threads.shutdown();
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.process.StartConfig;
+import io.quorumfence.config.ConfigException;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.wire.Layout;
+import io.quorumfence.yaml.Dialect;
+import io.quorumfence.yaml.TextFile;
+import io.quorumfence.yaml.YamlSection;
+import io.quorumfence.yaml.YamlValue;
+import io.quorumfence.yaml.YamlValue.Mapping;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The short description of a cell that an operator writes; see docs/setup.md.
+ *
+ * @param storages entries of agent.yaml
+ * @param capacity hosts that the storages have room for
+ * @param port of the coordinators
+ * @param recovery the cell's section of that name in coordinator.yaml
+ * @param agent further keys of agent.yaml
+ */
+public record CellFile(
+        CellId cell,
+        List<Host> hosts,
+        List<Map<String, ?>> storages,
+        int capacity,
+        List<Host> coordinators,
+        int port,
+        Map<String, ?> recovery,
+        Map<String, ?> agent) {
+    private static final Dialect DIALECT = new Dialect(
+            Map.of(
+                    "members",
+                    "hosts",
+                    "nodes",
+                    "hosts",
+                    "name",
+                    "cell",
+                    "profile",
+                    "agent.profile",
+                    "watchdog",
+                    "agent.watchdog"),
+            false);
+    private static final List<String> GENERATED =
+            List.of("cell", "host", "mode", "planes", "members", "storages", "security");
+    private static final int SPARE_PLACES = 8;
+
+    /**
+     * One host.
+     *
+     * @param login a destination for ssh
+     * @param addresses by plane, in the order of the file
+     */
+    public record Host(HostId id, String login, Map<String, String> addresses) {}
+
+    /** Reads the file and checks the agent.yaml that follows from it, or throws a {@link StartException}. */
+    public static CellFile read(Path path) {
+        try {
+            return parse(String.valueOf(path.getFileName()), TextFile.read(path));
+        } catch (IOException e) {
+            throw StartException.unreadable("cannot read " + path + ": " + e, e);
+        }
+    }
+
+    static CellFile parse(String name, String text) {
+        try {
+            CellFile file = YamlSection.read(name, text, DIALECT, CellFile::all);
+            StartConfig.checkMembers(new GeneratedFiles(file).agentConfig());
+            return file;
+        } catch (IllegalArgumentException | StartException e) {
+            throw new StartException(name + ": " + e.getMessage(), e);
+        }
+    }
+
+    public Host host(String name) {
+        return named(hosts, name);
+    }
+
+    /** Where the coordinators reach a host, and callers a coordinator: on the first plane. */
+    String address(Host host) {
+        return Objects.requireNonNull(host.addresses.get(planes().get(0)));
+    }
+
+    List<String> planes() {
+        return List.copyOf(hosts.get(0).addresses.keySet());
+    }
+
+    private static Host named(List<Host> hosts, String name) {
+        return hosts.stream()
+                .filter(host -> host.id.value().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(() -> new ConfigException("'" + name + "' is not among the hosts of the cell file"));
+    }
+
+    private static CellFile all(YamlSection top) {
+        CellId cell = top.need("cell", CellId::new);
+        List<Host> hosts = top.list("hosts", CellFile::readHost);
+        List<Host> coordinators = top.has("coordinators")
+                ? top.texts("coordinators", name -> named(hosts, name))
+                : hosts.stream().limit(2).toList();
+        if (coordinators.isEmpty()) {
+            throw top.wrong(hosts.isEmpty() ? "hosts" : "coordinators", "must name at least one host");
+        }
+        List<Map<String, ?>> storages = new ArrayList<>();
+        for (YamlValue storage : top.array("storages")) {
+            storages.add(storage("s" + (storages.size() + 1), storage));
+        }
+        return new CellFile(
+                cell,
+                hosts,
+                storages,
+                top.number(
+                        "capacity",
+                        Math.max(Layout.CAPACITY_DEFAULT, hosts.size() + SPARE_PLACES),
+                        hosts.size(),
+                        Layout.CAPACITY_MAX),
+                coordinators.stream().distinct().toList(),
+                top.number("coordinatorPort", 8080, 1024, 65_535),
+                top.in("recovery", CellFile::readRecovery),
+                top.in("agent", CellFile::readAgent));
+    }
+
+    private static Host readHost(YamlSection s) {
+        HostId id = s.need("host", HostId::new);
+        if (id.value().startsWith("coordinator")) {
+            throw s.wrong("host", "must not begin with 'coordinator', which marks a coordinator's certificate");
+        }
+        Map<String, String> addresses = s.text("address")
+                .map(address -> Map.of("management", address))
+                .orElseGet(() -> s.map("addresses", plane -> plane));
+        return new Host(id, s.text("login", "root@" + id), addresses);
+    }
+
+    /** A mount point or a device stands for a whole entry. */
+    private static Map<String, ?> storage(String id, YamlValue value) {
+        Map<String, @Nullable Object> entry = new LinkedHashMap<>(Map.of("id", id));
+        if (value instanceof Mapping mapping) {
+            entry.putAll(mapping.plain());
+        } else if (!(value.plain() instanceof String path) || !path.startsWith("/")) {
+            throw new ConfigException("storages, line " + value.line()
+                    + ": must be the absolute path of a mount point or a device, or a mapping");
+        } else if (path.startsWith("/dev/")) {
+            entry.put("path", path);
+        } else {
+            entry.put("path", Path.of(path, "quorumfence.cell").toString());
+            entry.put("mount", Path.of(path).toString());
+        }
+        return entry;
+    }
+
+    private static Map<String, ?> readRecovery(YamlSection s) {
+        return s.choice("mode", new TreeMap<>(Map.of("off", "off", "manual", "manual", "restart", "restart")))
+                .map(mode -> Map.of("mode", mode))
+                .orElse(Map.of());
+    }
+
+    private static Map<String, ?> readAgent(YamlSection s) {
+        Mapping agent = s.unread();
+        for (String key : GENERATED) {
+            if (agent.entries().containsKey(key)) {
+                throw s.wrong(key, "qf cell init sets this itself; leave it out");
+            }
+        }
+        if (s.section("hook").filter(hook -> hook.has("mode")).isPresent()) {
+            throw s.wrong("hook.mode", "qf cell enforce sets this; leave it out");
+        }
+        return agent.plain();
+    }
+}

@@ -1,0 +1,168 @@
+package io.quorumfence.agent.setup;
+
+import io.netty.util.NetUtil;
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.effect.local.KeeperSpec;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.Yaml;
+
+/** The configuration files that follow from a cell file. Pure. */
+record GeneratedFiles(CellFile cell) {
+    static final String ETC = "/etc/quorumfence/";
+    static final String AGENT = ETC + "agent.yaml";
+
+    /** A host's agent.yaml until all hosts see the formatted storages. No agent runs on it, so it may be replaced. */
+    static final String DRAFT = AGENT + ".draft";
+
+    static final String COORDINATOR = ETC + "coordinator.yaml";
+    static final String TOKENS = ETC + "tokens";
+    static final String CA = ETC + "tls/ca.pem";
+
+    /** As the first host's agent will read it, but for SSH fencing and agent.properties, which the hosts provide. */
+    AgentConfig agentConfig() {
+        return parse("as agent.yaml", agent(cell.hosts().get(0), List.of()));
+    }
+
+    static AgentConfig parse(String name, String text) {
+        return AgentConfigFile.parse(name, text, named -> AgentProperties.none())
+                .config();
+    }
+
+    String agent(CellFile.Host self, List<HostSurvey> surveys) {
+        Map<String, Object> yaml = new LinkedHashMap<>();
+        yaml.put("cell", cell.cell().value());
+        yaml.put("host", self.id().value());
+        yaml.put("mode", "shadow");
+        yaml.put("hook", Map.of("mode", "off"));
+        yaml.put("watchdog", Map.of("kind", "device"));
+        yaml.put("planes", cell.planes());
+        yaml.put(
+                "members",
+                cell.hosts().stream().map(host -> member(host, surveys)).toList());
+        yaml.put("storages", cell.storages());
+        yaml.put("security", new TreeMap<>(Map.of("macKeyFile", ETC + "mac.key", "tls", tls("host"))));
+        yaml.put("ssh", Map.of("keyFile", ETC + "ssh.key"));
+        cell.agent().forEach((key, value) -> {
+            if (value != null) {
+                yaml.merge(key, value, GeneratedFiles::overlay);
+            }
+        });
+        return dump("agent", yaml);
+    }
+
+    private static Object overlay(Object generated, Object given) {
+        if (generated instanceof Map<?, ?> defaults && given instanceof Map<?, ?> own) {
+            Map<Object, Object> both = new LinkedHashMap<>(defaults);
+            both.putAll(own);
+            return both;
+        }
+        return given;
+    }
+
+    private static Map<String, Object> member(CellFile.Host host, List<HostSurvey> surveys) {
+        Map<String, Object> member =
+                new LinkedHashMap<>(Map.of("host", host.id().value()));
+        member.put("addresses", host.addresses());
+        surveys.stream()
+                .filter(survey -> survey.host().equals(host))
+                .forEach(survey -> member.put(
+                        "ssh",
+                        new TreeMap<>(Map.of(
+                                "user",
+                                "quorumfence-fence",
+                                "port",
+                                survey.sshPort(),
+                                "addresses",
+                                List.copyOf(host.addresses().values()),
+                                "hostKey",
+                                survey.hostKey()))));
+        return member;
+    }
+
+    String coordinator() {
+        int agentPort = agentConfig().ports().http();
+        Map<String, Object> entry =
+                new LinkedHashMap<>(Map.of("cell", cell.cell().value()));
+        entry.put(
+                "agents",
+                cell.hosts().stream().map(host -> agentEntry(host, agentPort)).toList());
+        if (!cell.recovery().isEmpty()) {
+            entry.put("recovery", cell.recovery());
+        }
+        Map<String, String> identity = tls("coordinator");
+        identity.remove("ca");
+        String any = cell.address(cell.coordinators().get(0)).contains(":") ? "::" : "0.0.0.0";
+        Map<String, Object> yaml = new LinkedHashMap<>();
+        yaml.put("listen", new TreeMap<>(Map.of("address", any, "port", cell.port())));
+        yaml.put("access", new TreeMap<>(Map.of("tls", identity, "tokens", TOKENS)));
+        yaml.put("cells", List.of(entry));
+        yaml.put("security", Map.of("tls", tls("coordinator")));
+        return dump("coordinator", yaml);
+    }
+
+    private Map<String, Object> agentEntry(CellFile.Host host, int port) {
+        Map<String, Object> entry = new LinkedHashMap<>(Map.of("host", host.id().value()));
+        entry.put("url", url(host, port));
+        if (host.addresses().size() > 1) {
+            entry.put(
+                    "aliases",
+                    cell.planes().stream().skip(1).map(host.addresses()::get).toList());
+        }
+        return entry;
+    }
+
+    String url(CellFile.Host host, int port) {
+        return "https://" + NetUtil.toSocketAddressString(cell.address(host), port);
+    }
+
+    /** The packaged unit knows only the default device and timeout. */
+    static String keeperUnit(AgentConfig config) {
+        KeeperSpec keeper = new KeeperSpec(
+                Path.of("/usr/libexec/quorumfence/qf-keeper"),
+                config.run().resolve("keeper"),
+                config.cell().watchdog(),
+                config.watchdogPath().orElse(Path.of("/dev/null")),
+                config.cell().deadlines().watchdog());
+        String command = keeper.command().stream()
+                .filter(word -> !word.equals("--daemon"))
+                .map(GeneratedFiles::unitWord)
+                .collect(Collectors.joining(" "));
+        return """
+                # Keep this in step with watchdog and deadlines.watchdog in agent.yaml.
+                [Service]
+                ExecStartPre=/bin/mkdir -p -m 0700 %s
+                ExecStart=
+                ExecStart=%s
+                """.formatted(unitWord(config.run().toString()), command);
+    }
+
+    private static String unitWord(String word) {
+        if (!word.matches("[\\w/.:+-]+")) {
+            throw new StartException("'" + word + "' goes into a systemd unit; use a path without spaces or signs");
+        }
+        return word;
+    }
+
+    private static Map<String, String> tls(String name) {
+        return new TreeMap<>(
+                Map.of("ca", CA, "certificate", ETC + "tls/" + name + ".pem", "key", ETC + "tls/" + name + ".key"));
+    }
+
+    private static String dump(String program, Map<String, Object> yaml) {
+        DumperOptions options = new DumperOptions();
+        options.setSplitLines(false);
+        options.setIndicatorIndent(2);
+        options.setIndentWithIndicator(true);
+        return "# Yours to edit. All keys: /usr/share/doc/quorumfence-" + program + "/examples/" + program + ".yaml\n"
+                + new Yaml(options).dump(yaml);
+    }
+}

@@ -1,0 +1,94 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.config.Member;
+import io.quorumfence.config.SshTarget;
+import io.quorumfence.model.HostId;
+import io.quorumfence.yaml.YamlEdit;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+/** Gives a reinstalled host its keys and a sibling's configuration, and tells the siblings its new ssh host key. */
+public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
+    public void run(CellFile.Host host) throws IOException {
+        List<HostSurvey> surveys = HostSurvey.ofAll(cell, shell);
+        Steps.refuseIfAny(new Preflight(cell, keys, surveys).problems());
+        HostSurvey own = surveys.get(cell.hosts().indexOf(host));
+        List<RemoteAgent> siblings = surveys.stream()
+                .filter(survey -> survey.isConfigured() && !survey.equals(own))
+                .map(survey -> new RemoteAgent(shell, survey.host()))
+                .toList();
+        if (siblings.isEmpty()) {
+            throw new StartException("no other host has an agent.yaml to copy; use qf cell init");
+        }
+        RemoteAgent agent = new RemoteAgent(shell, host);
+        if (!own.isConfigured()) {
+            configure(agent, own, siblings.get(0));
+        }
+        // The host first: the cell is whole again before any sibling's agent restarts.
+        steps.step("start the agent on " + host.id(), () -> {
+            agent.apply();
+            agent.start();
+            steps.say(agent.await());
+        });
+        for (RemoteAgent sibling : siblings) {
+            steps.step(
+                    "pin the ssh host key of " + host.id() + " on "
+                            + sibling.host().id(),
+                    () -> {
+                        sibling.rewrite(withHostKey(sibling.config(), own));
+                        sibling.apply();
+                        steps.say(sibling.await());
+                    });
+        }
+        new CoordinatorSetup(cell, keys, shell, steps)
+                .run(cell.coordinators().stream().filter(host::equals).toList());
+        steps.finish("Host " + host.id() + " is back in the cell. Check it with qf doctor.");
+    }
+
+    private void configure(RemoteAgent agent, HostSurvey own, RemoteAgent sibling) throws IOException {
+        String name = own.host().id().value();
+        String config = YamlEdit.set(withHostKey(sibling.config(), own), List.of("host"), "'" + name + "'");
+        // A new boot under this name is proof that the old one has ended, so the old one must not be beating.
+        shell.run(sibling.host(), "qf-agent cell require-silent " + Scripts.quoted(name));
+        steps.step("copy its keys and the agent.yaml of " + sibling.host().id() + " to " + name, () -> {
+            agent.draft(keys, config);
+            try {
+                agent.requireStorages();
+                agent.adoptDraft();
+            } finally {
+                shell.run(agent.host(), "rm -f " + GeneratedFiles.DRAFT); // qf cell init would adopt it unchecked
+            }
+        });
+    }
+
+    static String withHostKey(String config, HostSurvey survey) {
+        HostId id = survey.host().id();
+        List<Member> members =
+                GeneratedFiles.parse("a sibling's agent.yaml", config).cell().members();
+        Member member = members.stream()
+                .filter(one -> one.host().equals(id) && !one.removed())
+                .findFirst()
+                .orElseThrow(() -> new StartException(id + " is not a member; see docs/operations/members.md"));
+        if (!Set.copyOf(member.addresses().values())
+                .equals(Set.copyOf(survey.host().addresses().values()))) {
+            throw new StartException(
+                    "the cell knows " + id + " at " + member.addresses() + "; give it these addresses");
+        }
+        String old = member.ssh().map(SshTarget::hostKey).orElse(survey.hostKey());
+        if (old.startsWith(survey.hostKey())) {
+            return config;
+        }
+        long sharing = members.stream()
+                .flatMap(one -> one.ssh().stream())
+                .filter(ssh -> ssh.hostKey().contains(old))
+                .count();
+        if (sharing > 1 || !config.contains(old)) {
+            throw new StartException("the old host key of " + id
+                    + " is shared with another host, or spans lines. Set its ssh.hostKey to '" + survey.hostKey()
+                    + "' in every agent.yaml, and repeat this command");
+        }
+        return config.replace(old, survey.hostKey());
+    }
+}

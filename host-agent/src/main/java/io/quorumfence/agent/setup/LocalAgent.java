@@ -1,0 +1,111 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.config.LastGoodConfig;
+import io.quorumfence.agent.doctor.AgentPages;
+import io.quorumfence.agent.doctor.HostDoctor;
+import io.quorumfence.agent.effect.local.RunDirectory;
+import io.quorumfence.config.DurationText;
+import io.quorumfence.quorum.Quorum;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The host's side of {@link RemoteAgent}: what the set-up commands ask over ssh. */
+public final class LocalAgent {
+    private static final Path FILE = Path.of(GeneratedFiles.AGENT);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final long POLL_MS = 500;
+
+    private final AgentConfigFile.Explained read = AgentConfigFile.explained(FILE, AgentProperties.none());
+    private final AgentConfig config = read.config();
+
+    /** What must happen before agent.yaml is in force: {@code libvirt} for its restart, and {@code reload}. */
+    public List<String> pending() throws IOException {
+        List<String> pending = new ArrayList<>();
+        if (hookTrouble().isPresent()) {
+            pending.add("libvirt");
+        }
+        if (new RunDirectory(config.run()).hadAgent() && !isLoaded()) {
+            pending.add("reload");
+        }
+        return pending;
+    }
+
+    /** Returns what is in force once the agent has joined under the present agent.yaml. */
+    public String await() throws IOException, InterruptedException {
+        long startNs = System.nanoTime();
+        try (AgentPages pages = new AgentPages(config)) {
+            while (true) {
+                // The copy first: once it is new, the old process has ended and cannot be the one that answers.
+                Optional<JsonObject> status = isLoaded() ? pages.status() : Optional.empty();
+                Optional<String> obstacle = status.isEmpty()
+                        ? Optional.of("no agent answers that has read the present " + FILE)
+                        : obstacle(status.get());
+                if (obstacle.isEmpty()) {
+                    return "joined; self-fence "
+                            + status.orElseThrow().getJsonObject("selfFence").getString("inForce") + ", hook "
+                            + config.cell().hook().mode().name().toLowerCase(Locale.ROOT);
+                }
+                if (System.nanoTime() - startNs > PATIENCE.toNanos()) {
+                    throw StartException.unavailable("after " + DurationText.of(PATIENCE) + ", " + obstacle.get()
+                            + "; see qf doctor and journalctl -u quorumfence-agent");
+                }
+                Thread.sleep(POLL_MS);
+            }
+        }
+    }
+
+    /** Refuses unless this host's agent has no recent sign of the other host. */
+    public void requireSilent(String host) {
+        try (AgentPages pages = new AgentPages(config)) {
+            JsonObject status = pages.status()
+                    .orElseThrow(() -> StartException.unavailable("the agent does not answer; start it first"));
+            for (JsonObject peer : AgentPages.objects(status, "hosts")) {
+                if (peer.getString("host").equals(host)
+                        && Stream.of("storageAgeMs", "networkAgeMs")
+                                .map(peer::getLong)
+                                .anyMatch(ageMs -> ageMs != null && ageMs <= peer.getLong("suspectAfterMs"))) {
+                    throw new StartException(
+                            "another machine still beats as " + host + "; switch it off for good first");
+                }
+            }
+        }
+    }
+
+    private Optional<String> obstacle(JsonObject status) {
+        long answering = AgentPages.objects(status, "storages").stream()
+                .filter(storage -> storage.getValue("lastOkAgeMs") != null)
+                .count();
+        if (!status.getJsonObject("lease").getBoolean("live")
+                || answering < Quorum.majority(config.cell().storages().size())) {
+            return Optional.of("the agent has not joined; alerts: "
+                    + AgentPages.objects(status, "alerts").stream()
+                            .map(alert -> alert.getString("text"))
+                            .toList());
+        }
+        if (!status.getBoolean("vmsComplete")) {
+            return Optional.of("libvirt does not list the VMs");
+        }
+        return HostDoctor.hook(config).mode() == config.cell().hook().mode()
+                ? hookTrouble()
+                : Optional.of("the agent has not written " + config.hookFile());
+    }
+
+    private Optional<String> hookTrouble() {
+        return config.cell().hook().isAsked() ? HostDoctor.hook(config).trouble() : Optional.empty();
+    }
+
+    private boolean isLoaded() throws IOException {
+        return LastGoodConfig.find(FILE).equals(Optional.of(LastGoodConfig.of(read)));
+    }
+}

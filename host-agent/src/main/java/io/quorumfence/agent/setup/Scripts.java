@@ -1,0 +1,32 @@
+package io.quorumfence.agent.setup;
+
+/** Pieces of POSIX shell scripts. Texts stay data, and are never the argument of a process. Pure. */
+final class Scripts {
+    private Scripts() {}
+
+    static String quoted(String text) {
+        return "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    /** Writes a file whole or not at all. A path that begins with {@code ~/} is in root's home. */
+    static String replace(String path, String mode, String text) {
+        return """
+                file=%s
+                mkdir -p "${file%%/*}"
+                part=$(mktemp "$file.XXXXXX")
+                printf %%s %s >"$part"
+                chmod %s "$part"
+                sync "$part"
+                mv "$part" "$file"
+                """.formatted(word(path), quoted(text), mode);
+    }
+
+    /** Writes a file unless it exists. */
+    static String create(String path, String mode, String text) {
+        return "if [ ! -e " + word(path) + " ]; then\n" + replace(path, mode, text) + "fi\n";
+    }
+
+    private static String word(String path) {
+        return path.startsWith("~/") ? "~/" + quoted(path.substring(2)) : quoted(path);
+    }
+}

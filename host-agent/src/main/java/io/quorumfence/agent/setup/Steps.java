@@ -1,0 +1,35 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.agent.app.StartException;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Announces each change, and then makes it unless this is a dry run. */
+public record Steps(boolean dryRun, Consumer<String> out) {
+    /** Something that changes a host or the key directory. */
+    interface Change {
+        void make() throws IOException;
+    }
+
+    void step(String what, Change change) throws IOException {
+        say((dryRun ? "would " : "") + what);
+        if (!dryRun) {
+            change.make();
+        }
+    }
+
+    void say(String line) {
+        out.accept(line);
+    }
+
+    void finish(String line) {
+        say(dryRun ? "Dry run: nothing was changed." : line);
+    }
+
+    static void refuseIfAny(List<String> problems) {
+        if (!problems.isEmpty()) {
+            throw new StartException("nothing was changed:\n  " + String.join("\n  ", problems));
+        }
+    }
+}

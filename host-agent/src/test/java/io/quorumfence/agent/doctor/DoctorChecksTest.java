@@ -1,0 +1,115 @@
+package io.quorumfence.agent.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.config.AgentConfigFile;
+import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.model.HostId;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DoctorChecksTest {
+    private static final Path SAMPLE = Path.of("src/test/resources/config-spellings/clean.yaml");
+    private static final AgentConfig CONFIG = AgentConfigFile.read(SAMPLE);
+    private static final String HEALTHY = """
+            {"lease": {"live": true}, "terms": {"armed": false}, "vms": [], "vmsComplete": true,
+             "keeper": {"watchdogOpen": true, "watchdog": {"timeoutMs": 5000, "trouble": ""}},
+             "hosts": [{"host": "kvm2", "suspected": false, "suspectAfterMs": 3000, "planes": {"management": 77}}],
+             "alerts": [{"code": "no-time-proof", "text": "t"}]}
+            """;
+
+    private static String problems(List<Finding> findings) {
+        return findings.stream()
+                .filter(finding -> !finding.remedy().isEmpty())
+                .map(finding -> finding.level() + " " + finding.check())
+                .collect(Collectors.joining(","));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "77, 78, ''",
+        "77, null, FAIL udp",
+        "77, 9000, FAIL udp",
+        "5000, 30000, WARN watchdog",
+        "Open\": true, Open\": false, FAIL watchdog",
+        "no-time-proof, vm-disk-cached, FAIL disk-cache",
+        "no-time-proof, storage-lost, WARN alert"
+    })
+    void judgesTheAgentsStatus(String from, String to, String expected) {
+        assertThat(problems(StatusChecks.of(CONFIG, new JsonObject(HEALTHY.replace(from, to)))))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "nfs4 rw | vers=4.2 | ''",
+                "nfs4 ro | vers=4.2 | FAIL mounts",
+                "ext4 rw | vers=4.2 | WARN mounts",
+                "nfs4 rw | vers=3 | WARN mounts",
+                "nfs4 rw | vers=3,nolock | ''"
+            })
+    void judgesMounts(String quorum, String disks, String expected) {
+        String table = "a /srv/quorum1 " + quorum + " 0 0\nb /vm\\040disks nfs " + disks + " 0 0";
+        assertThat(problems(MountChecks.of(CONFIG.cell(), table, List.of(Path.of("/vm disks/a")))))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'deadlines: {beat: 1000ms}', ''",
+        "'hook: {mode: Off}', ''",
+        "'rho: 900', WARN settings",
+        "'ports: {http: 1}', FAIL settings"
+    })
+    void comparesEffectiveSettings(String line, String expected) throws IOException {
+        String text = Files.readString(SAMPLE);
+        List<HostReport> reports = Stream.of(text, text.replace("\nhost: kvm1", "\nhost: kvm2") + line)
+                .map(yaml -> AgentConfigFile.parse("f", yaml, named -> AgentProperties.none()))
+                .map(read -> new HostReport("h", List.of(), SettingsDrift.comparable(read)))
+                .toList();
+        assertThat(problems(SettingsDrift.between(reports))).isEqualTo(expected);
+    }
+
+    @Test
+    void findsCloudStacksResetThoughAgentYamlDoesNotNameItsFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("agent.properties"), "guid=1");
+        assertThat(SettingChecks.cloudStack(AgentProperties.none(), file).map(Finding::level))
+                .contains(Finding.Level.WARN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "[], [{}], VMs run",
+        "Complete\": true, Complete\": false, cannot be listed",
+        "armed\": false, armed\": true, still armed",
+        "suspected\": false, suspected\": true, is silent"
+    })
+    void theWatchdogTestIsOnlyForAHostThatTheCellCanSpare(String from, String to, String why) {
+        assertThatThrownBy(
+                        () -> WatchdogTrial.requireDispensable(Optional.of(new JsonObject(HEALTHY.replace(from, to)))))
+                .hasMessageContaining(why);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', NOTE", "earlier 5000 4900, OK", "earlier 5000 9900, WARN", "survived 5000 0, FAIL"})
+    void judgesTheLastWatchdogTest(String note, Finding.Level level) {
+        assertThat(WatchdogTrial.judge(note + "\n", new UUID(0, 1), new HostId("h"))
+                        .level())
+                .isEqualTo(level);
+    }
+}
