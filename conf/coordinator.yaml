@@ -51,8 +51,7 @@ access:
   tokens: /etc/quorumfence/tokens   # make it with: qf token create admin --role operate
   # Client certificates, by common name. Roles: read, gate, operate.
   # clientCa: /etc/quorumfence/tls/clients-ca.pem
-  # clients:
-  #   - {name: cloudstack, role: gate}
+  # clients: [{name: cloudstack, role: gate}]
   # For each caller, with bursts of ten times as many; 1 to 100000. Too low: a cloud gets 429 during a failover.
   requestsPerSecond: 500
 
