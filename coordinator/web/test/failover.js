@@ -10,6 +10,7 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
   await page.getByRole("figure", { name: "Storage s1" }).getByText("h1 is not seen by h2, h3").waitFor();
   await panel("Latest events").getByText("it was on h1").waitFor();
   await headline("Degraded");
+  assert.equal(await page.getByText("host-suspected").count(), 0);
   await screenshot("failover");
 
   for (const action of ["Drain", "Resume"]) {

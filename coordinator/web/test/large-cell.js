@@ -20,6 +20,7 @@ async function test({ page, panel, open, headline, step, screenshot }) {
   await step("power loss");
   await page.getByText("kvm-40 is not seen by 63 hosts").first().waitFor();
   assert.equal(await panel("Hosts").getByRole("rowheader").first().innerText(), "kvm-40");
+  assert.match(await panel("Verdict").innerText(), /5,040/);
   await page.emulateMedia({ colorScheme: "dark" });
   await screenshot("large-cell");
   await page.setViewportSize({ width: 420, height: 800 });

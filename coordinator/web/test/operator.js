@@ -17,7 +17,7 @@ await inBrowser(async ({ page, panel, open, step, screenshot }) => {
   await open(MARKUP);
   await panel(`VM ${MARKUP}`).waitFor();
   await open("Overview");
-  await panel("Verdict").getByText("2 / 3").waitFor();
+  await page.getByText("h1 is not seen by h2, h3").first().waitFor();
   assert.equal(await panel("Hosts").getByRole("button").count(), 0);
   await page.getByRole("button", { name: "Sign out" }).press("Enter");
 

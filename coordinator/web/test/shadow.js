@@ -1,7 +1,10 @@
+import assert from "node:assert/strict";
 import { inBrowser } from "./browser.js";
 
 await inBrowser(async ({ page, open, headline, step, screenshot }) => {
   await headline("Shadow mode: not protected");
+  const metrics = await page.request.get(`${page.url()}metrics`);
+  assert.match(await metrics.text(), /quorumfence_failures_survived\S* 0/);
   await step("power loss");
   await open("Shadow mode");
   await page.getByRole("row", { name: "claim h1 mode is shadow" }).first().waitFor();

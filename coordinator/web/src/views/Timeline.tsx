@@ -39,13 +39,13 @@ function Entry({ cell, event, startMs }: { cell: Cell; event: CellEvent; startMs
     return (
         <li>
             <time title={new Date(event.atMs).toISOString()}>
-                {startMs ? `+${duration(event.atMs - startMs)}` : time(event.atMs)}
+                {startMs ? `+${Math.round((event.atMs - startMs) / 1_000)} s` : time(event.atMs)}
             </time>
             <Badge tone={tone}>{label}</Badge>
             <div>
                 {event.vm && <VmLink cell={cell} vm={event.vm} />}{" "}
                 {event.destination && `${event.host} → ${event.destination}: `}
-                {event.text} {event.kind === "refuse" && <code>{event.code}</code>}
+                {event.text.replace(`VM ${event.vm}`, "the VM")} {event.kind === "refuse" && <code>{event.code}</code>}
                 {event.kind === "host-down" && !startMs && <a href={link("incidents", { id: event.id })}>Timeline</a>}
                 {event.wouldChange && <p>What would change the answer: {event.wouldChange}.</p>}
                 {event.evidence.length > 0 && (

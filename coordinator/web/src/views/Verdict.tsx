@@ -12,13 +12,15 @@ function judge({ status, cell, error, updatedMs }: Live): [tone: Tone, headline:
         return ["bad", "Connection lost", `The state of the cell is unknown: ${error}.${age} Reconnecting…`];
     }
     if (!cell) return ["plain", "Connecting…", ""];
-    if (cell.verdict === "critical") return ["bad", "Not protected", "No failover can be decided now."];
+    if (cell.verdict === "critical" || !cell.hosts.some((host) => host.answers))
+        return ["bad", "Not protected", "No failover can be decided now."];
     if (cell.hosts.every((host) => !host.answers || host.action === "shadow")) {
         return ["warn", "Shadow mode: not protected", "The agents report what they would do, and fence nothing."];
     }
     const { survives, survivesAtOnce, limit } = cell.failover;
     if (survives === 0) return ["bad", "Not protected against the next failure", `Cause: ${limit}.`];
-    const detail = `Survives ${count(survives, "more host failure")} in turn, or ${survivesAtOnce} at once.`;
+    const order = survives > 1 ? ` in turn, or ${survivesAtOnce} at once` : "";
+    const detail = `Survives ${count(survives, "more host failure")}${order}.`;
     return cell.verdict === "healthy" ? ["good", "Protected", detail] : ["warn", "Degraded", detail];
 }
 

@@ -14,6 +14,9 @@ import java.util.Optional;
 
 /** A cell's state for the live page: what {@link HostsJson} says, small enough to send every second for 64 hosts. */
 final class LiveCellJson {
+    /** The suspect has a line of its own; in a large cell, one more from each peer would bury other problems. */
+    private static final String REPEATED_BY_PEERS = ": host-suspected: ";
+
     private LiveCellJson() {}
 
     static JsonObject of(CellView view, CellChanges changes) {
@@ -24,7 +27,11 @@ final class LiveCellJson {
                 .toList();
         return JsonObject.of("cell", view.state().cell().value())
                 .put("verdict", health.level().name().toLowerCase(Locale.ROOT))
-                .put("problems", health.problems())
+                .put(
+                        "problems",
+                        health.problems().stream()
+                                .filter(line -> !line.contains(REPEATED_BY_PEERS))
+                                .toList())
                 .put("failover", HostsJson.failover(view))
                 .put(
                         "hosts",
@@ -41,7 +48,7 @@ final class LiveCellJson {
     }
 
     private static JsonObject host(HostId host, CellView view) {
-        Optional<AgentStatus> own = view.recent(host);
+        Optional<AgentStatus> own = view.answering(host);
         Optional<HostTerms> terms = own.map(AgentStatus::terms);
         return JsonObject.of("host", host.value(), "state", HostsJson.state(host, view))
                 .put("answers", own.isPresent())
@@ -55,7 +62,7 @@ final class LiveCellJson {
                 .put(
                         "alerts",
                         own.stream()
-                                .flatMap(status -> status.alerts().stream())
+                                .flatMap(CellChanges::ownAlerts)
                                 .map(AgentStatus.Alert::code)
                                 .toList());
     }

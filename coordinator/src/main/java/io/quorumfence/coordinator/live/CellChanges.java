@@ -116,10 +116,15 @@ public final class CellChanges {
                         .map(plane -> new Evidence(who, seen.host(), "last message", plane.plane(), plane.ageMs())));
     }
 
+    /** Leaves out the alert that every peer of a silent host raises: it concerns that host, which has its own event. */
+    public static Stream<AgentStatus.Alert> ownAlerts(AgentStatus status) {
+        return status.alerts().stream().filter(alert -> !alert.code().equals("host-suspected"));
+    }
+
     private void alerts(AgentStatus status, List<Event> events) {
         HostId host = status.host();
         Map<String, String> now = new LinkedHashMap<>();
-        status.alerts().forEach(alert -> now.put(alert.code(), alert.text()));
+        ownAlerts(status).forEach(alert -> now.put(alert.code(), alert.text()));
         Map<String, String> before = Objects.requireNonNullElse(alerts.put(host, now), Map.of());
         now.keySet().stream()
                 .filter(code -> !before.containsKey(code))

@@ -29,7 +29,9 @@ public final class Visibility {
         Visibility all = new Visibility(hosts);
         for (int column = 0; column < hosts.size(); column++) {
             for (Sight sight : view.sightsOf(hosts.get(column))) {
-                all.add(sight, column);
+                if (view.answering(sight.observer()).isPresent()) {
+                    all.add(sight, column);
+                }
             }
         }
         JsonArray json = new JsonArray();

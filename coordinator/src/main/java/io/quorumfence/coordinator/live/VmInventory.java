@@ -14,7 +14,7 @@ public final class VmInventory {
     private VmInventory() {}
 
     public static List<OwnVm> of(HostId host, CellView view) {
-        return view.recent(host)
+        return view.answering(host)
                 .map(status -> status.own().vms())
                 .orElseGet(() -> lastListed(host, view)
                         .filter(vm -> {

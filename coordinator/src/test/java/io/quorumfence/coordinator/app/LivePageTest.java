@@ -20,6 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The live page in Chromium, on a real coordinator with fake agents. */
+@EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
 class LivePageTest {
     private static final String MARKUP = "<img src=x> & \"größe\"";
 
@@ -66,7 +67,6 @@ class LivePageTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
     void showsALargeCellAndNoticesASilentConnection() throws Exception {
         try (Rig rig = new Rig(
                 directory,
