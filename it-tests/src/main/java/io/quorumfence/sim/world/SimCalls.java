@@ -113,6 +113,16 @@ public final class SimCalls {
             SimHost to,
             Function<ReplyId, RequestObservation> question,
             Consumer<@org.jspecify.annotations.Nullable ReplyCommand> result) {
+        call(from, to, TIMEOUT_NS, question, result);
+    }
+
+    /** The same for a caller that waits this long. */
+    public void call(
+            int from,
+            SimHost to,
+            long timeoutNs,
+            Function<ReplyId, RequestObservation> question,
+            Consumer<@org.jspecify.annotations.Nullable ReplyCommand> result) {
         ReplyId id = new ReplyId(++replies);
         Consumer<@org.jspecify.annotations.Nullable ReplyCommand> once = once(id, result);
         open.put(id, answer -> cell.network.answer(to.index, from, () -> once.accept(answer)));
@@ -123,7 +133,7 @@ public final class SimCalls {
                     }
                 });
         // Refused connections and unreachable networks are told at once, as a rule; silence is waited out.
-        long patience = sent || cell.chance(0.5) ? TIMEOUT_NS : 5 * SimCell.MILLI;
+        long patience = sent || cell.chance(0.5) ? timeoutNs : 5 * SimCell.MILLI;
         cell.time.after(patience, () -> once.accept(null));
     }
 

@@ -2,6 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.core.StatusReport;
+import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.StatusReader;
 import io.quorumfence.coordinator.agents.UnreadableAnswer;
 import io.quorumfence.coordinator.core.AgentReport;
@@ -24,7 +25,7 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,9 @@ public final class SimCoordinator {
 
     private boolean busy;
     private long wakes;
+
+    /** Whether calls wait as long as a real coordinator does by default. Otherwise they give up early. */
+    public boolean patient;
 
     public SimCoordinator(SimCell cell, long permitTtlMs, int ratePpm) {
         this.cell = cell;
@@ -86,10 +90,15 @@ public final class SimCoordinator {
     }
 
     /** Asks, or asks again; the caller hears of a permit only, and once. */
-    void ask(String request, StartQuestion question, LongConsumer allowed) {
+    public void ask(String request, StartQuestion question, LongConsumer allowed) {
         callers.put(request, allowed);
         take(new GateObservation.StartAsked(0, request, question));
         tell(request);
+    }
+
+    public void cancel(String request) {
+        callers.remove(request);
+        take(new GateObservation.CancelAsked(0, request));
     }
 
     private void take(GateObservation seen) {
@@ -107,7 +116,7 @@ public final class SimCoordinator {
         }
     }
 
-    private @Nullable Verdict verdict(String request) {
+    public @Nullable Verdict verdict(String request) {
         return state.request(request).map(known -> known.shown()).orElse(null);
     }
 
@@ -145,12 +154,22 @@ public final class SimCoordinator {
         }
     }
 
+    private long patienceNs(HostId agent) {
+        if (!patient) {
+            return SimCalls.TIMEOUT_NS;
+        }
+        var track = state.cell(id).orElseThrow().agents().get(agent);
+        return (AgentLimits.standard().permitMs()
+                        + (track == null ? 0 : track.storage().recordChangeMs()))
+                * SimCell.MILLI;
+    }
+
     private void call(
             HostId agent,
             java.util.function.Function<io.quorumfence.model.ReplyId, RequestObservation> question,
             java.util.function.Function<@Nullable ReplyCommand, GateObservation> answered) {
         int mine = process;
-        cell.calls.call(cell.faults.gates(), cell.host(agent), question, answer -> {
+        cell.calls.call(cell.faults.gates(), cell.host(agent), patienceNs(agent), question, answer -> {
             if (mine == process) {
                 take(answered.apply(answer));
             }
@@ -223,7 +242,7 @@ public final class SimCoordinator {
         cell.network.call(cell.faults.gates(), host.index, () -> {
             AgentState agent = host.agent.state();
             if (agent != null && host.agent.isResponsive()) {
-                JsonObject status = new JsonObject(StatusReport.of(agent, host.nowNs()));
+                StatusMessage status = StatusReport.message(agent, null, host.nowNs());
                 cell.network.answer(host.index, cell.faults.gates(), () -> end.accept(read(host, status, startedNs)));
             }
         });
@@ -231,7 +250,7 @@ public final class SimCoordinator {
                 STATUS_MS * SimCell.MILLI, () -> end.accept(new AgentReport.Silent("no answer", startedNs, nowNs())));
     }
 
-    private AgentReport read(SimHost host, JsonObject status, long startedNs) {
+    private AgentReport read(SimHost host, StatusMessage status, long startedNs) {
         try {
             return new AgentReport.Answered(StatusReader.read(status, id, host.id), startedNs, nowNs());
         } catch (UnreadableAnswer e) {
