@@ -53,7 +53,7 @@ class CoordinatorMainTest {
     @Test
     void aConfigurationThatIsNotRightIsNamed() throws IOException {
         assertThat(started(text.replace("cell: lab1", "zell: lab1"))).isEqualTo(78);
-        assertRefused("coordinator.yaml: cells[0].cell is missing");
+        assertRefused("coordinator.yaml: unknown key 'zell' in cells[0]; did you mean 'cell'?");
     }
 
     @Test
