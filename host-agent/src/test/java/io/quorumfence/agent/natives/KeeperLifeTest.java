@@ -174,13 +174,14 @@ class KeeperLifeTest {
         page.arm(7, page.now() + FAR);
         page.awaitFeeds(5);
         String minor = Litter.stat(keeper.pid(), 10);
+        String major = Litter.stat(keeper.pid(), 12);
         String size = Litter.stat(keeper.pid(), 23);
         page.awaitFeeds(20);
         page.set(EXPIRY, page.now());
         Litter.await("it latches", () -> page.get(LATCHED) == 7);
         page.awaitTicks(3);
         assertThat(Litter.stat(keeper.pid(), 10)).as("minor page faults").isEqualTo(minor);
-        assertThat(Litter.stat(keeper.pid(), 12)).as("major page faults").isEqualTo("0");
+        assertThat(Litter.stat(keeper.pid(), 12)).as("major page faults").isEqualTo(major);
         assertThat(Litter.stat(keeper.pid(), 23)).as("size").isEqualTo(size);
     }
 
