@@ -1,5 +1,6 @@
 package io.quorumfence.agent.core;
 
+import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
@@ -14,7 +15,6 @@ import io.quorumfence.step.Step;
  * takes in the observation, then lets everything that waits go on, and hands at most one operation to each idle lane.
  */
 public final class AgentCore implements Core<AgentState> {
-
     @Override
     public Step<AgentState> step(AgentState state, Observation observation, long nowNs) {
         return stepInPlace(state.copy(), observation, nowNs);
@@ -31,10 +31,29 @@ public final class AgentCore implements Core<AgentState> {
     }
 
     private static void advance(AgentState s, Observation observation, long nowNs, Out out) {
-        ReactionRules.tick(s, nowNs);
-        s.awake.step(s.timing.beatNs(), nowNs);
-        EarlyWarning.check(s, nowNs, out);
-        Latch.check(s, nowNs, out);
+        s.policy.tick(nowNs);
+        s.local.tick(nowNs);
+        s.latch.checkLease(nowNs, out);
+        route(s, observation, nowNs, out);
+        if (Calm.holds(s, observation, nowNs)) {
+            s.lease.renewBetweenTicks(nowNs, out);
+            if (!Calm.isDatagram(observation)) {
+                LaneScheduler.pump(s, nowNs, out);
+            }
+            return;
+        }
+        s.replica.tick(nowNs);
+        RecordDesk.settle(s, nowNs, out);
+        keepOwnHost(s, nowNs, out);
+        serveCell(s, nowNs, out);
+        if (s.alerting.isDue(nowNs)) {
+            s.alerting.update(Alerts.collect(s, nowNs), nowNs, out);
+        }
+        RecordDesk.settle(s, nowNs, out);
+        LaneScheduler.pump(s, nowNs, out);
+    }
+
+    private static void route(AgentState s, Observation observation, long nowNs, Out out) {
         if (observation instanceof StorageObservation o) {
             StorageDesk.take(s, o, nowNs, out);
         } else if (observation instanceof PeerObservation o) {
@@ -46,30 +65,27 @@ public final class AgentCore implements Core<AgentState> {
         } else if (observation instanceof LocalObservation o) {
             LocalDesk.take(s, o, nowNs, out);
         }
-        if (Calm.holds(s, observation, nowNs)) {
-            Rounds.goOn(s, nowNs, out);
-            if (!Calm.isDatagram(observation)) {
-                StorageDesk.pump(s, nowNs, out);
-            }
-            return;
-        }
-        s.register.tick(nowNs);
-        RecordDesk.settle(s, nowNs, out);
-        Joining.progress(s, nowNs, out);
-        ReactionRules.progress(s, nowNs, out);
-        ArmingRules.progress(s, nowNs, out);
-        IdlePromise.progress(s, nowNs, out);
-        Rounds.progress(s, nowNs, out);
-        Suspicion.progress(s, nowNs, out);
-        Declaration.progress(s, nowNs, out);
-        PermitDesk.progress(s, nowNs, out);
-        HookDesk.progress(s, nowNs, out);
-        ClassDesk.progress(s, nowNs);
-        DeclaredClasses.progress(s, nowNs);
-        StorageLossRules.progress(s, nowNs, out);
-        MemberDesk.progress(s, nowNs, out);
-        AlertRules.progress(s, nowNs, out);
-        RecordDesk.settle(s, nowNs, out);
-        StorageDesk.pump(s, nowNs, out);
+    }
+
+    /** Finishes an ended incarnation, joins with the next, arms the watchdog and renews the lease. */
+    private static void keepOwnHost(AgentState s, long nowNs, Out out) {
+        s.latch.retry(nowNs, out);
+        s.pill.report(out);
+        s.joining.progress(nowNs, out);
+        s.policy.progress(s.lease.isEndPromised(), s.lease.endNs(), nowNs, out);
+        s.lease.arm(s.armingDemand(), nowNs, out);
+        s.latch.checkIdleClaim(nowNs, out);
+        s.lease.renew(nowNs, out);
+    }
+
+    /** Suspects and fences other hosts, and lets waiting requests go on. */
+    private static void serveCell(AgentState s, long nowNs, Out out) {
+        s.detector.progress(nowNs, out);
+        s.fencing.progress(nowNs, out);
+        s.witness.progress(nowNs, out);
+        s.permits.progress(nowNs, out);
+        s.classes.progress(nowNs);
+        s.disks.progress(nowNs, out);
+        s.membership.progress(nowNs, out);
     }
 }

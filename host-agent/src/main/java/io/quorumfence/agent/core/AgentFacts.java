@@ -1,5 +1,7 @@
 package io.quorumfence.agent.core;
 
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -14,42 +16,41 @@ public final class AgentFacts {
 
     /** The newest record the agent knows. */
     public static CellRecord record(AgentState state) {
-        return state.record().orElseThrow(() -> new IllegalStateException("no record is known yet"));
+        return state.replica.known().orElseThrow(() -> new IllegalStateException("no record is known yet"));
     }
 
     /** The newest record the agent knows, if it knows any. */
     public static Optional<CellRecord> known(AgentState state) {
-        return state.record();
+        return state.replica.known();
     }
 
     public static boolean isJoined(AgentState state) {
-        return state.isJoined();
+        return state.local.isJoined();
     }
 
     /** Whether the end of this host's lease would cost it a VM, or may, for all that it knows. */
     public static boolean hasToLose(AgentState state) {
-        return state.arming.bounded() && (!state.vmsComplete || state.listsProtected());
+        return state.lease.isEndPromised() && (!state.inventory.isComplete() || state.inventory.listsProtected());
     }
 
     public static boolean leaseLives(AgentState state, long nowNs) {
-        return state.leaseLives(nowNs);
+        return state.lease.lives(nowNs);
     }
 
     /** What the time rung says of a host, in words. */
     public static String outlook(AgentState state, HostId host) {
-        return TimeProof.outlook(
-                        state, host, record(state).host(host).orElseThrow().incarnation())
-                .reason();
+        return state.fencing.outlook(
+                host, record(state).host(host).orElseThrow().incarnation());
     }
 
     /** The present life, joined or not; empty before one has begun. */
     public static Optional<Incarnation> life(AgentState state) {
-        return Optional.ofNullable(state.life);
+        return Optional.ofNullable(state.local.life());
     }
 
     /** Time left of the lease, 0 without a live one. */
     public static double leaseRemainingSeconds(AgentState state, long nowNs) {
-        return state.leaseLives(nowNs) ? (state.leaseEndNs() - nowNs) / 1e9 : 0;
+        return state.lease.lives(nowNs) ? (state.lease.endNs() - nowNs) / 1e9 : 0;
     }
 
     /**
@@ -57,81 +58,84 @@ public final class AgentFacts {
      * half of the lease is left.
      */
     public static boolean isQuiet(AgentState state, long nowNs) {
-        return state.leaseLives(nowNs)
-                && 2 * (state.leaseEndNs() - nowNs) > state.timing.selfNs()
-                && state.suspectedNs.isEmpty()
-                && state.works.isEmpty()
-                && !PowerIntents.bindThisHost(state)
-                && state.permits.redeems.isEmpty()
-                && state.permits.absences.isEmpty()
-                && state.promises.waiting.isEmpty();
+        return state.lease.lives(nowNs)
+                && 2 * (state.lease.endNs() - nowNs) > state.context.timing().selfNs()
+                && state.detector.suspects().isEmpty()
+                && state.fencing.isIdle()
+                && !state.fencing.isPowerFencing()
+                && !state.permits.isGateWaiting()
+                && !state.witness.isWaiting();
     }
 
     /** Whether the keeper holds a finite expiry and both majorities know. */
     public static boolean isArmed(AgentState state) {
-        return state.arming.state == Arming.State.ARMED;
+        return state.lease.isArmed();
     }
 
     /** Whether the siblings know all that an agent which ends in order has to tell them. */
     public static boolean mayLeave(AgentState state) {
-        return !state.arming.longerTold || state.arming.longerHeld;
+        return state.lease.isReadyForRestart();
     }
 
     /** Whether the cell knows that this host is shut down. */
     public static boolean isDown(AgentState state) {
-        Incarnation life = state.life;
+        Incarnation life = state.local.life();
         return life != null
-                && state.member.goesDown
-                && state.record()
-                        .flatMap(record -> record.standingClaimOn(state.self(), life))
+                && state.local.goesDown()
+                && state.replica
+                        .known()
+                        .flatMap(record -> record.standingClaimOn(state.context.self(), life))
                         .filter(Claim::isProven)
                         .isPresent();
     }
 
     /** How much of the lease is used up, 0 to 1; 1 without a live one. */
     public static double leaseUsed(AgentState state, long nowNs) {
-        return state.leaseLives(nowNs) ? (double) (nowNs - state.lease.lastRenewalNs()) / state.selfNs() : 1;
+        return state.lease.lives(nowNs)
+                ? (double) (nowNs - state.lease.status().lastRenewalNs()) / state.lease.lengthNs()
+                : 1;
     }
 
     /** Whether the keeper is alive and its watchdog open. */
     public static boolean isWatchdogOpen(AgentState state) {
-        return state.keeperFeeding && state.config.watchdog().isCounted();
+        return state.watchdog.isFed() && state.context.config().watchdog().isCounted();
     }
 
     public static int suspects(AgentState state) {
-        return state.suspectedNs.size();
+        return state.detector.suspects().size();
     }
 
     /** Where this host's work on a suspect stands, in a word; empty when it does none. */
     public static String workStage(AgentState state, HostId host) {
-        FenceWork work = state.works.get(host);
-        return work == null ? "" : work.stage.name();
+        return state.fencing.stage(host);
     }
 
     public static boolean isSuspect(AgentState state, HostId host) {
-        return state.suspectedNs.containsKey(host);
+        return state.detector.isSuspected(host);
     }
 
     /** Start of the newest round that renewed by storage, on the host's own clock; empty when none did in this life. */
     public static OptionalLong storageRenewedNs(AgentState state) {
-        return state.isJoined() && state.lease.storageNs != Timing.NEVER
-                ? OptionalLong.of(state.lease.storageNs)
+        return state.local.isJoined() && state.lease.status().storageNs() != Timing.NEVER
+                ? OptionalLong.of(state.lease.status().storageNs())
                 : OptionalLong.empty();
     }
 
     public static long recordVersion(AgentState state) {
-        return state.register.knownVersion();
+        return state.replica.knownVersion();
     }
 
     /** Age of the last good answer of a storage; infinite when there was none. */
     public static double storageAgeSeconds(AgentState state, StorageId storage, long nowNs) {
         Lane lane = state.lanes.get(storage);
-        return lane == null || lane.okEndNs == Timing.NEVER ? Double.POSITIVE_INFINITY : (nowNs - lane.okEndNs) / 1e9;
+        return lane == null || lane.okEndNs() == Timing.NEVER
+                ? Double.POSITIVE_INFINITY
+                : (nowNs - lane.okEndNs()) / 1e9;
     }
 
     /** Time the last finished operation on a storage took. */
     public static double storageLatencySeconds(AgentState state, StorageId storage) {
         Lane lane = state.lanes.get(storage);
-        return lane == null ? 0 : lane.latencyNs / 1e9;
+        return lane == null ? 0 : lane.latencyNs() / 1e9;
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumfence.agent.core;
 
+import io.quorumfence.agent.core.base.StartupFacts;
+import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Promise;
 import io.quorumfence.model.SelfFenceMemory;
@@ -40,7 +42,8 @@ public record BootFacts(
         Optional<CellRecord> record,
         long clearedCounter,
         Optional<SelfFenceMemory> memory,
-        boolean memoryIntact) {
+        boolean memoryIntact)
+        implements StartupFacts {
     public static final long UNKNOWN_NS = Timing.NEVER;
 
     /** Of a host whose self-fence has kept nothing. */

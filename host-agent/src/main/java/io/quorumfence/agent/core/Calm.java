@@ -18,19 +18,19 @@ final class Calm {
 
     static boolean holds(AgentState s, Observation observation, long nowNs) {
         if (observation instanceof StorageObservation.BallotsRead) {
-            return !RecordDesk.hasNews(s);
+            return !s.replica.hasNews();
         }
-        boolean calm = isDatagram(observation) || (isRoutine(observation) && nobodyWaits(s) && hasNoMail(s));
+        boolean calm = isDatagram(observation) || (isRoutine(observation) && nobodyWaits(s) && s.lanes.hasNoMail());
         // Nobody acts on a host that this one has just seen.
-        return calm && !(maySpeakOfSuspects(s, observation) && Suspicion.isAnyOver(s, nowNs));
+        return calm && !(maySpeakOfSuspects(s, observation) && s.detector.isAnyOver(nowNs));
     }
 
     private static boolean maySpeakOfSuspects(AgentState s, Observation observation) {
-        if (s.suspectedNs.isEmpty()) {
+        if (s.detector.suspects().isEmpty()) {
             return false;
         }
         if (observation instanceof PeerObservation.AckRequestArrived arrived) {
-            return s.suspectedNs.containsKey(arrived.request().from());
+            return s.detector.isSuspected(arrived.request().from());
         }
         return !(observation instanceof PeerObservation.AckArrived);
     }
@@ -54,19 +54,9 @@ final class Calm {
 
     /** No start, no promise on its way to the siblings, no end of a life, and no newer record to read. */
     private static boolean nobodyWaits(AgentState s) {
-        return s.permits.starts.isEmpty()
-                && s.permits.redeems.isEmpty()
-                && (s.arming.state == Arming.State.ARMED || s.arming.state == Arming.State.UNARMED)
-                && s.phase != HostPhase.LATCHED
-                && s.tidings.version() <= s.register.knownVersion();
-    }
-
-    private static boolean hasNoMail(AgentState s) {
-        for (Lane lane : s.lanes.values()) {
-            if (lane.mailUnreadable || !lane.mail.isEmpty()) {
-                return false;
-            }
-        }
-        return true;
+        return !s.permits.isStartWaiting()
+                && !s.lease.isArmingUnderWay()
+                && s.local.phase() != HostPhase.LATCHED
+                && s.replica.heardVersion() <= s.replica.knownVersion();
     }
 }

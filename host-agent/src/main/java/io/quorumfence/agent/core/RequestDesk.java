@@ -1,5 +1,6 @@
 package io.quorumfence.agent.core;
 
+import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.model.observation.RequestObservation;
 
 /** Hands each question to the part that answers it. */
@@ -8,39 +9,27 @@ final class RequestDesk {
 
     static void take(AgentState s, RequestObservation observation, long nowNs, Out out) {
         if (observation instanceof RequestObservation.OpinionAsked asked) {
-            PromiseRules.opinion(s, asked, nowNs, out);
+            s.witness.opinion(asked, s.fencing.isConfirmedDead(asked.suspect()), nowNs, out);
         } else if (observation instanceof RequestObservation.PromiseAsked asked) {
-            PromiseRules.asked(s, asked, nowNs, out);
-        } else if (observation instanceof RequestObservation.ShellAsked asked) {
-            LentShells.asked(s, asked, nowNs, out);
+            s.witness.asked(asked, nowNs, out);
+        } else if (observation instanceof RequestObservation.ShellAsked
+                || observation instanceof RequestObservation.ConfirmDeadAsked
+                || observation instanceof RequestObservation.SiblingsNamed) {
+            s.fencing.take(observation, nowNs, out);
         } else if (observation instanceof RequestObservation.StorageAsked asked) {
-            StorageLossRules.asked(s, asked, nowNs, out);
-        } else if (observation instanceof RequestObservation.AbsenceAsked asked) {
-            PermitDesk.absenceAsked(s, asked, nowNs, out);
-        } else if (observation instanceof RequestObservation.GrantAsked asked) {
-            GrantRules.asked(s, asked, nowNs, out);
-        } else if (observation instanceof RequestObservation.RedeemAsked asked) {
-            PermitDesk.redeemAsked(s, asked, nowNs, out);
-        } else if (observation instanceof RequestObservation.StartAsked asked) {
-            HookDesk.asked(s, asked, out);
-        } else if (observation instanceof RequestObservation.ArrivalAsked asked) {
-            HookDesk.arrivalAsked(s, asked, out);
-        } else if (observation instanceof RequestObservation.EndAsked asked) {
-            PermitDesk.endAsked(s, asked, nowNs, out);
+            s.disks.storageAsked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.ReleaseAsked asked) {
-            Quarantine.releaseAsked(s, asked, out);
-        } else if (observation instanceof RequestObservation.ConfirmDeadAsked asked) {
-            OperatorWord.asked(s, asked, nowNs, out);
+            s.quarantine.releaseAsked(asked, out);
         } else if (observation instanceof RequestObservation.ClassAsked asked) {
-            ClassDesk.asked(s, asked, nowNs, out);
-        } else if (observation instanceof RequestObservation.SiblingsNamed named) {
-            NextSibling.named(s, named, out);
+            s.classes.asked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.MemberAsked asked) {
-            MemberDesk.asked(s, asked, nowNs, out);
+            s.membership.asked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.RecordAsked asked) {
-            RecordDesk.read(s, new Pending.RecordWanted(asked.reply()), nowNs);
+            RecordDesk.asked(s, asked, nowNs);
         } else if (observation instanceof RequestObservation.ReactionAsked asked) {
-            ReactionRules.asked(s, asked, nowNs, out);
+            s.policy.asked(asked, s.lease.isEndPromised(), nowNs, out);
+        } else {
+            s.permits.take(observation, nowNs, out); // the gate and libvirt's hook
         }
     }
 }

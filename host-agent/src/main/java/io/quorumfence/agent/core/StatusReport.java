@@ -1,5 +1,11 @@
 package io.quorumfence.agent.core;
 
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.fencing.FenceStatus;
+import io.quorumfence.agent.core.lease.LeaseStatus;
+import io.quorumfence.agent.core.network.PeerView;
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.agent.core.storage.Sighting;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostEntry;
@@ -26,10 +32,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StatusReport {
     private final AgentState s;
+    private final LeaseStatus renewals;
     private final long nowNs;
 
     private StatusReport(AgentState s, long nowNs) {
         this.s = s;
+        renewals = s.lease.status();
         this.nowNs = nowNs;
     }
 
@@ -46,25 +54,25 @@ public final class StatusReport {
     private StatusMessage all(StatusMessage.@Nullable Cluster cluster) {
         return new StatusMessage(
                 StatusMessage.VERSION,
-                s.config.cell().value(),
-                s.self().value(),
-                s.config.indexOf(s.self()),
+                s.context.config().cell().value(),
+                s.context.self().value(),
+                s.context.config().indexOf(s.context.self()),
                 counter(),
-                s.facts.bootId(),
+                s.context.facts().bootId(),
                 phase(),
                 nowNs,
                 lease(),
-                terms(PublishedTerms.of(s)),
-                s.arming.state.name(),
+                terms(s.lease.terms()),
+                renewals.arming(),
                 keeper(),
                 selfFence(),
-                s.lanes.values().stream().map(this::storage).toList(),
-                s.hosts.stream()
-                        .map(host -> host.equals(s.self()) ? self() : other(host))
+                s.lanes.all().stream().map(this::storage).toList(),
+                s.context.hosts().stream()
+                        .map(host -> host.equals(s.context.self()) ? self() : other(host))
                         .toList(),
-                s.vms.stream().map(this::vm).toList(),
-                s.vmList.complete(),
-                s.record().map(RecordMessage::of).orElse(null),
+                s.inventory.vms().stream().map(this::vm).toList(),
+                s.inventory.published().complete(),
+                s.replica.known().map(RecordMessage::of).orElse(null),
                 Alerts.standing(s, nowNs).stream()
                         .map(alert -> new StatusMessage.Alert(alert.code(), alert.text(), null))
                         .toList(),
@@ -72,32 +80,32 @@ public final class StatusReport {
     }
 
     private long counter() {
-        return s.life == null ? 0 : s.life.counter();
+        return s.local.life() == null ? 0 : s.local.life().counter();
     }
 
     private String phase() {
-        return s.life == null ? "STARTING" : s.phase.name();
+        return s.local.life() == null ? "STARTING" : s.local.phase().name();
     }
 
     private StatusMessage.Lease lease() {
         return new StatusMessage.Lease(
-                s.leaseLives(nowNs),
-                s.isJoined() ? ms(s.leaseEndNs() - nowNs) : 0,
-                age(s.lease.storageNs),
-                age(s.lease.networkNs),
-                age(s.lease.firstNs),
-                ms(s.selfNs()),
+                s.lease.lives(nowNs),
+                s.local.isJoined() ? ms(s.lease.endNs() - nowNs) : 0,
+                age(renewals.storageNs()),
+                age(renewals.networkNs()),
+                age(renewals.firstNs()),
+                ms(s.lease.lengthNs()),
                 lastBy(),
-                EarlyWarning.level(s, nowNs),
-                EarlyWarning.then(s));
+                s.lease.warningLevel(nowNs),
+                s.lease.describeEnd());
     }
 
     /** The plane that renewed last; null when none has since the lease began. */
     private @Nullable String lastBy() {
-        if (Math.max(s.lease.storageNs, s.lease.networkNs) <= Timing.NEVER / 2) {
+        if (Math.max(renewals.storageNs(), renewals.networkNs()) <= Timing.NEVER / 2) {
             return null;
         }
-        return s.lease.storageNs >= s.lease.networkNs ? "storage" : "network";
+        return renewals.storageNs() >= renewals.networkNs() ? "storage" : "network";
     }
 
     private static StatusMessage.Terms terms(Terms terms) {
@@ -116,76 +124,79 @@ public final class StatusReport {
     }
 
     private StatusMessage.Keeper keeper() {
-        boolean bounded = s.isJoined() && s.arming.bounded();
+        boolean bounded = s.local.isJoined() && s.lease.isEndPromised();
         return new StatusMessage.Keeper(
-                s.keeperFeeding,
-                s.keeperFeeding,
+                s.watchdog.isFed(),
+                s.watchdog.isFed(),
                 watchdog(),
-                bounded ? ms(s.leaseEndNs() + s.timing.actNs() - nowNs) : null,
-                s.phase == HostPhase.LATCHED);
+                bounded ? ms(s.lease.endNs() + s.context.timing().actNs() - nowNs) : null,
+                s.local.phase() == HostPhase.LATCHED);
     }
 
     private StatusMessage.Watchdog watchdog() {
         return new StatusMessage.Watchdog(
-                s.watchdog.identity(),
-                s.watchdog.askedMs(),
-                ms(s.keeperWatchdogNs),
-                s.watchdog.nowayout(),
-                s.watchdog.lastResetByWatchdog(),
-                s.watchdog.trouble());
+                s.watchdog.reported().identity(),
+                s.watchdog.reported().askedMs(),
+                ms(s.watchdog.timeoutNs()),
+                s.watchdog.reported().nowayout(),
+                s.watchdog.reported().lastResetByWatchdog(),
+                s.watchdog.reported().trouble());
     }
 
     private StatusMessage.SelfFence selfFence() {
-        SelfFenceAction inForce = s.inForce();
-        long unrenewedNs = s.isJoined() ? Math.max(0, nowNs - s.lease.lastRenewalNs()) : 0;
+        SelfFenceAction inForce = s.policy.inForce();
+        long unrenewedNs = s.local.isJoined() ? Math.max(0, nowNs - renewals.lastRenewalNs()) : 0;
         return new StatusMessage.SelfFence(
-                s.config.action().word(),
+                s.context.config().action().word(),
                 inForce.word(),
-                inForce.isConfigurable() ? null : ReactionRules.why(s, nowNs),
-                s.arming.bounded(),
-                s.reacting.storing.disarmed() ? s.reacting.storing.by() : null,
-                s.reacting.storing.actions(),
-                s.reacting.cooling ? Math.max(0, ms(s.reacting.cooldownUntilNs - nowNs)) : 0,
-                Math.max(0, unrenewedNs / s.timing.beatNs() - 1),
-                s.reacting.undelivered.isEmpty() ? null : s.reacting.undelivered);
+                inForce.isConfigurable() ? null : s.policy.why(nowNs),
+                s.lease.isEndPromised(),
+                s.policy.memory().disarmed() ? s.policy.memory().by() : null,
+                s.policy.memory().actions(),
+                ms(s.policy.cooldownLeftNs(nowNs)),
+                Math.max(0, unrenewedNs / s.context.timing().beatNs() - 1),
+                s.alerting.undelivered().isEmpty() ? null : s.alerting.undelivered());
     }
 
     private StatusMessage.Storage storage(Lane lane) {
-        boolean stuck = lane.busy && nowNs - lane.opStartedNs > s.timing.beatNs();
+        boolean stuck =
+                lane.isBusy() && nowNs - lane.opStartedNs() > s.context.timing().beatNs();
         return new StatusMessage.Storage(
-                lane.id.value(),
-                !lane.open ? "shut" : stuck ? "busy" : lane.detail.isEmpty() ? "ok" : "failed",
-                age(lane.okEndNs),
-                ms(lane.latencyNs),
-                lane.busy ? ms(nowNs - lane.opStartedNs) : 0,
-                lane.detail);
+                lane.id().value(),
+                !lane.isOpen() ? "shut" : stuck ? "busy" : lane.detail().isEmpty() ? "ok" : "failed",
+                age(lane.okEndNs()),
+                ms(lane.latencyNs()),
+                lane.isBusy() ? ms(nowNs - lane.opStartedNs()) : 0,
+                lane.detail());
     }
 
     private StatusMessage.Host self() {
         return new StatusMessage.Self(
-                s.self(),
-                s.config.indexOf(s.self()),
+                s.context.self(),
+                s.context.config().indexOf(s.context.self()),
                 counter(),
-                s.life == null ? null : s.life.bootId(),
+                s.local.life() == null ? null : s.local.life().bootId(),
                 phase(),
                 /* self= */ true,
-                age(s.lease.storageNs),
-                age(s.lease.networkNs),
+                age(renewals.storageNs()),
+                age(renewals.networkNs()),
                 /* suspected= */ false,
-                terms(PublishedTerms.of(s)),
-                s.vmList.vms(),
-                s.vmList.complete());
+                terms(s.lease.terms()),
+                s.inventory.published().vms(),
+                s.inventory.published().complete());
     }
 
     private StatusMessage.Host other(HostId host) {
-        Optional<Incarnation> life = s.record().flatMap(r -> r.host(host)).map(HostEntry::incarnation);
-        Optional<Beat> beat = GrantRules.newestBeat(s, host);
+        Optional<Incarnation> life =
+                s.replica.known().flatMap(r -> r.host(host)).map(HostEntry::incarnation);
+        Optional<Beat> beat = s.lanes.newestBeat(host);
         PeerView peer = s.peers.get(host);
         Map<String, @Nullable Long> storages = storageAges(host, life.orElse(null));
-        Long since = s.suspectedNs.get(host);
+        Long since = s.detector.suspectedSinceNs(host);
+        FenceStatus fencing = s.fencing.status(host, life, nowNs);
         return new StatusMessage.Peer(
                 host,
-                s.config.indexOf(host),
+                s.context.config().indexOf(host),
                 life.map(Incarnation::counter).orElse(0L),
                 life.map(Incarnation::bootId).orElse(null),
                 beat.map(b -> b.phase().name()).orElse(null),
@@ -199,63 +210,40 @@ public final class StatusReport {
                 storages,
                 since != null,
                 since == null ? 0 : ms(nowNs - since),
-                ms(Suspicion.suspectNs(s, host)),
+                ms(s.detector.suspectNs(host)),
                 beat.map(b -> terms(b.terms())).orElse(null),
-                life.map(l -> timeRung(host, l)).orElse(null),
-                Ladder.hasSsh(s, host),
-                s.config.ladder().of(host).powered(),
+                fencing.timeProof(),
+                fencing.hasSsh(),
+                s.context.config().ladder().of(host).powered(),
                 beat.flatMap(Beat::obeyed).map(FenceToken::value).orElse(null),
                 beat.map(b -> b.incarnation().counter()).orElse(0L),
                 beat.map(b -> b.incarnation().bootId()).orElse(null),
                 beat.map(b -> b.vms().vms()).orElse(List.of()),
                 beat.map(b -> b.vms().complete()).orElse(false),
-                work(host),
-                s.lastRefusal.get(host));
+                fencing.work(),
+                fencing.lastRefusal());
     }
 
     private Map<String, @Nullable Long> storageAges(HostId host, @Nullable Incarnation life) {
         Map<String, @Nullable Long> ages = new LinkedHashMap<>();
-        for (Lane lane : s.lanes.values()) {
+        for (Lane lane : s.lanes.all()) {
             Sighting sighting = lane.sighting(host);
-            ages.put(lane.id.value(), sighting == null || life == null ? null : age(sighting.seenNs(life)));
+            ages.put(lane.id().value(), sighting == null || life == null ? null : age(sighting.seenNs(life)));
         }
         return ages;
     }
 
     private Map<String, @Nullable Long> planes(@Nullable PeerView peer) {
         Map<String, @Nullable Long> ages = new LinkedHashMap<>();
-        s.config.planes().forEach(plane -> ages.put(plane.value(), peer == null ? null : age(peer.seenNs.on(plane))));
+        s.context
+                .config()
+                .planes()
+                .forEach(plane -> ages.put(plane.value(), peer == null ? null : age(peer.seenNs(plane))));
         return ages;
     }
 
-    private StatusMessage.TimeRung timeRung(HostId host, Incarnation life) {
-        FenceWork work = s.works.get(host);
-        TimeProof.Judgement judged = work != null && work.stage.ordinal() >= FenceWork.Stage.CLIMBING.ordinal()
-                ? TimeProof.judge(s, work, nowNs)
-                : TimeProof.outlook(s, host, life);
-        return new StatusMessage.TimeRung(
-                judged.possible(),
-                judged.reason(),
-                judged.possible() ? Math.max(0, ms(judged.opensNs() - nowNs)) : null);
-    }
-
-    private StatusMessage.@Nullable Work work(HostId host) {
-        FenceWork work = s.works.get(host);
-        if (work == null) {
-            return null;
-        }
-        return new StatusMessage.Work(
-                word(work.stage),
-                ms(nowNs - work.sinceNs),
-                work.token == null ? 0 : work.token.value(),
-                work.promises.keySet().stream().sorted().toList(),
-                work.sshVerdict == null ? null : work.sshVerdict.name(),
-                work.power.detail,
-                work.detail);
-    }
-
     private StatusMessage.Vm vm(VmSeen vm) {
-        VmTraits traits = s.permits.traits.get(vm.vm());
+        VmTraits traits = s.inventory.traits().get(vm.vm());
         return new StatusMessage.Vm(
                 vm.vm(),
                 vm.name(),

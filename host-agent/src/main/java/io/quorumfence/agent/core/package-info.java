@@ -1,7 +1,5 @@
-/**
- * The agent's decisions: lease, suspicion, declaration, ladder, promises, permits. Pure: no clock, thread, file,
- * network, logger or chance in here; time is a parameter.
- */
+/** The agent's decisions, made by the components in the subpackages. This package composes them, routes observations
+ * to them and reports on them. Pure: no clock, thread, file, network, logger or chance; time is a parameter. */
 @NullMarked
 package io.quorumfence.agent.core;
 

@@ -2,8 +2,15 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.detection.DetectorFixture;
+import io.quorumfence.agent.core.lease.LeaseFixture;
+import io.quorumfence.agent.core.replica.ReplicaFixture;
+import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
+import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
@@ -12,17 +19,18 @@ import io.quorumfence.model.IoResult;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
 import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.RequestObservation.RedeemAsked;
 import io.quorumfence.model.observation.StorageObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.ChangeResult;
 import io.quorumfence.record.RecordChange;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -39,9 +47,8 @@ class CalmTest {
     private final AgentState state = new AgentState(EarlyWarningTest.config(), EarlyWarningTest.facts());
 
     CalmTest() {
-        state.phase = HostPhase.JOINED;
-        state.life = new Incarnation(4, new UUID(1, 1));
-        state.lease.restart(START_NS);
+        CoreFixture.join(state, new Incarnation(4, new UUID(1, 1)));
+        state.lease.begin(START_NS);
     }
 
     @Test
@@ -52,53 +59,57 @@ class CalmTest {
 
     @Test
     void aSuspectWaitsForTheTickAsWell() {
-        state.suspectedNs.put(OTHER, START_NS);
+        DetectorFixture.suspect(state.detector, OTHER, START_NS);
         assertThat(isCalm(SCAN)).isTrue();
     }
 
     @Test
     void aSuspectThatIsSeenAgainWaitsForNoTick() {
         AgentState two = new AgentState(ofTwo(EarlyWarningTest.config()), EarlyWarningTest.facts());
-        CellRecord first = CellRecord.first(two.config.cell(), two.hosts, two.config.storageIds());
+        CellRecord first = CellRecord.first(
+                two.context.config().cell(),
+                two.context.hosts(),
+                two.context.config().storageIds());
         ChangeResult joined = new RecordChange.Join(OTHER, new Incarnation(1, new UUID(2, 2))).applyTo(first);
-        two.register.seed(((ChangeResult.Applied) joined).next());
-        two.suspectedNs.put(OTHER, START_NS);
+        ReplicaFixture.seed(two.replica, ((ChangeResult.Applied) joined).next());
+        DetectorFixture.suspect(two.detector, OTHER, START_NS);
         long laterNs = START_NS + 600_000 * Timing.MILLI;
         assertThat(Calm.holds(two, SCAN, laterNs)).isTrue();
-        Objects.requireNonNull(two.peers.get(OTHER)).ackSentNs = laterNs;
+        two.peers.acknowledged(request(two), laterNs);
         assertThat(Calm.holds(two, SCAN, laterNs)).isFalse();
     }
 
     @Test
     void theEndOfALifeWaitsForNoTick() {
-        state.phase = HostPhase.LATCHED;
+        state.local.latch();
         assertThat(isCalm(SCAN)).isFalse();
     }
 
     @Test
     void aStartWaitsForNoTick() {
-        ReplyId reply = new ReplyId(7);
-        state.permits.redeems.put(reply, new PermitWork.RedeemWait(reply, new VmId(new UUID(0, 1)), 3, 0, false, 0));
+        state.replica.markRead();
+        RequestDesk.take(state, new RedeemAsked(new ReplyId(7), 3, new VmId(new UUID(0, 1))), START_NS, new Out());
         assertThat(isCalm(SCAN)).isFalse();
     }
 
     @Test
     void mailWaitsForNoTick() {
-        for (Lane lane : state.lanes.values()) {
-            lane.mail = List.of(new MailEntry(OTHER, SELF, 4, new FenceToken(9), MailStage.EXECUTE, 17));
+        for (Lane lane : state.lanes.all()) {
+            state.lanes.readMail(
+                    lane, List.of(Slot.of(new MailEntry(OTHER, SELF, 4, new FenceToken(9), MailStage.EXECUTE, 17))));
         }
         assertThat(isCalm(SCAN)).isFalse();
     }
 
     @Test
     void aNewerRecordWaitsForNoTick() {
-        RecordDesk.heardOf(state, 5, START_NS);
+        state.replica.heardOf(5, START_NS);
         assertThat(isCalm(SCAN)).isFalse();
     }
 
     @Test
     void aPromiseOnItsWayWaitsForNoTick() {
-        state.arming.state = Arming.State.ARMING;
+        LeaseFixture.beginArming(state.lease);
         assertThat(isCalm(SCAN)).isFalse();
     }
 
@@ -107,11 +118,19 @@ class CalmTest {
         Observation read =
                 new StorageObservation.BallotsRead(S1, 1, IoResult.success(START_NS, START_NS), false, Map.of());
         assertThat(isCalm(read)).isTrue();
-        CellRecord first = CellRecord.first(state.config.cell(), state.hosts, state.config.storageIds());
-        state.register.seed(first);
+        CellRecord first = CellRecord.first(
+                state.context.config().cell(),
+                state.context.hosts(),
+                state.context.config().storageIds());
+        ReplicaFixture.seed(state.replica, first);
         assertThat(isCalm(read)).isFalse();
-        state.appliedVersion = first.version();
+        state.replica.applyNewer(START_NS, new Out());
         assertThat(isCalm(read)).isTrue();
+    }
+
+    private static AckRequest request(AgentState state) {
+        Incarnation life = new Incarnation(1, new UUID(2, 2));
+        return new AckRequest(OTHER, SELF, life, HostPhase.JOINED, 1, 0, 1, 1, 1, state.lease.terms());
     }
 
     private static CellConfig ofTwo(CellConfig one) {

@@ -2,13 +2,15 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.lease.LeaseFixture;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.SelfFenceAction;
@@ -18,6 +20,7 @@ import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.observation.LocalObservation.VmsListed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,13 +37,12 @@ class EarlyWarningTest {
     private final AgentState state = new AgentState(config(), facts());
 
     EarlyWarningTest() {
-        state.phase = HostPhase.JOINED;
-        state.life = new Incarnation(4, new UUID(1, 1));
-        state.lease.restart(START_NS);
-        state.lease.renewedByStorage(START_NS);
-        state.lease.toldExpiryNs = LocalCommand.NO_EXPIRY; // as after any step of a joined life
-        state.vms = List.of(new VmSeen(new VmId(new UUID(7, 7)), "v", 1, 1, "running"));
-        state.vmsComplete = true;
+        CoreFixture.join(state, new Incarnation(4, new UUID(1, 1)));
+        state.lease.begin(START_NS);
+        LeaseFixture.renewByStorage(state.lease, START_NS);
+        LeaseFixture.tellKeeper(state.lease, LocalCommand.NO_EXPIRY); // as after any step of a joined life
+        List<VmSeen> vms = List.of(new VmSeen(new VmId(new UUID(7, 7)), "v", 1, 1, "running"));
+        state.inventory.listed(new VmsListed(vms, true, false, 0));
     }
 
     @Test
@@ -69,7 +71,7 @@ class EarlyWarningTest {
     @Test
     void saysThatItIsOver() {
         eventsAt(4_600);
-        state.lease.renewedByStorage(START_NS + 4_700 * Timing.MILLI);
+        LeaseFixture.renewByStorage(state.lease, START_NS + 4_700 * Timing.MILLI);
         assertThat(eventsAt(4_800)).containsExactly(new JournalEvent.LeaseSafeAgain(SELF, 4, 75));
         assertThat(eventsAt(4_900)).isEmpty();
     }
@@ -83,8 +85,8 @@ class EarlyWarningTest {
     @Test
     void theReasonOfTheActNamesPlanesAndStorages() {
         Out out = new Out();
-        Latch.check(state, START_NS + 6_000 * Timing.MILLI, out);
-        assertThat(out.events)
+        state.latch.checkLease(START_NS + 6_000 * Timing.MILLI, out);
+        assertThat(CoreFixture.events(out))
                 .anyMatch(event -> event instanceof JournalEvent.SelfFenceStarted started
                         && started.action()
                                 .startsWith("STOP_VMS because lease ended: renewed by storage 6000 ms ago, by network"
@@ -93,8 +95,8 @@ class EarlyWarningTest {
 
     private List<JournalEvent> eventsAt(long ms) {
         Out out = new Out();
-        EarlyWarning.check(state, START_NS + ms * Timing.MILLI, out);
-        return out.events;
+        LeaseFixture.warn(state.lease, START_NS + ms * Timing.MILLI, out);
+        return CoreFixture.events(out);
     }
 
     private List<String> codesAt(long ms) {

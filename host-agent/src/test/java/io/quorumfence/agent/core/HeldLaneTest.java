@@ -2,6 +2,10 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.lease.LeaseFixture;
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.agent.core.storage.LaneFixture;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
@@ -9,7 +13,6 @@ import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.IoResult;
 import io.quorumfence.model.MailEntry;
@@ -90,27 +93,27 @@ class HeldLaneTest {
     /** Rule 4: the claimer may have read the slot before this beat. Found by Lease.tla without HeldIsNotStored. */
     @Test
     void aHeldOperationHasToldNobodyOfNewTerms() {
-        state.arming.termsVersion = 10;
+        LeaseFixture.setTermsVersion(state.lease, 10);
         beatOn(S2, 4_000);
         done(S2, 4_010, List.of(Slot.of(HOLD)));
-        assertThat(lane(S2).okTermsVersion).isLessThan(10);
+        assertThat(LaneFixture.termsVersion(lane(S2))).isLessThan(10);
         step(new Ticked(), 4_600);
         done(S2, 4_610, List.of());
-        assertThat(lane(S2).okTermsVersion).isGreaterThanOrEqualTo(10);
+        assertThat(LaneFixture.termsVersion(lane(S2))).isGreaterThanOrEqualTo(10);
     }
 
     /** It may have little left of its lease. */
     @Test
     void aHostThatIsHeldNoMoreBeatsAtOnce() {
-        lane(S2).wasHeld = true;
+        state.lanes.countBeat(lane(S2), true);
         step(new LaneOpened(S2, 32_768), 100);
         assertThat(inFlight).containsKey(S2);
     }
 
     @Test
     void anEndedLifeThatIsHeldNoMoreBeatsInItsTime() {
-        lane(S2).wasHeld = true;
-        state.phase = HostPhase.LATCHED;
+        state.lanes.countBeat(lane(S2), true);
+        state.local.latch();
         step(new LaneOpened(S2, 32_768), 100);
         assertThat(inFlight).doesNotContainKey(S2);
     }
@@ -151,7 +154,7 @@ class HeldLaneTest {
     }
 
     private long leaseEndsAfterMs() {
-        return (state.leaseEndNs() - START_NS) / Timing.MILLI;
+        return (state.lease.endNs() - START_NS) / Timing.MILLI;
     }
 
     private static CellConfig config() {

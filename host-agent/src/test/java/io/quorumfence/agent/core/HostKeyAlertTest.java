@@ -2,6 +2,7 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.EffectObservation.HostKeyCompared;
 import java.util.List;

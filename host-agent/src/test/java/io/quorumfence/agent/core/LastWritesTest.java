@@ -2,10 +2,13 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.agent.core.storage.LaneFixture;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.DeclaredClass;
-import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.IoResult;
 import io.quorumfence.model.ReplyId;
@@ -42,9 +45,8 @@ class LastWritesTest {
     private Out out = new Out();
 
     LastWritesTest() {
-        state.phase = HostPhase.JOINED;
-        state.life = new Incarnation(4, new UUID(1, 1));
-        state.recordRead = true;
+        CoreFixture.join(state, new Incarnation(4, new UUID(1, 1)));
+        state.replica.markRead();
         describe(Map.of(VM, onDisk("/vms/disk"), LOCAL, onDisk("/var/lib/disk")));
         list(0, true, VM, LOCAL);
         storage(new LaneOpened(S1, 32_768), 0);
@@ -56,17 +58,17 @@ class LastWritesTest {
         list(100, true);
         assertThat(mayWrite(VM)).isTrue();
         assertThat(mayWrite(LOCAL)).isFalse();
-        assertThat(state.vmList.vms()).containsExactly(VM);
+        assertThat(state.inventory.published().vms()).containsExactly(VM);
         answer(110);
         assertThat(mayWrite(VM)).isFalse();
-        assertThat(out.commands).anyMatch(ListVms.class::isInstance);
+        assertThat(CoreFixture.commands(out)).anyMatch(ListVms.class::isInstance);
         list(120, true);
-        assertThat(state.vmList.vms()).isEmpty();
+        assertThat(state.inventory.published().vms()).isEmpty();
     }
 
     @Test
     void whatWasBegunBeforeTheEndSettlesNothing() {
-        lane().nextBeatNs = Timing.NEVER;
+        state.lanes.beatNow();
         pump(50);
         list(100, true);
         answer(110);
@@ -88,7 +90,7 @@ class LastWritesTest {
 
     @Test
     void aStorageThatHungJustBeforeTheEndIsNoBetter() {
-        lane().nextBeatNs = Timing.NEVER;
+        state.lanes.beatNow();
         pump(50);
         answer(5_000);
         answer(5_010);
@@ -151,22 +153,22 @@ class LastWritesTest {
         list(100, true);
         ask(101);
         out = new Out();
-        PermitDesk.progress(state, at(1_000), out);
-        assertThat(out.commands).isEmpty();
-        PermitDesk.progress(state, at(1_250), out);
+        state.permits.progress(at(1_000), out);
+        assertThat(CoreFixture.commands(out)).isEmpty();
+        state.permits.progress(at(1_250), out);
         answerList(1_260);
         assertThat(said()).contains(Absence.UNKNOWN);
     }
 
     /** The question, its barrier, and the list that shows no VM. */
     private void ask(long ms) {
-        PermitDesk.absenceAsked(state, new AbsenceAsked(REPLY, VM), at(ms), out);
-        PermitDesk.barrierStored(state, new BarrierStored(VM, true), at(ms), out);
+        state.permits.take(new AbsenceAsked(REPLY, VM), at(ms), out);
+        state.permits.barrierStored(new BarrierStored(VM, true), at(ms), out);
         answerList(ms + 1);
     }
 
     private void answerList(long ms) {
-        long question = out.commands.stream()
+        long question = CoreFixture.commands(out).stream()
                 .filter(ListVms.class::isInstance)
                 .mapToLong(command -> ((ListVms) command).question())
                 .max()
@@ -176,14 +178,14 @@ class LastWritesTest {
     }
 
     private Optional<Absence> said() {
-        return out.commands.stream()
+        return CoreFixture.commands(out).stream()
                 .filter(ReplyAbsence.class::isInstance)
                 .map(command -> ((ReplyAbsence) command).answer())
                 .findFirst();
     }
 
     private boolean mayWrite(VmId vm) {
-        return StorageLossRules.mayStillWrite(state, vm).isPresent();
+        return state.disks.mayStillWrite(vm).isPresent();
     }
 
     private void describe(Map<VmId, VmTraits> traits) {
@@ -208,8 +210,8 @@ class LastWritesTest {
     }
 
     private void done(IoResult io, long ms) {
-        assertThat(lane().busy).isTrue();
-        storage(new BeatRoundDone(S1, lane().op, io, List.of(), Map.of()), ms);
+        assertThat(lane().isBusy()).isTrue();
+        storage(new BeatRoundDone(S1, LaneFixture.operation(lane()), io, List.of(), Map.of()), ms);
     }
 
     private void storage(StorageObservation observation, long ms) {
@@ -218,7 +220,7 @@ class LastWritesTest {
     }
 
     private void pump(long ms) {
-        StorageDesk.pump(state, at(ms), out);
+        LaneScheduler.pump(state, at(ms), out);
     }
 
     private Lane lane() {

@@ -2,9 +2,11 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.model.HostPhase;
+import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.observation.EffectObservation.VmsStopped;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -19,11 +21,11 @@ class LatchTest {
 
     private static boolean liftsExpiry(boolean promised) {
         AgentState state = new AgentState(EarlyWarningTest.config(), EarlyWarningTest.facts());
-        state.phase = HostPhase.LATCHED;
-        state.life = new Incarnation(4, new UUID(1, 1));
-        state.reacting.owed = promised;
+        CoreFixture.join(state, new Incarnation(4, new UUID(1, 1)));
+        state.local.latch();
+        state.policy.latched(promised);
         Out out = new Out();
-        Latch.stopped(state, out);
-        return out.commands.stream().anyMatch(LocalCommand.SetExpiry.class::isInstance);
+        state.latch.vmsStopped(new VmsStopped(true, List.of()), 0, out);
+        return CoreFixture.commands(out).stream().anyMatch(LocalCommand.SetExpiry.class::isInstance);
     }
 }

@@ -2,6 +2,8 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.lease.LeaseFixture;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import java.time.Duration;
@@ -20,8 +22,9 @@ class LateFirstStepTest {
     void whoPromisedNothingBeginsNowAndOnlyOnce() {
         AgentState state = restarted(false);
         assertThat(phaseAt(state, LATE_NS)).isEqualTo(HostPhase.JOINED);
-        assertThat(state.leaseEndNs()).isEqualTo(LATE_NS + state.timing.selfNs());
-        assertThat(phaseAt(state, state.leaseEndNs())).isEqualTo(HostPhase.LATCHED);
+        assertThat(state.lease.endNs())
+                .isEqualTo(LATE_NS + state.context.timing().selfNs());
+        assertThat(phaseAt(state, state.lease.endNs())).isEqualTo(HostPhase.LATCHED);
     }
 
     @Test
@@ -32,13 +35,14 @@ class LateFirstStepTest {
     @Test
     void anEndThatThisProcessToldItsKeeperStands() {
         AgentState state = restarted(false);
-        state.lease.toldExpiryNs = state.leaseEndNs() + state.timing.actNs();
+        LeaseFixture.tellKeeper(
+                state.lease, state.lease.endNs() + state.context.timing().actNs());
         assertThat(phaseAt(state, LATE_NS)).isEqualTo(HostPhase.LATCHED);
     }
 
     private static HostPhase phaseAt(AgentState state, long nowNs) {
-        Latch.check(state, nowNs, new Out());
-        return state.phase;
+        state.latch.checkLease(nowNs, new Out());
+        return state.local.phase();
     }
 
     /** Behind a process that left with a longer lease, so this one's counts from its start, promised or not. */
@@ -58,8 +62,7 @@ class LateFirstStepTest {
                 Set.of(),
                 Optional.empty());
         AgentState state = new AgentState(EarlyWarningTest.config(), facts);
-        Resume.stored(state);
-        assertThat(state.phase).isEqualTo(HostPhase.JOINED);
+        assertThat(state.local.phase()).isEqualTo(HostPhase.JOINED);
         return state;
     }
 }

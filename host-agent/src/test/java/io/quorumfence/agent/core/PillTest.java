@@ -2,6 +2,7 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.shell.Undone;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
@@ -45,9 +46,7 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.observation.StorageObservation.BeatRoundDone;
 import io.quorumfence.model.observation.StorageObservation.LaneOpened;
 import io.quorumfence.record.CellRecord;
-import io.quorumfence.record.ChangeResult;
 import io.quorumfence.record.GoneSet;
-import io.quorumfence.record.RecordChange;
 import io.quorumfence.step.Step;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,14 +60,14 @@ import org.junit.jupiter.api.Test;
 
 /** The suspect's end of the poison pill: what it acknowledges, and what it never does. */
 class PillTest {
-    private static final HostId SELF = new HostId("h1");
+    static final HostId SELF = new HostId("h1");
     private static final HostId CLAIMER = new HostId("h2");
     private static final StorageId S1 = new StorageId("s1");
-    private static final Incarnation LIFE = new Incarnation(4, new UUID(1, 1));
+    static final Incarnation LIFE = new Incarnation(4, new UUID(1, 1));
     private static final Incarnation PEER = new Incarnation(2, new UUID(2, 2));
     private static final FenceToken TOKEN = new FenceToken(9);
-    private static final VmId VM = new VmId(new UUID(7, 7));
-    private static final long START_NS = 1_000_000 * Timing.MILLI;
+    static final VmId VM = new VmId(new UUID(7, 7));
+    static final long START_NS = 1_000_000 * Timing.MILLI;
     private static final long AFTER_LEASE_MS = 60_000;
 
     private final AgentCore core = new AgentCore();
@@ -184,90 +183,6 @@ class PillTest {
     }
 
     @Test
-    void aFencedHostStartsNothingBeforeAnOperatorReleasesItAndItsJournalSaysWho() {
-        state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(claim()), List.of())));
-        Out out = joinsAnew();
-        assertThat(out.events).contains(new JournalEvent.ReleaseAwaited(SELF, "its life 4 was fenced with token 9"));
-        assertThat(out.commands).contains(new LocalCommand.StoreBarrier(Quarantine.ANY));
-        assertThat(Alerts.standing(state, nowNs()))
-                .extracting(Alerts.Alert::code)
-                .contains("release-awaited");
-        state.recordRead = true;
-        step(new RequestObservation.RedeemAsked(new ReplyId(1), 3, VM));
-        assertThat(refusals()).containsExactly("quarantine");
-
-        commands.clear();
-        step(new RequestObservation.ReleaseAsked(new ReplyId(2), "coordinator", "someone", "disk replaced"));
-        assertThat(commands)
-                .contains(
-                        new ReplyCommand.ReplyReleased(new ReplyId(2), SELF),
-                        new LocalCommand.LiftBarrier(Quarantine.ANY));
-        assertThat(events).contains(new JournalEvent.HostReleased(SELF, "coordinator", "someone", "disk replaced"));
-        step(new RequestObservation.RedeemAsked(new ReplyId(3), 3, VM));
-        assertThat(refusals()).isEmpty();
-    }
-
-    @Test
-    void aRestartedAgentOfAHostInQuarantineStaysThere() {
-        BootFacts left = facts(record(List.of(), List.of()));
-        state = new AgentState(
-                config(Rejoin.OPERATOR),
-                new BootFacts(
-                        left.bootId(),
-                        START_NS,
-                        left.bootAgeNs(),
-                        left.stored(),
-                        true,
-                        0,
-                        START_NS + 70_000 * Timing.MILLI,
-                        false,
-                        List.of(),
-                        true,
-                        Set.of(Quarantine.ANY),
-                        left.record()));
-        assertThat(Quarantine.holds(state)).isPresent();
-    }
-
-    @Test
-    void isInQuarantineBeforeItsJoinCanBeDecided() {
-        state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(claim()), List.of())));
-        state.phase = HostPhase.JOINING;
-        state.recordRead = true;
-        step(new Ticked());
-        assertThat(commands).contains(new LocalCommand.StoreBarrier(Quarantine.ANY));
-    }
-
-    @Test
-    void aHostThatComesBackByItselfIsInNoQuarantine() {
-        assertThat(joinsAnew().commands).doesNotContain(new LocalCommand.StoreBarrier(Quarantine.ANY));
-    }
-
-    @Test
-    void anUnfencedLifeIsInNoQuarantine() {
-        state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(), List.of())));
-        state.phase = HostPhase.JOINING;
-        assertThat(joinsAnew().commands).doesNotContain(new LocalCommand.StoreBarrier(Quarantine.ANY));
-    }
-
-    private Out joinsAnew() {
-        Out out = new Out();
-        CellRecord before = state.record().orElseThrow();
-        Quarantine.begins(state, before, out);
-        Incarnation next = new Incarnation(5, LIFE.bootId());
-        CellRecord after = ((ChangeResult.Applied) new RecordChange.Join(SELF, next).applyTo(before)).next();
-        state.life = next;
-        Joining.joined(state, after, nowNs(), out);
-        return out;
-    }
-
-    private List<String> refusals() {
-        return commands.stream()
-                .filter(ReplyCommand.ReplyRefused.class::isInstance)
-                .map(command -> ((ReplyCommand.ReplyRefused) command).code())
-                .toList();
-    }
-
-    @Test
     void aHostThatWaitsForNobodyRefusesARelease() {
         latchedWith(execute(TOKEN));
         step(new RequestObservation.ReleaseAsked(new ReplyId(1), "coordinator", "someone", "why not"));
@@ -281,7 +196,7 @@ class PillTest {
     /** The lease ended long ago, the storage answers again, and this stands in the mailbox. */
     private void latchedWith(MailEntry mail) {
         step(new LaneOpened(S1, 32_768));
-        assertThat(state.phase).isEqualTo(HostPhase.LATCHED);
+        assertThat(state.local.phase()).isEqualTo(HostPhase.LATCHED);
         done(lastBeat(), mail);
         keptMail = mail;
     }
@@ -340,11 +255,11 @@ class PillTest {
         return new MailEntry(CLAIMER, SELF, 4, token, MailStage.EXECUTE, 5);
     }
 
-    private static Claim claim() {
+    static Claim claim() {
         return new Claim(TOKEN, SELF, LIFE, CLAIMER, PEER, ClaimStage.CLAIMED, Optional.empty());
     }
 
-    private static CellRecord record(List<Claim> claims, List<Permit> permits) {
+    static CellRecord record(List<Claim> claims, List<Permit> permits) {
         return new CellRecord(
                 new CellId("test"),
                 5,
@@ -358,11 +273,11 @@ class PillTest {
                 20);
     }
 
-    private static CellConfig config(Rejoin rejoin) {
+    static CellConfig config(Rejoin rejoin) {
         return config(SelfFenceAction.STOP_VMS).rejoining(rejoin);
     }
 
-    private static CellConfig config(SelfFenceAction action) {
+    static CellConfig config(SelfFenceAction action) {
         return new CellConfig(
                 new CellId("test"),
                 SELF,
@@ -380,7 +295,7 @@ class PillTest {
                 Duration.ofMinutes(10));
     }
 
-    private static BootFacts facts(CellRecord record) {
+    static BootFacts facts(CellRecord record) {
         return new BootFacts(
                 LIFE.bootId(),
                 START_NS,

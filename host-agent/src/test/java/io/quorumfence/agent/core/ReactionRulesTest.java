@@ -2,6 +2,9 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.reaction.SelfFencePolicy;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
@@ -9,7 +12,6 @@ import io.quorumfence.config.Reaction;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.ReplyId;
@@ -40,10 +42,10 @@ class ReactionRulesTest {
     void whatTheDiskSaidBeforeADisarmIsNoPromiseForTheNextArming() {
         AgentState s = joined();
         Out out = new Out();
-        assertThat(ReactionRules.isArmedHere(s)).isTrue();
-        ReactionRules.unarmed(s, START_NS, out);
-        ReactionRules.progress(s, START_NS + ReactionRules.STORE_WAIT_NS, out);
-        assertThat(ReactionRules.mayPromise(s, START_NS + ReactionRules.STORE_WAIT_NS, out))
+        assertThat(s.policy.isArmedHere()).isTrue();
+        s.policy.unarmed(START_NS, out);
+        s.policy.progress(false, s.lease.endNs(), START_NS + SelfFencePolicy.STORE_WAIT_NS, out);
+        assertThat(s.policy.mayPromise(START_NS + SelfFencePolicy.STORE_WAIT_NS, out))
                 .isFalse();
     }
 
@@ -52,11 +54,12 @@ class ReactionRulesTest {
     void aSwitchIsAnsweredOnceTheDiskKeepsIt() {
         AgentState s = joined();
         Out out = new Out();
-        ReactionRules.asked(s, new ReactionAsked(new ReplyId(5), false, "ops"), START_NS, out);
-        assertThat(out.commands).hasOnlyElementsOfType(LocalCommand.StoreMemory.class);
+        RequestDesk.take(s, new ReactionAsked(new ReplyId(5), false, "ops"), START_NS, out);
+        assertThat(CoreFixture.commands(out)).hasOnlyElementsOfType(LocalCommand.StoreMemory.class);
         Out then = new Out();
-        ReactionRules.stored(s, new MemoryStored(s.reacting.op, true), START_NS, then);
-        assertThat(then.commands)
+        long op = ((LocalCommand.StoreMemory) CoreFixture.commands(out).get(0)).op();
+        EffectDesk.take(s, new MemoryStored(op, true), START_NS, then);
+        assertThat(CoreFixture.commands(then))
                 .containsExactly(new ReplyReaction(new ReplyId(5), false, SelfFenceAction.DISARMED, false, true));
     }
 
@@ -64,9 +67,9 @@ class ReactionRulesTest {
     void aSwitchThatTheDiskDoesNotKeepIsInForceAndSaysSo() {
         AgentState s = joined();
         Out out = new Out();
-        ReactionRules.asked(s, new ReactionAsked(new ReplyId(5), false, "ops"), START_NS, new Out());
-        ReactionRules.progress(s, START_NS + ReactionRules.STORE_WAIT_NS, out);
-        assertThat(out.commands)
+        RequestDesk.take(s, new ReactionAsked(new ReplyId(5), false, "ops"), START_NS, new Out());
+        s.policy.progress(false, s.lease.endNs(), START_NS + SelfFencePolicy.STORE_WAIT_NS, out);
+        assertThat(CoreFixture.commands(out))
                 .containsExactly(new ReplyReaction(new ReplyId(5), false, SelfFenceAction.DISARMED, false, false));
     }
 
@@ -75,20 +78,24 @@ class ReactionRulesTest {
     void aWarningThatCountsDownIsOneAlert() {
         AgentState s = joined();
         Out first = new Out();
-        AlertRules.progress(s, START_NS + 3_200 * Timing.MILLI, first);
-        assertThat(first.commands)
+        checkAlerts(s, START_NS + 3_200 * Timing.MILLI, first);
+        assertThat(CoreFixture.commands(first))
                 .hasOnlyElementsOfType(LocalCommand.DeliverAlert.class)
                 .hasSize(1);
         Out later = new Out();
-        AlertRules.progress(s, START_NS + 3_800 * Timing.MILLI, later);
-        assertThat(later.commands).isEmpty();
+        checkAlerts(s, START_NS + 3_800 * Timing.MILLI, later);
+        assertThat(CoreFixture.commands(later)).isEmpty();
+    }
+
+    private static void checkAlerts(AgentState s, long nowNs, Out out) {
+        assertThat(s.alerting.isDue(nowNs)).isTrue();
+        s.alerting.update(Alerts.collect(s, nowNs), nowNs, out);
     }
 
     private static AgentState joined() {
         AgentState s = new AgentState(config(), facts());
-        s.phase = HostPhase.JOINED;
-        s.life = new Incarnation(4, BOOT);
-        s.lease.restart(START_NS);
+        CoreFixture.join(s, new Incarnation(4, BOOT));
+        s.lease.begin(START_NS);
         return s;
     }
 

@@ -2,6 +2,7 @@ package io.quorumfence.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.Profile;
@@ -16,7 +17,9 @@ import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.IoResult;
 import io.quorumfence.model.PlaneId;
+import io.quorumfence.model.Promise;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StorageId;
@@ -64,14 +67,14 @@ class ShownEpochTest {
 
     @Test
     void aPromiseNamesTheEpochThatItsHostAcknowledged() {
-        state.strangeBelow = 1; // the claim came later than this process
         step(new AckRequestArrived(PLANE, request(HostPhase.JOINED, 1, 1)), 0);
         step(new AckRequestArrived(PLANE, request(HostPhase.LATCHED, 2, 2)), 100);
         assertThat(only(SendAck.class))
                 .extracting(sent -> sent.ack().kind())
                 .containsExactly(Ack.Kind.ACKNOWLEDGED, Ack.Kind.ABSTAINED);
 
-        state.lanes.values().forEach(lane -> lane.okEndNs = START_NS + 2_490 * Timing.MILLI); // it has looked since
+        long lookedNs = START_NS + 2_490 * Timing.MILLI; // it has looked since
+        state.lanes.all().forEach(lane -> state.lanes.finish(lane, IoResult.success(lookedNs, lookedNs), lookedNs));
         step(new PromiseAsked(new ReplyId(1), CLAIMER, CLAIM, 5, Optional.empty()), 2_500);
         step(new PromiseStored(TOKEN, true), 2_510);
         assertThat(only(ReplyPromise.class))
@@ -141,7 +144,7 @@ class ShownEpochTest {
                 0,
                 START_NS + 3_000 * Timing.MILLI,
                 true,
-                List.of(),
+                List.of(new Promise(new FenceToken(1), SELF, LIFE.counter(), 0)), // the claim came after this join
                 true,
                 Set.of(),
                 Optional.of(record));

@@ -35,32 +35,32 @@ final class ClaimMutants {
 
     private static Mutant keepsItsClaims() {
         return Mutant.of("keeps-its-claims-as-it-goes-down", "0202")
-                .core("Withdrawal.java", "return s.member.goesDown && ", "return s.life == null && ")
+                .core("Withdrawal.java", "return s.local.goesDown() && ", "return s.local.life() == null && ")
                 .shownBy("DOWNCLAIMER");
     }
 
     private static Mutant claimsAsItGoesDown() {
         return Mutant.of("claims-as-it-goes-down", "0202")
-                .core("Declaration.java", "if (s.member.goesDown || nowNs", "if (nowNs")
+                .core("Declaration.java", "if (s.local.goesDown() || nowNs", "if (nowNs")
                 .shownBy("DOWNCLAIMER");
     }
 
     private static Mutant networkNotAsked() {
         return Mutant.of("network-not-asked", "I5")
                 .core(
-                        "Suspicion.java",
+                        "FailureDetector.java",
                         "long seen = peer == null ? Timing.NEVER : peer.lastSignNs();",
                         "long seen = Timing.NEVER;")
                 .core(
-                        "Suspicion.java",
-                        "if (isHeard(s, peer, nowNs) && !s.suspectedNs.containsKey(host)) {",
+                        "FailureDetector.java",
+                        "if (isHeard(peer, nowNs) && !suspectedNs.containsKey(host)) {",
                         "if (nowNs == 0) {")
                 .shownBy("OPINION");
     }
 
     private static Mutant storageNotAsked() {
         return Mutant.of("storage-not-asked", "I5")
-                .core("Suspicion.java", "                && storageAge(s, host, life, nowNs) >= limit\n", "")
+                .core("FailureDetector.java", "                && storageAge(host, life, nowNs) >= limit\n", "")
                 .shownBy("ONEMAIL");
     }
 
@@ -72,8 +72,8 @@ final class ClaimMutants {
                         "if (work.token != null) {")
                 .core("Declaration.java", "if (silent < needed) {", "if (silent < 0) {")
                 .coveredBecause("a peer that sees the suspect says so when it is asked for its promise")
-                .core("PromiseRules.java", "if (!bound && isSeen(", "if (!bound && nowNs < 0 && isSeen(")
-                .core("PromiseRules.java", "if (!bound && !hasWatched(", "if (s.life == null && !hasWatched(")
+                .core("Witness.java", "if (!promised && isSeen(", "if (!promised && nowNs < 0 && isSeen(")
+                .core("Witness.java", "if (!promised && !hasWatched(", "if (local.life() == null && !hasWatched(")
                 .shownBy("OPINION");
     }
 
@@ -87,9 +87,10 @@ final class ClaimMutants {
                 .core(
                         "PromiseCollecting.java",
                         "record.claim(work.requireToken()).ifPresent(claim -> {",
-                        "(work.token != null ? record.claim(work.token) : java.util.Optional.of(new Claim("
-                                + "new io.quorumfence.model.FenceToken(record.nextNumber()), work.suspect, work.life,"
-                                + " s.self(), s.requireLife(), io.quorumfence.model.ClaimStage.CLAIMED,"
+                        "(work.token != null ? record.claim(work.token) : java.util.Optional.of(new"
+                                + " Claim(new io.quorumfence.model.FenceToken(record.nextNumber()), work.suspect,"
+                                + " work.life, s.self(), s.local.requireLife(),"
+                                + " io.quorumfence.model.ClaimStage.CLAIMED,"
                                 + " java.util.Optional.empty()))).ifPresent(claim -> {")
                 .core("PromiseCollecting.java", "if (work.token == null) {", "if (work.life == null) {")
                 .core(
@@ -104,18 +105,18 @@ final class ClaimMutants {
     }
 
     private static Mutant promiseWithoutAClaim(String name, String rule) {
-        return Mutant.of(name, rule).core("PromiseRules.java", "if (!genuine || !counts) {", "if (!counts) {");
+        return Mutant.of(name, rule).core("Witness.java", "if (!genuine || !counts) {", "if (!counts) {");
     }
 
     private static Mutant promiseOfWhoSlept() {
         return Mutant.of("promise-of-who-slept", "16")
-                .core("PromiseRules.java", "if (!bound && !hasWatched(", "if (s.life == null && !hasWatched(")
+                .core("Witness.java", "if (!promised && !hasWatched(", "if (local.life() == null && !hasWatched(")
                 .shownBy("PROMISEASLEEP");
     }
 
     private static Mutant claimerStaysBound() {
         return Mutant.of("claimer-stays-bound", "I5")
-                .core("Withdrawal.java", "PromiseRules.releaseSelf(s, work.token, out);", "")
+                .core("Withdrawal.java", "s.witness.releaseSelf(work.token, out);", "")
                 .shownBy("OUTAGE");
     }
 
@@ -175,9 +176,8 @@ final class ClaimMutants {
                 .core("StorageDesk.java", ".ifPresent(beat -> see(s, lane, beat, done.io().endNs()));", ".isPresent();")
                 .core(
                         "StorageDesk.java",
-                        "Mailing.read(s, lane, before, done.suspectBeat(), nowNs, out);",
-                        "Mailing.read(s, lane, before, before.map(old -> Slot.of(old.latest()))"
-                                + ".orElse(done.suspectBeat()), nowNs, out);")
+                        "lane, before, done.suspectBeat(), nowNs",
+                        "lane, before, before.map(old -> Slot.of(old.latest())).orElse(done.suspectBeat()), nowNs")
                 .shownBy("H6");
     }
 
@@ -204,7 +204,10 @@ final class ClaimMutants {
 
     private static Mutant noSelfWithdrawal() {
         return Mutant.of("no-self-withdrawal", "8")
-                .core("SelfDefence.java", "if (claim.get().stage() == ClaimStage.CLAIMED) {", "if (s.life == null) {")
+                .core(
+                        "SelfDefence.java",
+                        "if (claim.get().stage() == ClaimStage.CLAIMED) {",
+                        "if (s.local.life() == null) {")
                 .shownBy("H15a")
                 .within(3_000);
     }

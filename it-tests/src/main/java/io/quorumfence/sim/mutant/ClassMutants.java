@@ -22,15 +22,15 @@ final class ClassMutants {
                         .shownBy("CLASSLATE"),
                 Mutant.of("heard-before-it-is-kept", "0042")
                         .core(
-                                "ClassDesk.java",
-                                "boolean kept = s.storedVersion >= record.version();",
+                                "VmClasses.java",
+                                "boolean kept = replica.storedVersion() >= record.version();",
                                 "boolean kept = true;")
                         .shownBy("CLASSUNKEPT"),
                 Mutant.of("heard-by-a-latched-life", "0042")
                         .core(
-                                "ClassDesk.java",
-                                "if (!kept || !s.recordRead || !s.leaseLives(nowNs)) {",
-                                "if (!kept || !s.recordRead || s.life == null) {")
+                                "VmClasses.java",
+                                "if (!kept || !replica.isRead() || !lease.lives(nowNs)) {",
+                                "if (!kept || !replica.isRead() || local.life() == null) {")
                         .coveredBecause("by then a claim stands on that life")
                         .shared("record/ExemptionRules.java", "(!fenced && entry", "(entry")
                         .shownBy("CLASSLATCHED"),

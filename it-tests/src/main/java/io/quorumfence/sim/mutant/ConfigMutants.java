@@ -23,16 +23,23 @@ final class ConfigMutants {
                         .core("ArmingRules.java", "onStorages(s) && onNetwork(s) && !", "!")
                         .shownBy("H4b"),
                 Mutant.of("cleared-needs-a-record", "latch")
-                        .core("Latch.java", "if (!mayStartUnseen(s) &&", "if (s.recordRead && !mayStartUnseen(s) &&")
+                        .core(
+                                "Latch.java",
+                                "if (!permits.mayStartUnseen() &&",
+                                "if (replica.isRead() && !permits.mayStartUnseen() &&")
                         .coveredBecause(
                                 "a host whose watchdog owes it no reset waits for no start that it has not seen")
                         .core(
                                 "Latch.java",
-                                "return (s.arming.bounded() ||",
-                                "return (s.canArm() || s.arming.bounded() ||")
+                                "return (lease.isEndPromised() ||",
+                                "return (policy.canArm() || lease.isEndPromised() ||")
                         .shownBy("CLEAREDBLIND"),
                 Mutant.of("cleared-is-doubted-again", "latch")
-                        .core("Latch.java", "s.reacting.clearedCounter = s.requireLife().counter();", "")
+                        .core(
+                                "Permits.java",
+                                "s.clearedCounter = s.local.requireLife().counter();\n"
+                                        + "        out.command(new LocalCommand.StoreCleared(s.clearedCounter));",
+                                "out.command(new LocalCommand.StoreCleared(s.local.requireLife().counter()));")
                         .shownBy("CLEAREDLATER"),
                 Mutant.of("shadow-keeps-its-claims", "8")
                         .core(

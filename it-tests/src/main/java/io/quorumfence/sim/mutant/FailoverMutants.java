@@ -9,10 +9,10 @@ final class FailoverMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("beats-starve-the-record", "I7")
-                        .core("StorageDesk.java", "if (lane.slowRoundNs == 0 ||", "if (lane.slowRoundNs >= 0 ||")
+                        .core("Lane.java", "return slowRoundNs != 0 &&", "return slowRoundNs < 0 &&")
                         .shownBy("failover-at-1s"),
                 Mutant.of("record-starves-the-lease", "I5")
-                        .core("StorageDesk.java", "return renewedByPeers ||", "return nowNs > 0 ||")
+                        .core("Beats.java", "return renewedByPeers ||", "return nowNs > 0 ||")
                         .shownBy("slow-lease-comes-first"),
                 Mutant.of("fences-within-the-lease", "I5")
                         .core("SuspectLease.java", "return silentNs >= selfNs +", "return silentNs >=")
@@ -42,7 +42,7 @@ final class FailoverMutants {
                         .core("Ladder.java", "time.opensNs() >= work.climbedNs", "false")
                         .shownBy("second-during-proof"),
                 Mutant.of("confirmation-needs-the-silent", "I7")
-                        .core("OperatorWord.java", "!other.equals(suspect)", "false")
+                        .core("Fitness.java", "!other.equals(suspect)", "false")
                         .shownBy("blackout-one-returns"));
     }
 
@@ -52,16 +52,16 @@ final class FailoverMutants {
                         .core("Resume.java", " || s.idle.binds()", "")
                         .shownBy("idle-agent-returns"),
                 Mutant.of("idle-without-a-hook", "4")
-                        .core("IdlePromise.java", "LocalDesk.asksForEachStart(s)", "true")
+                        .core("IdlePromise.java", "s.context.asksForEachStart()", "true")
                         .shownBy("spare-confirmed-late"),
                 Mutant.of("idle-restart-latches", "I5")
-                        .core("ReactionRules.java", "&& !inherited", "")
+                        .core("Expiry.java", "&& !inherited", "")
                         .shownBy("idle-agents-all-stopped"),
                 Mutant.of("idle-stays-claimed", "I7")
-                        .core("IdlePromise.java", "Rounds.isHeld(s)", "false")
+                        .core("IdlePromise.java", "Beats.isHeld(s)", "false")
                         .shownBy("idle-claimer-dies"),
                 Mutant.of("pill-forgets-older-start", "10")
-                        .core("Pill.java", "&& !Latch.mayOlderStart(s)", "")
+                        .core("Pill.java", "&& !permits.mayOlderStart()", "")
                         .shownBy("DOWNHUNG"));
     }
 }

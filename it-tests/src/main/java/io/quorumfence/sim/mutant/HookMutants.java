@@ -21,10 +21,10 @@ final class HookMutants {
                 anEndIsToldOnce(),
                 anOldWordEndsAClaim(),
                 Mutant.of("a-hung-libvirt-bars-the-cell", "0201")
-                        .core("LocalDesk.java", " || (listed.scanned() && asksForEachStart(s))", "")
+                        .core("Permits.java", " || (listed.scanned() && s.context.asksForEachStart())", "")
                         .shownBy("HUNGLIST"),
                 Mutant.of("a-process-table-is-a-whole-list", "0201")
-                        .core("LocalDesk.java", "listed.scanned() && asksForEachStart(s)", "listed.scanned()")
+                        .core("Permits.java", "listed.scanned() && s.context.asksForEachStart()", "listed.scanned()")
                         .shownBy("HUNGLIST-OFF"));
     }
 
@@ -51,7 +51,7 @@ final class HookMutants {
 
     private static Mutant startClaimEndsUnseen() {
         return Mutant.of("start-claim-ends-unseen", "11")
-                .core("VmEnds.java", "if (s.permits.sightsFrom.containsKey(permit.id()) ||", "if (")
+                .core("VmEnds.java", "if (s.sightsFrom.containsKey(permit.id()) ||", "if (")
                 .coveredBecause("what seems to have ended is looked for again behind its start barrier")
                 .core("VmEnds.java", "&& isBarred(s, permit.vm(), listed, out)", "")
                 .shownBy("OLDSIGHT");
@@ -97,7 +97,7 @@ final class HookMutants {
 
     private static Mutant beatNamesAStart() {
         return Mutant.of("beat-names-a-start", "10")
-                .core("LocalDesk.java", "seen.pid() > 0 || !mayBeStarting(s, seen.vm())", "true")
+                .core("Permits.java", "seen.pid() > 0 || !mayBeStarting(seen.vm())", "true")
                 .shownBy("UNFORKED-OFF");
     }
 
@@ -114,9 +114,9 @@ final class HookMutants {
     }
 
     private static final String CLAIMS =
-            "        s.permits.starts.put(wait.reply(), wait.asDeciding());\n" + "        if (granted.isPresent()) {";
+            "        s.starts.put(wait.reply(), wait.asDeciding());\n" + "        if (granted.isPresent()) {";
     private static final String ADMITS_AT_ONCE =
-            "        if (own.stream().anyMatch(permit -> permit.isHeldBy(s.self(), s.requireLife()))) {\n"
+            "        if (own.stream().anyMatch(permit -> permit.isHeldBy(s.self(), s.local.requireLife()))) {\n"
                     + "            admit(s, wait, own.get(0), record.nextNumber(), out);\n"
                     + "            return;\n"
                     + "        }\n" + CLAIMS;

@@ -35,77 +35,80 @@ final class LeaseMutants {
 
     private static Mutant freedHostWaitsForItsBeat() {
         return Mutant.of("freed-host-waits-for-its-beat", "I5")
-                .core("StorageDesk.java", "boolean freed = lane.wasHeld &&", "boolean freed = nowNs < 0 &&")
+                .core("Lease.java", "return lane.wasHeld() &&", "return false &&")
                 .shownBy("LOSTPAUSE");
     }
 
     private static Mutant noLatch() {
         return Mutant.of("no-latch", "latch")
-                .core("Latch.java", "if (over && ReactionRules.endsLife(s)) {", "if (over && nowNs == 0) {")
+                .core("Expiry.java", "if (over && endsLife(s)) {", "if (over && nowNs == 0) {")
                 .shownBy("SELF");
     }
 
     private static Mutant latchesLate() {
         return Mutant.of("latches-late", "latch")
                 .core(
-                        "Latch.java",
-                        "s.isJoined() && nowNs >= s.leaseEndNs();",
-                        "s.isJoined() && nowNs >= s.leaseEndNs() + 600 * Timing.MILLI;")
+                        "Expiry.java",
+                        "s.local.isJoined() && nowNs >= s.leaseEndNs();",
+                        "s.local.isJoined() && nowNs >= s.leaseEndNs() + 600 * Timing.MILLI;")
                 .shownBy("SELF");
     }
 
     private static Mutant latchNotKept() {
         return Mutant.of("latch-not-kept", "latch")
-                .core("Latch.java", "out.command(new LocalCommand.StoreLatch(s.requireLife().counter()));", "")
+                .core("Latch.java", "out.command(new LocalCommand.StoreLatch(local.requireLife().counter()));", "")
                 .shownBy("BARRED");
     }
 
     private static Mutant clearedNotKept() {
         return Mutant.of("cleared-not-kept", "latch")
-                .core("Latch.java", "if (s.reacting.clearedCounter == life.counter()) {", "if (s.isJoined()) {")
+                .core("UnseenStarts.java", "if (s.clearedCounter == life.counter()) {", "if (s.local.isJoined()) {")
                 .coveredBecause("a host whose watchdog owes it no reset waits for no start that it has not seen")
-                .core("Latch.java", "return (s.arming.bounded() ||", "return (s.canArm() || s.arming.bounded() ||")
+                .core(
+                        "Latch.java",
+                        "return (lease.isEndPromised() ||",
+                        "return (policy.canArm() || lease.isEndPromised() ||")
                 .shownBy("CLEARED");
     }
 
     private static Mutant leaseFromCompletion() {
         return Mutant.of("lease-from-completion", "lease")
                 .core(
-                        "StorageDesk.java",
+                        "StorageLanes.java",
                         "lane.cleanStartNs = Math.max(lane.cleanStartNs, lane.opStartedNs);",
-                        "lane.cleanStartNs = nowNs;")
+                        "lane.cleanStartNs = lane.opStartedNs + lane.latencyNs;")
                 .shownBy("LATE");
     }
 
     private static Mutant mailboxNotRead() {
         return Mutant.of("mailbox-not-read", "6")
-                .core("Rounds.java", "if (binds(s, entry)) {", "if (s.life == null && binds(s, entry)) {")
+                .core("Beats.java", "if (binds(s, entry)) {", "if (s.local.life() == null && binds(s, entry)) {")
                 .shownBy("BACK");
     }
 
     private static Mutant unreadableMailboxRenews() {
         return Mutant.of("unreadable-mailbox-renews", "6")
-                .core("StorageDesk.java", "if (!lane.mailUnreadable && !lane.wasHeld) {", "if (!lane.wasHeld) {")
+                .core("StorageLanes.java", "if (!lane.mailUnreadable && !lane.wasHeld) {", "if (!lane.wasHeld) {")
                 .shownBy("TORN");
     }
 
     private static Mutant promisesForgottenOnRestart() {
         return Mutant.of("promises-forgotten-on-restart", "16")
-                .core("Resume.java", "s.promises.bound.put(promise.token(), promise);", "")
+                .core("Witness.java", "bound.put(promise.token(), promise);", "")
                 .shownBy("FORGET");
     }
 
     private static Mutant everyOpenClaimBindsAfterARestart() {
         return Mutant.of("every-open-claim-binds-after-a-restart", "0011")
-                .core("RecordDesk.java", "if (s.strangeBelow == Long.MAX_VALUE) {", "if (s.record().isPresent()) {")
+                .core("Witness.java", "if (strangeBelow == Long.MAX_VALUE) {", "if (replica.known().isPresent()) {")
                 .shownBy("ORPHANHEARD");
     }
 
     private static Mutant promisesForgottenByTheNextLife() {
         return Mutant.of("promises-forgotten-by-the-next-life", "0011")
                 .core(
-                        "Acknowledging.java",
-                        "boolean mayBePromised = claim.isOpen() && token < s.strangeBelow;",
+                        "Witness.java",
+                        "boolean mayBePromised = claim.isOpen() && token < strangeBelow;",
                         "boolean mayBePromised = false;")
                 .shownBy("REBIRTH");
     }
@@ -114,16 +117,16 @@ final class LeaseMutants {
         return Mutant.of("acknowledges-although-bound", "step 5")
                 .core(
                         "Acknowledging.java",
-                        "if (bindingToken(s, request) != 0) {",
-                        "if (s.life == null && bindingToken(s, request) != 0) {")
+                        "if (witness.bindingToken(request) != 0) {",
+                        "if (local.life() == null && witness.bindingToken(request) != 0) {")
                 .shownBy("BOUND");
     }
 
     private static Mutant bindsWhoeverReadsIt() {
         return Mutant.of("binds-whoever-reads-it", "0011")
                 .core(
-                        "Acknowledging.java",
-                        "boolean mayBePromised = claim.isOpen() && token < s.strangeBelow;",
+                        "Witness.java",
+                        "boolean mayBePromised = claim.isOpen() && token < strangeBelow;",
                         "boolean mayBePromised = claim.isOpen();")
                 .shownBy("ALONE");
     }
@@ -132,7 +135,7 @@ final class LeaseMutants {
         return Mutant.of("acknowledges-before-its-join", "3")
                 .core(
                         "Acknowledging.java",
-                        "boolean fit = s.leaseLives(nowNs) && mayAcknowledge(s) && request.phase()",
+                        "boolean fit = lease.lives(nowNs) && mayAcknowledge() && request.phase()",
                         "boolean fit = request.phase()")
                 .shownBy("UNJOINED");
     }
@@ -141,7 +144,7 @@ final class LeaseMutants {
         return Mutant.of("list-from-before-the-latch", "10")
                 .core(
                         "Latch.java",
-                        "listed.question() == s.latchQuestion && listed.question() != 0",
+                        "listed.question() == latchQuestion && listed.question() != 0",
                         "listed.question() >= 0")
                 .shownBy("OLDLIST");
     }
@@ -150,12 +153,12 @@ final class LeaseMutants {
         return Mutant.of("starts-unarmed", "12")
                 .core(
                         "PermitDesk.java",
-                        "!wait.deciding() && (s.arming.state == Arming.State.ARMED || !s.canArm())",
+                        "!wait.deciding() && (s.lease.isArmed() || !s.policy.canArm())",
                         "!wait.deciding()")
                 .core(
                         "ArmingRules.java",
                         "return ofOwn || hasRedeemed(s) ||",
-                        "return !s.vms.isEmpty() || s.vmsInFlight || unknown ||")
+                        "return !s.inventory.vms().isEmpty() || s.inventory.isStartInFlight() || unknown ||")
                 .within(300);
     }
 
@@ -177,7 +180,7 @@ final class LeaseMutants {
     private static Mutant latchedCountsAsSeen() {
         return Mutant.of("latched-counts-as-seen", "18")
                 .core(
-                        "PeerDesk.java",
+                        "Peers.java",
                         "if (request.phase() == HostPhase.JOINED && echoes) {",
                         "if (request.sequence() > 0) {")
                 .shownBy("H19b");
@@ -185,10 +188,10 @@ final class LeaseMutants {
 
     private static Mutant expiredLifeGoesOn() {
         return Mutant.of("expired-life-goes-on", "18")
-                .core("Resume.java", "if (latched || expired) {", "if (s.life == null) {")
+                .core("LocalHost.java", "phase = latched || expired ?", "phase = life == null ?")
                 .core(
                         "Resume.java",
-                        "s.lease.floorNs = Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.selfNs());",
+                        "s.renewals.floorNs = Math.min(s.renewals.floorNs, s.facts.leaseEndNs() - s.selfNs());",
                         "")
                 .shownBy("H19c");
     }
@@ -205,14 +208,14 @@ final class LeaseMutants {
                         "boolean revived = latched > 0 && !feeding;")
                 .coveredBecause(
                         "a new process looks at the expiry and at what the keeper says, and never renews an ended life")
-                .core("Resume.java", "if (latched || expired) {", "if (s.life == null) {")
+                .core("LocalHost.java", "phase = latched || expired ?", "phase = life == null ?")
                 .core(
                         "Resume.java",
-                        "s.lease.floorNs = Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.selfNs());",
+                        "s.renewals.floorNs = Math.min(s.renewals.floorNs, s.facts.leaseEndNs() - s.selfNs());",
                         "")
                 .core(
-                        "LocalDesk.java",
-                        "s.isJoined() && seen.latchedCounter() >= s.requireLife().counter();",
+                        "Latch.java",
+                        "local.isJoined() && seen.latchedCounter() >= local.requireLife().counter();",
                         "seen.latchedCounter() < 0;")
                 .shownBy("REVIVE");
     }
@@ -228,7 +231,10 @@ final class LeaseMutants {
 
     private static Mutant restartWaitsForTheRecord() {
         return Mutant.of("restart-waits-for-the-record", "16")
-                .core("Acknowledging.java", "return s.recordRead || s.promises.intact;", "return s.recordRead;")
+                .core(
+                        "RecordReplica.java",
+                        "return recordRead || (facts.promisesIntact() && facts.stored().isPresent());",
+                        "return recordRead;")
                 .shownBy("H18b");
     }
 }

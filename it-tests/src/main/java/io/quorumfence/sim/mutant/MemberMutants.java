@@ -9,7 +9,7 @@ final class MemberMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("joins-before-all-know-it", "14")
-                        .core("MemberDesk.java", "if (!record.isNewcomer(s.self())) {", "if (s.recordRead) {")
+                        .core("Membership.java", "if (!record.isNewcomer(context.self())) {", "if (replica.isRead()) {")
                         .shownBy("H13"),
                 Mutant.of("counts-before-it-joins", "14")
                         .shared(
@@ -21,14 +21,14 @@ final class MemberMutants {
                         .core("TimeProof.java", "if (record.host(dead).isEmpty()) {", "if (record.version() < 0) {")
                         .shownBy("LISTEDONLY"),
                 Mutant.of("renews-where-it-reads-no-mail", "14")
-                        .core("Rounds.java", " || s.member.isMisled) {", ") {")
+                        .core("Beats.java", " || s.isMisled) {", ") {")
                         .shownBy("SHORTLIST"),
                 renewsElsewhere(),
                 nextRenewsElsewhere(),
                 Mutant.of("leaves-with-a-vm", "0120")
-                        .core("MemberDesk.java", "&& hasNoVm(s)", "")
+                        .core("Membership.java", "&& hasNoVm()", "")
                         .coveredBecause("a host with a VM is armed, and who is armed does not leave")
-                        .core("MemberDesk.java", "&& !s.arming.bounded()", "")
+                        .core("Membership.java", "&& !lease.isEndPromised()", "")
                         .shownBy("LEAVEVM"),
                 Mutant.of("leaves-while-it-may-have-power", "1")
                         .shared(
@@ -37,7 +37,7 @@ final class MemberMutants {
                                 "return proven && over")
                         .shownBy("LEAVEDEAD"),
                 Mutant.of("removed-hosts-join", "0120")
-                        .core("Joining.java", "if (MemberDesk.isToLeave(s, record)) {", "if (record.version() < 0) {")
+                        .core("Joining.java", "if (membership.isToLeave(record)) {", "if (record.version() < 0) {")
                         .coveredBecause("the record refuses the join, too")
                         .shared(
                                 "record/JoinRules.java",
@@ -45,13 +45,13 @@ final class MemberMutants {
                                 "if (life == null) {")
                         .shownBy("LEAVEDEAD"),
                 Mutant.of("leaves-beside-an-ignored-vm", "0120")
-                        .core("MemberDesk.java", "|| waits || !hasNoVm(s)) {", "|| waits) {")
+                        .core("Membership.java", "|| waits || !hasNoVm()) {", "|| waits) {")
                         .shownBy("LEAVEIGNORED"),
                 Mutant.of("keeps-its-claims-as-it-leaves", "0120")
-                        .core("MemberDesk.java", "if (!Latch.mayStart(s, held) && ", "if (held.id() < 0 && ")
+                        .core("UnseenStarts.java", "if (!mayStart(s, held) &&", "if (held.id() < 0 &&")
                         .shownBy("LEAVECLAIM"),
                 Mutant.of("leaves-as-a-life-that-never-was", "0120")
-                        .core("MemberDesk.java", "reborn ? next : entry.incarnation();", "next;")
+                        .core("Membership.java", "reborn ? next : entry.incarnation();", "next;")
                         .shownBy("LEAVETWICE"),
                 goesDownUnasked(),
                 suspectedWhileDown(),
@@ -61,15 +61,15 @@ final class MemberMutants {
                 redeemsAsItGoesDown(),
                 Mutant.of("shows-a-record-it-may-forget", "14")
                         .core(
-                                "StorageDesk.java",
-                                "long version = s.storedVersion;",
-                                "long version = s.register.knownVersion();")
+                                "Beats.java",
+                                "long version = s.replica.storedVersion();",
+                                "long version = s.replica.knownVersion();")
                         .shownBy("SHORTUNKEPT"));
     }
 
     private static Mutant suspectedWhileDown() {
         return Mutant.of("who-is-shut-down-is-suspected", "0202")
-                .core("Suspicion.java", " || hasSaidSo(record, entry)) {", ") {")
+                .core("FailureDetector.java", " || hasSaidSo(record, entry)) {", ") {")
                 .shownBy("DOWN");
     }
 
@@ -77,26 +77,26 @@ final class MemberMutants {
         return Mutant.of("starts-as-it-goes-down", "0202")
                 .core(
                         "HookDesk.java",
-                        "if (s.phase == HostPhase.LATCHED || s.member.goesDown) {",
-                        "if (s.phase == HostPhase.LATCHED) {")
+                        "if (s.local.phase() == HostPhase.LATCHED || s.local.goesDown()) {",
+                        "if (s.local.phase() == HostPhase.LATCHED) {")
                 .shownBy("DOWNVM");
     }
 
     private static Mutant goesDownUnasked() {
         return Mutant.of("goes-down-and-nobody-asks", "0202")
-                .core("LocalDesk.java", "s.member.goesDown = asksForEachStart(s);", "s.member.goesDown = true;")
+                .core("LocalHost.java", "goesDown = context.asksForEachStart();", "goesDown = true;")
                 .shownBy("DOWNRAW");
     }
 
     private static Mutant endsAStartThatHangs() {
         return Mutant.of("ends-a-start-that-hangs", "0202")
-                .core("MemberDesk.java", "!Latch.mayStart(s, held) && ", "")
+                .core("UnseenStarts.java", "!mayStart(s, held) &&", "")
                 .shownBy("DOWNHUNG");
     }
 
     private static Mutant redeemsAsItGoesDown() {
         return Mutant.of("redeems-as-it-goes-down", "0202")
-                .core("PermitDesk.java", "s.member.goesDown && !wait.deciding()", "s.life == null")
+                .core("PermitDesk.java", "s.local.goesDown() && !wait.deciding()", "s.local.life() == null")
                 .shownBy("DOWNPERMIT");
     }
 
@@ -108,13 +108,13 @@ final class MemberMutants {
 
     private static Mutant renewsElsewhere() {
         return Mutant.of("renews-where-it-never-joined", "14")
-                .core("RecordDesk.java", "&& s.isKnownTo(s.record(), s.requireLife())", "")
+                .core("Resume.java", "&& isKnown(s, s.local.requireLife())", "")
                 .shownBy("OTHERSTORAGE");
     }
 
     private static Mutant nextRenewsElsewhere() {
         return Mutant.of("next-process-renews-there", "14")
-                .core("AgentState.java", "register.known().isEmpty() || strange", "register.known().isEmpty()")
+                .core("Resume.java", "s.record().isEmpty() || strange", "s.record().isEmpty()")
                 .shownBy("OTHERSTORAGE");
     }
 }

@@ -62,7 +62,7 @@ final class MoveMutants {
 
     private static Mutant eitherOfTwoIsTheSource() {
         return Mutant.of("either-of-two-is-the-source", "13")
-                .core("PermitWork.java", "known.openPermits(vm).size() == 1", "known.openPermits(vm).size() >= 0")
+                .core("PermitState.java", "known.openPermits(vm).size() == 1", "known.openPermits(vm).size() >= 0")
                 .shownBy("MOVESECOND");
     }
 

@@ -103,6 +103,11 @@ public final class MutantCore extends ClassLoader {
         }
     }
 
+    /** Throws when the mutant does not apply or does not compile. It plays nothing. */
+    static void checkCompiles(Mutant mutant, Path root) {
+        with(mutant, root, probe -> probe);
+    }
+
     private static Path locate(Mutant mutant, Mutant.Edit edit, Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root.resolve(edit.directory()))) {
             List<Path> found = files.filter(file -> file.endsWith(edit.file())).toList();

@@ -6,7 +6,7 @@ import java.util.List;
 final class PermitMutants {
     private static final String JUDGED_AGAIN = "if (!permit.isOpen()) {";
     private static final String JUDGED_ONCE = "if (permit.stage() != PermitStage.GRANTED) {";
-    private static final String USED_UP = "if (s.permits.seenRunning.contains(asked.permit())) {";
+    private static final String USED_UP = "if (s.seenRunning.contains(asked.permit())) {";
 
     private PermitMutants() {}
 
@@ -38,7 +38,7 @@ final class PermitMutants {
 
     private static Mutant byHandIgnored() {
         return Mutant.of("started-by-hand-ignored", "11")
-                .core("PermitDesk.java", "if (unfounded && s.leaseLives(nowNs)", "if (unfounded && nowNs < 0")
+                .core("PermitDesk.java", "if (unfounded && s.lease.lives(nowNs)", "if (unfounded && nowNs < 0")
                 .shownBy("BYHAND");
     }
 
@@ -64,7 +64,7 @@ final class PermitMutants {
 
     private static Mutant sightOfAnEarlierRun() {
         return Mutant.of("sight-of-an-earlier-run", "11")
-                .core("PermitDesk.java", "s.permits.sightsFrom.put(permit.id(), question);", "")
+                .core("PermitDesk.java", "s.sightsFrom.put(permit.id(), question);", "")
                 .shownBy("OLDSIGHT-OFF")
                 .coveredBecause("a permit is redeemed no more once its VM was seen running")
                 .core("PermitDesk.java", USED_UP, "if (nowNs < 0) {")
@@ -93,16 +93,13 @@ final class PermitMutants {
 
     private static Mutant earlierAgentsSaidYes() {
         return Mutant.of("earlier-agents-said-yes", "I7")
-                .core(
-                        "RecordDesk.java",
-                        "if (s.facts.record().filter(s::isOfThisCell).isEmpty()) {",
-                        "if (nowNs > 0) {")
+                .core("Permits.java", "if (!s.replica.wasResumed()) {", "if (s.replica.isRead()) {")
                 .shownBy("HALFREDEEMED");
     }
 
     private static Mutant notKeptAgain() {
         return Mutant.of("not-kept-again", "I7")
-                .core("RecordDesk.java", "if (nowNs >= s.storeAgainNs) {", "if (nowNs < 0) {")
+                .core("RecordReplica.java", "if (nowNs >= storeAgainNs) {", "if (nowNs < 0) {")
                 .shownBy("FULL");
     }
 
@@ -110,7 +107,7 @@ final class PermitMutants {
         return Mutant.of("cleared-life-keeps-its-permits", "11")
                 .core(
                         "VmEnds.java",
-                        "return permit.destinationIncarnation().counter() <= s.reacting.clearedCounter;",
+                        "return permit.destinationIncarnation().counter() <= s.clearedCounter;",
                         "return false;")
                 .shownBy("CLEARED");
     }
@@ -165,7 +162,7 @@ final class PermitMutants {
                         "record/PermitRules.java",
                         "record.openPermits(wish.vm()).forEach(old -> draft.replace(old.at(PermitStage.ENDED)));",
                         "")
-                .core("PermitDesk.java", "if (unfounded && s.leaseLives(nowNs)", "if (unfounded && nowNs < 0")
+                .core("PermitDesk.java", "if (unfounded && s.lease.lives(nowNs)", "if (unfounded && nowNs < 0")
                 .shownBy("TWICE");
     }
 
@@ -185,7 +182,7 @@ final class PermitMutants {
 
     private static Mutant listCutShortIsAbsence() {
         return Mutant.of("list-cut-short-is-absence", "13")
-                .core("PermitDesk.java", "} else if (!listed.complete()) {", "} else if (listed.question() < 0) {")
+                .core("Absences.java", "} else if (!listed.complete()) {", "} else if (listed.question() < 0) {")
                 .shownBy("CUTLIST");
     }
 
@@ -205,15 +202,15 @@ final class PermitMutants {
         return Mutant.of("answers-before-it-is-stored", "11")
                 .core(
                         "PermitDesk.java",
-                        "if (wait.storing() > 0 && wait.storing() <= s.storedVersion) {",
+                        "if (wait.storing() > 0 && wait.storing() <= s.replica.storedVersion()) {",
                         "if (wait.storing() > 0) {")
                 .shownBy("UNSTORED");
     }
 
     private static Mutant startUnderWayIsAbsence() {
         return Mutant.of("start-under-way-is-absence", "10")
-                .core("PermitDesk.java", "} else if (listed.unnamed()) {", "} else if (listed.question() < 0) {")
-                .core("PermitDesk.java", "} else if (redeemed.isPresent()) {", "} else if (listed.question() < 0) {")
+                .core("Absences.java", "} else if (listed.unnamed()) {", "} else if (listed.question() < 0) {")
+                .core("Absences.java", "} else if (redeemed.isPresent()) {", "} else if (listed.question() < 0) {")
                 .shownBy("H10");
     }
 }

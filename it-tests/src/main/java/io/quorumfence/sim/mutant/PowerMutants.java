@@ -33,7 +33,7 @@ final class PowerMutants {
                 .core(
                         "Ladder.java",
                         "if (work.power.deferred != null && ",
-                        "if (work.power.deferred != null && Suspicion.unfit(s, work.suspect, nowNs).isEmpty() && ")
+                        "if (work.power.deferred != null && s.unfit(work.suspect, nowNs).isEmpty() && ")
                 .shownBy("POWERSHELL");
     }
 
@@ -45,7 +45,7 @@ final class PowerMutants {
 
     private static Mutant disarmedHolderStays() {
         return Mutant.of("who-is-disarmed-keeps-the-intent", "I7")
-                .core("PowerRung.java", "if (!proven && !s.canArm()) {", "if (nowNs < 0) {")
+                .core("PowerRung.java", "if (!proven && !s.policy.canArm()) {", "if (nowNs < 0) {")
                 .shownBy("POWERUNFIT-HELD");
     }
 
@@ -58,14 +58,14 @@ final class PowerMutants {
 
     private static Mutant holdersUnbound() {
         return Mutant.of("power-holders-unbound", "9")
-                .core("PowerRung.java", "return s.arming.published() && s.keeperFeeding;", "return s.keeperFeeding;")
-                .core("ArmingRules.java", "|| PowerIntents.bindThisHost(s);", ";")
+                .core("Lease.java", "return s.arming.published() && s.watchdog.isFed();", "return s.watchdog.isFed();")
+                .core("ArmingRules.java", "|| demand.powerFences();", ";")
                 .shownBy("POWERALIVE");
     }
 
     private static Mutant holdersDisarm() {
         return Mutant.of("power-holders-disarm", "9")
-                .core("ArmingRules.java", " && !PowerIntents.bindThisHost(s)) {", ") {")
+                .core("ArmingRules.java", " && !demand.powerFences()) {", ") {")
                 .shownBy("POWERDISARM");
     }
 
@@ -154,7 +154,7 @@ final class PowerMutants {
         return Mutant.of("silent-host-is-not-looked-at", "I7")
                 .core(
                         "PowerLooks.java",
-                        "if (silentNs >= Suspicion.suspectNs(s, host) / 2 && !asked) {",
+                        "if (silentNs >= s.detector.suspectNs(host) / 2 && !asked) {",
                         "if (nowNs < 0) {")
                 .shownBy("POWER");
     }
@@ -176,7 +176,7 @@ final class PowerMutants {
                 .core(
                         "PowerRung.java",
                         "private static void offEnded(PowerWork p,",
-                        "private static void offEnded(AgentState s, FenceWork work, PowerWork p,")
+                        "private static void offEnded(FencingState s, FenceWork work, PowerWork p,")
                 .shownBy("POWERIDLE");
     }
 }

@@ -57,10 +57,10 @@ final class ProofMutants {
     private static Mutant ageNotCapped() {
         return Mutant.of("age-not-capped", "2")
                 .core(
-                        "PromiseRules.java",
-                        "long last = Math.max(s.facts.processStartNs(), peer == null ? Timing.NEVER :"
-                                + " peer.ackSentNs);",
-                        "long last = peer == null ? Timing.NEVER / 2 : peer.ackSentNs;")
+                        "Witness.java",
+                        "long last = Math.max(facts.processStartNs(), peer == null ? Timing.NEVER :"
+                                + " peer.ackSentNs());",
+                        "long last = peer == null ? Timing.NEVER / 2 : peer.ackSentNs();")
                 .shownBy("H2a");
     }
 
@@ -76,7 +76,7 @@ final class ProofMutants {
     private static Mutant silentBeforeItWasBorn() {
         return Mutant.of("silent-before-it-was-born", "2")
                 .core(
-                        "AgentState.java",
+                        "RecordReplica.java",
                         "return born == null ? facts.processStartNs() : Math.max(facts.processStartNs(),"
                                 + " born.sinceNs());",
                         "return facts.processStartNs();")
@@ -86,10 +86,10 @@ final class ProofMutants {
     private static Mutant termsOfAnotherLife() {
         return Mutant.of("terms-of-another-life", "4")
                 .core(
-                        "PromiseRules.java",
+                        "Witness.java",
                         "Optional<ShownTerms> terms = acked.map(",
                         "Optional<ShownTerms> terms = Optional.ofNullable(peer).flatMap(p ->"
-                                + " Optional.ofNullable(p.lastAcked)).map(")
+                                + " Optional.ofNullable(p.lastAcked())).map(")
                 .coveredBecause(
                         "who has heard nothing of a life knows no epoch of it, and without one nothing is blocked")
                 .core("TimeProof.java", "newestEpochOf(s, work) >= record.goneHistory().get(0).epoch() && ", "")
@@ -107,19 +107,19 @@ final class ProofMutants {
 
     private static Mutant latchedTermsIgnored() {
         return Mutant.of("latched-terms-ignored", "0197")
-                .core("Suspicion.java", "beat.phase() == HostPhase.LATCHED", "false")
+                .core("FailureDetector.java", "beat.phase() == HostPhase.LATCHED", "false")
                 .shownBy("LATCHSEEN");
     }
 
     private static Mutant latchedHeirPromisesNothing() {
         return Mutant.of("latched-heir-promises-nothing", "0197")
-                .core("PublishedTerms.java", " || (s.phase == HostPhase.LATCHED && s.reacting.owed)", "")
+                .core("PublishedTerms.java", " || (s.local.phase() == HostPhase.LATCHED && s.policy.isEndOwed())", "")
                 .shownBy("LATCHHEIR");
     }
 
     private static Mutant unfitStaysBlind() {
         return Mutant.of("unfit-stays-blind", "15")
-                .core("Declaration.java", "RecordDesk.readAgain(s, nowNs);", "")
+                .core("Declaration.java", "s.replica.readAgain(nowNs);", "")
                 .shownBy("H16");
     }
 
@@ -145,8 +145,8 @@ final class ProofMutants {
         return Mutant.of("epoch-only-heard", "15")
                 .core(
                         "TimeProof.java",
-                        "newest = Math.max(newest, peer.lastAcked.epoch());",
-                        "newest = Math.max(newest, peer.request == null ? 0 : peer.request.epoch());")
+                        "newest = Math.max(newest, peer.lastAcked().epoch());",
+                        "newest = Math.max(newest, peer.request() == null ? 0 : peer.request().epoch());")
                 .shownBy("HEARD");
     }
 
@@ -189,8 +189,8 @@ final class ProofMutants {
         return Mutant.of("acknowledges-unverified", "10")
                 .core(
                         "Pill.java",
-                        "return gone ? told(s).filter(token -> knows(s, token)) : Optional.empty();",
-                        "return s.phase == HostPhase.LATCHED ? told(s) : Optional.empty();")
+                        "return gone ? latch.told().filter(token -> knows(token)) : Optional.empty();",
+                        "return local.phase() == HostPhase.LATCHED ? latch.told() : Optional.empty();")
                 .shownBy("PILL-D");
     }
 }

@@ -12,11 +12,14 @@ final class QuarantineMutants {
                         .core("Quarantine.java", "boolean endedAtJoin = ", "boolean endedAtJoin = false && ")
                         .shownBy("UNRELEASED"),
                 Mutant.of("only-one-agent-ends-at-a-join", "0050")
-                        .core("Quarantine.java", "? s.facts.latchedCounter() :", "? newest - 1 :")
-                        .core("Quarantine.java", "s.formerCounter > 0", "s.facts.latchedCounter() > 0")
+                        .core("Quarantine.java", "? facts.latchedCounter() :", "? newest - 1 :")
+                        .core("Quarantine.java", "formerCounter > 0", "facts.latchedCounter() > 0")
                         .shownBy("UNRELEASED3"),
                 Mutant.of("waits-for-an-old-reason", "0050")
-                        .core("Quarantine.java", "endedAtJoin = s.phase != HostPhase.LATCHED", "endedAtJoin = true")
+                        .core(
+                                "Quarantine.java",
+                                "endedAtJoin = local.phase() != HostPhase.LATCHED",
+                                "endedAtJoin = true")
                         .shownBy("RELEASEWHY"),
                 Mutant.of("own-word-bars-before-the-join", "0202")
                         .core("Quarantine.java", ".filter(claim -> !claim.isOwnWord())", "")
@@ -27,12 +30,12 @@ final class QuarantineMutants {
                 Mutant.of("joined-before-it-is-barred", "0050")
                         .core(
                                 "Joining.java",
-                                "        Quarantine.joined(s, record, out); // first:",
+                                "        quarantine.joined(record, out); // first:",
                                 "        out.command(new LocalCommand.StoreIncarnation(life, true));\n"
-                                        + "        Quarantine.joined(s, record, out); // first:")
+                                        + "        quarantine.joined(record, out); // first:")
                         .shownBy("UNRELEASED2"),
                 Mutant.of("barrier-comes-back-after-its-release", "0050")
-                        .core("PermitDesk.java", "if (!stored.vm().equals(Quarantine.ANY)) {", "if (stored.ok()) {")
+                        .core("Absences.java", "if (!stored.vm().equals(Quarantine.ANY)) {", "if (stored.ok()) {")
                         .shownBy("RELEASEDSOON"));
     }
 }

@@ -99,7 +99,7 @@ final class RecordMutants {
 
     private static Mutant stormWindow(String name, String factor) {
         return Mutant.of(name, "15")
-                .core("RecordDesk.java", "stormWindowNs()", "stormWindowNs()" + factor)
+                .core("RecordReplica.java", "stormWindowNs()", "stormWindowNs()" + factor)
                 .shownBy("STORMENDS");
     }
 
@@ -137,8 +137,8 @@ final class RecordMutants {
                         "if (wish.epoch() < 0) {")
                 .coveredBecause("who joins after the claim is bound by it, so no count can grow against the proof")
                 .core(
-                        "Acknowledging.java",
-                        "boolean mayBePromised = claim.isOpen() && token < s.strangeBelow;",
+                        "Witness.java",
+                        "boolean mayBePromised = claim.isOpen() && token < strangeBelow;",
                         "boolean mayBePromised = false;")
                 .shownBy("STALE");
     }
@@ -191,13 +191,13 @@ final class RecordMutants {
 
     private static Mutant writesRightAfterBoot() {
         return Mutant.of("writes-right-after-boot", "5")
-                .core("StorageDesk.java", ">= s.timing.flightNs();", ">= 0;")
+                .core("LaneScheduler.java", ">= s.context.timing().flightNs();", ">= 0;")
                 .shownBy("H8");
     }
 
     private static Mutant unjoinedLivesShowThemselves() {
         return Mutant.of("unjoined-lives-show-themselves", "0010")
-                .core("AgentState.java", "return life != null && phase != HostPhase.JOINING;", "return life != null;")
+                .core("LocalHost.java", "return life != null && phase != HostPhase.JOINING;", "return life != null;")
                 .shownBy("REUSE");
     }
 

@@ -9,10 +9,10 @@ final class RestartMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("owes-what-no-keeper-holds", "4")
-                        .core("Latch.java", "s.lease.floorNs = nowNs;", "")
+                        .core("Expiry.java", "s.renewals.floorNs = nowNs;", "")
                         .shownBy("FIRSTSTEP"),
                 Mutant.of("a-late-first-step-revives", "I3")
-                        .core("Latch.java", "hasNotBegun(s)", "s.lease.toldExpiryNs == Timing.NEVER")
+                        .core("Expiry.java", "hasNotBegun(s)", "s.renewals.toldExpiryNs == Timing.NEVER")
                         .shownBy("FIRSTSTEP-ARMED"),
                 leavesUnannounced(),
                 usesMoreUnheard(),
@@ -26,14 +26,14 @@ final class RestartMutants {
 
     private static Mutant leavesUnannounced() {
         return Mutant.of("leaves-unannounced", "16")
-                .core("ArmingRules.java", "s.reacting.leaving = true;", "")
-                .core("ArmingRules.java", "s.arming.longerTold = s.isJoined() && isNeeded(s);", "")
+                .core("ArmingRules.java", "s.arming.leaving = true;", "")
+                .core("ArmingRules.java", "s.arming.longerTold = s.local.isJoined() && isNeeded(s, demand);", "")
                 .shownBy("UPGRADE");
     }
 
     private static Mutant usesMoreUnheard() {
         return Mutant.of("longer-lease-unheard", "4")
-                .core("ArmingRules.java", "s.isJoined() && onStorages(s) && onNetwork(s);", "s.isJoined();")
+                .core("ArmingRules.java", "s.local.isJoined() && onStorages(s) && onNetwork(s);", "s.local.isJoined();")
                 .shownBy("UPGRADECUT");
     }
 
@@ -50,7 +50,7 @@ final class RestartMutants {
         return Mutant.of("heir-keeps-the-longer-lease", "4")
                 .core(
                         "Resume.java",
-                        "Math.min(s.lease.floorNs, s.facts.leaseEndNs() - s.selfNs());",
+                        "Math.min(s.renewals.floorNs, s.facts.leaseEndNs() - s.selfNs());",
                         "s.facts.leaseEndNs() - s.selfNs();")
                 .shownBy("UPGRADEHEIR");
     }
@@ -59,8 +59,8 @@ final class RestartMutants {
         return Mutant.of("patience-with-a-claimer", "16")
                 .core(
                         "Declaration.java",
-                        "Math.min(Suspicion.suspectNs(s, claim.claimer()), s.timing.selfNs());",
-                        "Suspicion.suspectNs(s, claim.claimer());")
+                        "Math.min(s.detector.suspectNs(claim.claimer()), s.timing.selfNs());",
+                        "s.detector.suspectNs(claim.claimer());")
                 .shownBy("UPGRADECLAIMER");
     }
 
@@ -77,7 +77,7 @@ final class RestartMutants {
         return Mutant.of("what-is-not-listed-is-not-there", "12")
                 .core(
                         "ArmingRules.java",
-                        "boolean unknown = !s.vmsComplete && s.arming.bounded();",
+                        "boolean unknown = !s.inventory.isComplete() && s.arming.bounded();",
                         "boolean unknown = false;")
                 .shownBy("UNLISTED");
     }

@@ -26,10 +26,10 @@ final class SiblingMutants {
                         .core("Declaration.java", "work.wasSeen |=", "work.wasSeen =")
                         .shownBy("SIBLING-FLICKER"),
                 Mutant.of("an-off-behind-a-sign", "0081")
-                        .core("PowerRung.java", "work.wasSeen", "!s.suspectedNs.containsKey(work.suspect)")
+                        .core("PowerRung.java", "work.wasSeen", "!s.detector.isSuspected(work.suspect)")
                         .shownBy("POWER-FLICKER"),
                 Mutant.of("a-word-behind-a-sign", "0081")
-                        .core("OperatorWord.java", "!work.wasSeen", "s.suspectedNs.containsKey(work.suspect)")
+                        .core("OperatorWord.java", "!work.wasSeen", "s.detector.isSuspected(work.suspect)")
                         .shownBy("WORD-FLICKER"));
     }
 
@@ -38,8 +38,8 @@ final class SiblingMutants {
                 Mutant.of("lent-without-a-read", "I5")
                         .core(
                                 "LentShells.java",
-                                "RecordDesk.read(s, new Pending.ShellRead(asked.claim().suspect(), shell.id), nowNs);",
-                                "fresh(s, new Pending.ShellRead(asked.claim().suspect(), shell.id), nowNs, out);")
+                                "s.replica.read(new FenceRequest.ShellRead(asked.claim().suspect(), shell.id), nowNs);",
+                                "fresh(s, new FenceRequest.ShellRead(asked.claim().suspect(), shell.id), nowNs, out);")
                         .shownBy("SIBLING-SPENT"),
                 Mutant.of("lent-to-who-was-succeeded", "8")
                         .core(
@@ -57,7 +57,7 @@ final class SiblingMutants {
                                 "asked.waitNs()")
                         .shownBy("SIBLING-SLOW"),
                 Mutant.of("lent-by-who-sees", "I5")
-                        .core("LentShells.java", "if (!s.suspectedNs.containsKey(suspect)) {", "if (nowNs < 0) {")
+                        .core("LentShells.java", "if (!s.detector.isSuspected(suspect)) {", "if (nowNs < 0) {")
                         .shownBy("SIBLING-SEES"),
                 Mutant.of("a-shell-a-question", "4")
                         .core(
@@ -78,10 +78,10 @@ final class SiblingMutants {
                         .core("Declaration.java", "LentShells.isOutFor(s, work);", "LentShells.isOut(s, work.suspect);")
                         .shownBy("SIBLING-OVER"),
                 Mutant.of("vetted-come-last", "B1")
-                        .core("NextSibling.java", "vetted.indexOf(peer.host) : vetted.size()", "1 : 0")
+                        .core("NextSibling.java", "vetted.indexOf(peer.host()) : vetted.size()", "1 : 0")
                         .shownBy("SIBLING-VETTED"),
                 Mutant.of("late-shells-are-not-told", "I5")
-                        .core("RecordDesk.java", "out.command(new LocalCommand.StoreSpent(below));", "")
+                        .core("Latch.java", "out.command(new LocalCommand.StoreSpent(below));", "")
                         .shownBy("SIBLING-HELPER"),
                 Mutant.of("late-shells-strike", "I5")
                         .model("SimSsh.java", "if (token.value() < target.tmpfs.spentBelow) {", "if (token == null) {")

@@ -13,8 +13,8 @@ final class StorageMutants {
                 Mutant.of("starts-again-on-a-lost-storage", "0130")
                         .core(
                                 RULES,
-                                ".map(ended -> new GrantRules.Held(",
-                                ".filter(ended -> ended.work() < 0).map(ended -> new GrantRules.Held(")
+                                ".map(ended -> new Refusal(",
+                                ".filter(ended -> ended.work() < 0).map(ended -> new Refusal(")
                         .shownBy("LOSTAGAIN"),
                 Mutant.of("acts-though-nobody-can-use-it", "0130")
                         .core(RULES, "return able > 0 && able >= Quorum.blocking(counted.size());", "return able >= 0;")
@@ -32,7 +32,7 @@ final class StorageMutants {
                         .core("Awake.java", "if (nowNs - stepNs > 2 * beatNs) {", "if (stepNs < 0) {")
                         .shownBy("LOSTPAUSE"),
                 Mutant.of("acts-on-a-storage-never-seen", "0130")
-                        .core(RULES, "&& lane.okEndNs != Timing.NEVER", "")
+                        .core(RULES, "&& lane.okEndNs() != Timing.NEVER", "")
                         .shownBy("LOSTNEW"),
                 Mutant.of("says-gone-with-writes-under-way", "0130")
                         .core(RULES, ".filter(ended -> !ended.drained())", ".filter(ended -> !ended.isGone())")
@@ -41,10 +41,10 @@ final class StorageMutants {
                         .core(
                                 RULES,
                                 "if (known != null || !s.facts.barriers().contains(vm) ||",
-                                "if (known != null || s.permits.barriers.contains(vm) ||")
+                                "if (known != null || s.barriers.contains(vm) ||")
                         .shownBy("LOSTHEIR"),
                 Mutant.of("an-answer-before-the-kill-settles-it", "0130")
-                        .core(RULES, ": s.runs(vm) && nowNs >= s.lost.againNs;", ": true;")
+                        .core(RULES, ": s.inventory.runs(vm) && nowNs >= s.lost.againNs;", ": true;")
                         .coveredBecause("a VM that is followed no more ends like one that others end")
                         .core("LastWrites.java", "if (!dues.isEmpty()) {", "if (dues.size() > 9) {")
                         .shownBy("LOSTFLAPS"),
@@ -63,22 +63,22 @@ final class StorageMutants {
                         .core("LastWrites.java", "nowNs + s.timing.flightNs(), ok)", "nowNs, ok)")
                         .shownBy("LOSTKILLED"),
                 Mutant.of("a-lane-that-ended-shows-all-writes", "0193")
-                        .core("StorageDesk.java", "LastWrites.over(s, lane, nowNs);", "")
+                        .core("StorageDesk.java", "s.disks.laneShutForGood(lane, nowNs);", "")
                         .shownBy("LOSTRESTORED"),
                 Mutant.of("a-lane-that-ended-is-waited-for", "0193")
                         .core("LastWrites.java", ".filter(due -> !hasLanded(s, due, nowNs))", "")
                         .shownBy("LOSTRESTORED"),
                 Mutant.of("a-fence-forgets-last-writes", "0193")
-                        .core("Latch.java", "|| LastWrites.areHeld(s);", ";")
+                        .core("Latch.java", "|| disks.holdsWrites();", ";")
                         .shownBy("LOSTFENCED"),
                 Mutant.of("a-latch-forgets-what-others-killed", "0193")
-                        .core("EffectDesk.java", "LastWrites.stopped(s, nowNs);", "")
+                        .core("VmDisks.java", "LastWrites.stopped(s, nowNs);", "")
                         .shownBy("LOSTLATCHED"),
                 Mutant.of("an-idle-host-owes-no-last-writes", "0193")
-                        .core("ArmingRules.java", "ofOwn |= s.arming.bounded() && LastWrites.areHeld(s);", "")
+                        .core("ArmingRules.java", "ofOwn |= s.arming.bounded() && demand.holdsWrites();", "")
                         .shownBy("LOSTIDLE"),
                 Mutant.of("an-answer-waits-for-no-storage", "0193")
-                        .core("LastWrites.java", "WAIT_NS = 1_100 *", "WAIT_NS = 0 *")
+                        .core("Absences.java", "WAIT_NS = 1_100 *", "WAIT_NS = 0 *")
                         .shownBy("ENDEDWELL"));
     }
 }

@@ -26,7 +26,7 @@ final class SurvivorMutants {
                         .core("TimeProof.java", "boolean said = !strict && ", "boolean said = strict && ")
                         .shownBy("PAIRLAST"),
                 Mutant.of("ended-lives-are-to-be-reached", "0196")
-                        .core("Suspicion.java", "&& !EndedLives.isEnded(record, peer.host);", ";")
+                        .core("Fitness.java", "&& !EndedLives.isEnded(record, peer.host());", ";")
                         .shownBy("LASTOF3"),
                 Mutant.of("a-shell-ends-a-life", "0196")
                         .shared("record/EndedLives.java", "rung == Rung.TIME || rung == Rung.PILL", "true")
@@ -49,21 +49,21 @@ final class SurvivorMutants {
     private static Mutant awaitedWithoutStorages() {
         return Mutant.of("a-host-without-storages-is-awaited-there", "0200")
                 .core(
-                        "Suspicion.java",
-                        "                    && !s.storageless.isWithout(other, lane.id, windowNs, nowNs)",
+                        "FailureDetector.java",
+                        "                    && !storageless.isWithout(other, lane.id(), windowNs, nowNs)",
                         "")
                 .shownBy("BLINDTHIRD");
     }
 
     private static Mutant noWitnessWithoutStorages() {
         return Mutant.of("a-host-without-storages-is-no-witness", "0200")
-                .core("PromiseRules.java", "Suspicion.unfitToWitness(", "Suspicion.unfit(")
+                .core("Witness.java", "fitness.unfitToWitness(", "fitness.unfit(")
                 .shownBy("BLINDTHIRD");
     }
 
     private static Mutant learnsFromStoragesOnly() {
         return Mutant.of("claims-are-learnt-from-storages-only", "0200")
-                .core("PromiseRules.java", "asked.record().ifPresent(record -> s.register.shown(record, nowNs));", "")
+                .core("Witness.java", "asked.record().ifPresent(record -> replica.shown(record, nowNs));", "")
                 .shownBy("BLINDTHIRD");
     }
 
@@ -115,8 +115,8 @@ final class SurvivorMutants {
 
     private static Mutant showsACountItMayForget() {
         return Mutant.of("shows-a-count-it-may-forget", "15")
-                .core("StorageDesk.java", "s.storedEpoch,", "s.record().orElseThrow().epoch(),")
-                .core("Rounds.java", "s.storedEpoch,", "s.record().orElseThrow().epoch(),")
+                .core("Beats.java", "s.replica.storedEpoch(),", "s.record().orElseThrow().epoch(),")
+                .core("Rounds.java", "s.replica.storedEpoch(),", "s.record().orElseThrow().epoch(),")
                 .shownBy("EPOCHLOST");
     }
 

@@ -1,7 +1,9 @@
 package io.quorumfence.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +66,13 @@ class MutantsTest {
     @Test
     void everyMutantApplies() {
         Mutants.all().forEach(mutant -> MutantCore.check(mutant, ROOT));
+    }
+
+    /** After a change to the core, this finds every stale replacement without playing a script or a seed. */
+    @Test
+    @Nightly
+    void everyMutantCompiles() {
+        assertAll(Mutants.all().stream().map(mutant -> () -> MutantCore.checkCompiles(mutant, ROOT)));
     }
 
     @Test

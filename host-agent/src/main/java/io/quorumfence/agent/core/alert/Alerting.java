@@ -1,0 +1,139 @@
+package io.quorumfence.agent.core.alert;
+
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StandingAlert;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.reaction.SelfFencePolicy;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.observation.EffectObservation;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Which alerts begin and end; not journalled, for each follows from what is. Whoever delivers them does it aside, and
+ * nothing here waits for it.
+ */
+public final class Alerting {
+    private static final long EVERY_NS = 500 * Timing.MILLI;
+    /** Told of itself by status and metrics: an alert that cannot be delivered must not ask for another delivery. */
+    private static final String OWN = "alert-undelivered";
+
+    private final SelfFencePolicy policy;
+
+    private long nextAlertNs = Timing.NEVER;
+    private Map<String, StandingAlert> standing = Map.of();
+    /** Hosts whose ssh host key is not the pinned one, and what it is. */
+    private final Map<HostId, String> strangeKeys = new TreeMap<>();
+    /** What ails this host's certificates; empty when nothing does. */
+    private String certificates = "";
+    /** The last alert that reached nobody; empty when the last one did. */
+    private String undelivered = "";
+
+    /** The policy's transitions at the last check. */
+    private long transitions;
+
+    public Alerting(SelfFencePolicy policy) {
+        this.policy = policy;
+    }
+
+    public Alerting copy(SelfFencePolicy policy) {
+        Alerting twin = new Alerting(policy);
+        twin.nextAlertNs = nextAlertNs;
+        twin.standing = standing;
+        twin.strangeKeys.putAll(strangeKeys);
+        twin.certificates = certificates;
+        twin.undelivered = undelivered;
+        twin.transitions = transitions;
+        return twin;
+    }
+
+    public boolean isDue(long nowNs) {
+        return nowNs >= nextAlertNs || transitions != policy.transitions();
+    }
+
+    /** Takes the alerts that stand now, and delivers those that began or ended. */
+    public void update(List<StandingAlert> alerts, long nowNs, Out out) {
+        transitions = policy.transitions();
+        nextAlertNs = nowNs + EVERY_NS;
+
+        Map<String, StandingAlert> before = this.standing;
+        if (alerts.isEmpty() ? before.isEmpty() : List.copyOf(before.values()).equals(alerts)) {
+            return; // the common case: nothing has changed, or there is nothing
+        }
+        Map<String, StandingAlert> standing = new LinkedHashMap<>();
+        alerts.forEach(alert -> standing.put(key(alert), alert));
+        if (standing.keySet().equals(before.keySet())) {
+            return;
+        }
+        this.standing = Collections.unmodifiableMap(standing);
+        before.forEach((key, alert) -> {
+            if (!standing.containsKey(key)) {
+                deliver(alert, false, out);
+            }
+        });
+        standing.forEach((key, alert) -> {
+            if (!before.containsKey(key)) {
+                deliver(alert, true, out);
+            }
+        });
+    }
+
+    /** A warning of a lease counts its time down in its text, and is one alert all the same. */
+    private static String key(StandingAlert alert) {
+        return alert.code().startsWith("lease-") ? alert.code() : alert.code() + ' ' + alert.text();
+    }
+
+    private static void deliver(StandingAlert alert, boolean raised, Out out) {
+        if (!alert.code().equals(OWN)) {
+            out.command(new LocalCommand.DeliverAlert(alert.code(), alert.text(), raised));
+        }
+    }
+
+    /** The alert stands until the host shows the pinned key again. */
+    public void keyCompared(EffectObservation.HostKeyCompared compared) {
+        if (compared.trouble().isEmpty()) {
+            strangeKeys.remove(compared.host());
+        } else {
+            strangeKeys.put(compared.host(), compared.trouble());
+        }
+    }
+
+    public void delivered(EffectObservation.AlertDelivered delivered, Out out) {
+        if (delivered.ok()) {
+            undelivered = "";
+        } else {
+            undelivered = "alert " + delivered.code() + " reached nobody: " + delivered.detail();
+            out.event(new JournalEvent.AlertUndelivered(delivered.code(), delivered.detail()));
+        }
+    }
+
+    public void certificatesRead(EffectObservation.CertificatesRead read) {
+        certificates = read.trouble();
+    }
+
+    /** The last alert that reached nobody; empty when the last one did. */
+    public String undelivered() {
+        return undelivered;
+    }
+
+    public void addDeliveryAndCertificateAlerts(List<StandingAlert> alerts) {
+        if (!undelivered.isEmpty()) {
+            alerts.add(new StandingAlert(OWN, undelivered));
+        }
+        if (!certificates.isEmpty()) {
+            alerts.add(new StandingAlert("certificate", certificates));
+        }
+    }
+
+    public void addHostKeyAlerts(List<StandingAlert> alerts) {
+        strangeKeys.forEach((host, key) -> alerts.add(new StandingAlert(
+                "ssh-host-key",
+                "host " + host + " is not the one that its ssh.hostKey names: " + key
+                        + "; nobody logs in at such an address, so sibling-ssh may prove nothing for it")));
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorumfence.agent.core.base;
+
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.HookMode;
+import io.quorumfence.model.HostId;
+import java.util.List;
+
+/** What is fixed for the lifetime of the process, and the source of operation ids. */
+public final class AgentContext {
+    private final CellConfig config;
+    private final Timing timing;
+    private final StartupFacts facts;
+    private final List<HostId> hosts;
+    private long ids;
+
+    public AgentContext(CellConfig config, StartupFacts facts) {
+        this.config = config;
+        this.facts = facts;
+        timing = Timing.of(config);
+        hosts = List.copyOf(config.hosts());
+    }
+
+    private AgentContext(AgentContext from) {
+        config = from.config;
+        facts = from.facts;
+        timing = from.timing;
+        hosts = from.hosts;
+        ids = from.ids;
+    }
+
+    public AgentContext copy() {
+        return new AgentContext(this);
+    }
+
+    public CellConfig config() {
+        return config;
+    }
+
+    public Timing timing() {
+        return timing;
+    }
+
+    public StartupFacts facts() {
+        return facts;
+    }
+
+    public HostId self() {
+        return config.host();
+    }
+
+    /** The configured members, in their order. */
+    public List<HostId> hosts() {
+        return hosts;
+    }
+
+    /** Time since the kernel booted. */
+    public long uptimeNs(long nowNs) {
+        return facts.bootAgeNs() + (nowNs - facts.processStartNs());
+    }
+
+    /** Whether the hook refuses every start that this agent has not allowed. */
+    public boolean asksForEachStart() {
+        return config.hook().mode() == HookMode.ENFORCE;
+    }
+
+    /** A number that this process has not used before, to match a result with its command. */
+    public long nextId() {
+        return ++ids;
+    }
+}

@@ -1,0 +1,348 @@
+package io.quorumfence.agent.core.detection;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.network.PeerView;
+import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.agent.core.storage.Sighting;
+import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.Claim;
+import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.ShownTerms;
+import io.quorumfence.model.command.PeerCommand;
+import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.observation.PeerObservation;
+import io.quorumfence.quorum.Quorum;
+import io.quorumfence.record.CellRecord;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One observer's belief: a host is a suspect when BOTH planes are silent for T_suspect, as no change on the observer's
+ * own clock, and the observer's own view of each plane is proven alive. Slow is not dead (I5).
+ */
+public final class FailureDetector {
+    private final Timing timing;
+    private final AgentContext context;
+    private final StorageLanes lanes;
+    private final Peers peers;
+    private final RecordReplica replica;
+
+    private final StoragelessPeers storageless;
+
+    private final Map<HostId, Long> suspectedNs = new LinkedHashMap<>();
+    /** When a suspicion of a host was last cleared. */
+    private final Map<HostId, Long> clearedNs = new HashMap<>();
+
+    private FailureDetector(
+            AgentContext context,
+            StorageLanes lanes,
+            Peers peers,
+            RecordReplica replica,
+            StoragelessPeers storageless) {
+        timing = context.timing();
+        this.context = context;
+        this.lanes = lanes;
+        this.peers = peers;
+        this.replica = replica;
+        this.storageless = storageless;
+    }
+
+    public static FailureDetector start(AgentContext context, StorageLanes lanes, Peers peers, RecordReplica replica) {
+        return new FailureDetector(context, lanes, peers, replica, new StoragelessPeers());
+    }
+
+    public FailureDetector copy(AgentContext context, StorageLanes lanes, Peers peers, RecordReplica replica) {
+        FailureDetector twin = new FailureDetector(context, lanes, peers, replica, storageless.copy());
+        twin.suspectedNs.putAll(suspectedNs);
+        twin.clearedNs.putAll(clearedNs);
+        return twin;
+    }
+
+    public void progress(long nowNs, Out out) {
+        if (replica.known().isEmpty()) {
+            return;
+        }
+        CellRecord record = replica.known().get();
+        for (PeerView peer : peers.all()) {
+            HostId host = peer.host();
+            if (isHeard(peer, nowNs) && !suspectedNs.containsKey(host)) {
+                continue; // the common case, decided without the storages
+            }
+            HostEntry entry = record.hosts().get(host);
+            if (hasLaterLife(peer, entry)) {
+                replica.readAgain(nowNs);
+            }
+            if (entry == null || entry.gone() || hasSaidSo(record, entry)) {
+                clear(host, "gone", nowNs, out);
+            } else if (!isSilent(host, entry.incarnation(), nowNs)) {
+                clear(host, "seen", nowNs, out);
+            } else {
+                askStorageless(host, nowNs, out);
+                if (!suspectedNs.containsKey(host) && seesWell(host, nowNs) && hasReadSilence(entry)) {
+                    suspect(entry, nowNs, out);
+                }
+            }
+        }
+    }
+
+    /** A slow lane reads beats rarely. The time since its last read is no silence of the host. */
+    private boolean hasReadSilence(HostEntry entry) {
+        long limitNs = suspectNs(entry.host()) - timing.beatNs();
+        long silent = lanes.all().stream()
+                .filter(lane -> lane.slowRoundNs() == 0
+                        || storageAge(entry.host(), entry.incarnation(), lane.beatsReadNs()) >= limitNs)
+                .count();
+        return silent >= Quorum.majority(lanes.size());
+    }
+
+    /** Who is shut down is silent for a reason that everybody knows (decision 0202). */
+    private static boolean hasSaidSo(CellRecord record, HostEntry entry) {
+        return record.standingClaimOn(entry.host(), entry.incarnation())
+                .filter(Claim::isOwnWord)
+                .isPresent();
+    }
+
+    /** Whether a suspect was seen again, and its suspicion not cleared yet. */
+    public boolean isAnyOver(long nowNs) {
+        CellRecord record = replica.known().orElse(null);
+        if (record == null) {
+            return false;
+        }
+        for (HostId host : suspectedNs.keySet()) {
+            HostEntry entry = record.hosts().get(host);
+            if (entry == null || entry.gone() || !isSilent(host, entry.incarnation(), nowNs)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** One that joined and fell silent before anybody heard of the record that shows it. */
+    private boolean hasLaterLife(PeerView peer, @Nullable HostEntry entry) {
+        for (Lane lane : lanes.all()) {
+            Sighting seen = lane.sighting(peer.host());
+            if (seen != null
+                    && seen.joined().isPresent()
+                    && isLater(seen.joined().get().incarnation(), entry)) {
+                return true;
+            }
+        }
+        return peer.request() != null
+                && peer.request().phase() == HostPhase.JOINED
+                && isLater(peer.request().incarnation(), entry);
+    }
+
+    private static boolean isLater(Incarnation life, @Nullable HostEntry entry) {
+        return entry == null || life.isLaterThan(entry.incarnation());
+    }
+
+    /** Within the own suspicion time, and no observer's limit is below it. */
+    private boolean isHeard(PeerView peer, long nowNs) {
+        return nowNs - peer.lastSignNs() < timing.suspectNs();
+    }
+
+    void suspect(HostEntry entry, long nowNs, Out out) {
+        HostId host = entry.host();
+        suspectedNs.put(host, nowNs);
+        out.event(new JournalEvent.HostSuspected(
+                host, entry.incarnation(), storageAge(host, entry.incarnation(), nowNs), networkAge(host, nowNs)));
+    }
+
+    /** Only a sign of life clears it: that this observer went blind is none. */
+    private void clear(HostId host, String why, long nowNs, Out out) {
+
+        if (suspectedNs.remove(host) != null) {
+            clearedNs.put(host, nowNs);
+            out.event(new JournalEvent.SuspicionCleared(host, why));
+        }
+    }
+
+    private boolean isSilent(HostId host, Incarnation life, long nowNs) {
+        long silentNs = networkAge(host, nowNs);
+        if (silentNs < timing.suspectNs()) {
+            return false; // the limit is never below the own time
+        }
+        long limit = suspectNs(host);
+        // A host whose suspicion was cleared has the whole time again: what cleared it may be longer terms in a request
+        // that a claim let nobody acknowledge, and then the next moment is silent too.
+        return silentNs >= limit
+                && storageAge(host, life, nowNs) >= limit
+                && nowNs - clearedNs.getOrDefault(host, Timing.NEVER) >= limit;
+    }
+
+    /** Whether this very life gave a sign on either plane not long ago; that it is new to this host is none. */
+    public boolean isSeen(HostId host, Incarnation life, long nowNs) {
+        PeerView peer = peers.get(host);
+        long newest = peer == null ? Timing.NEVER : peer.lastSignNs();
+        for (Lane lane : lanes.all()) {
+            Sighting sighting = lane.sighting(host);
+            if (sighting != null && sighting.moved()) {
+                newest = Math.max(newest, sighting.seenNs(life));
+            }
+        }
+        return !suspectedNs.containsKey(host) && nowNs - newest < timing.suspectNs();
+    }
+
+    /** Whether the view of a majority of lanes is proven alive: only then their silence counts. */
+    public boolean seesWell(HostId host, long nowNs) {
+        long window = suspectNs(host);
+        int proven = 0;
+        for (Lane lane : lanes.all()) {
+            proven += isViewProven(lane, host, window, nowNs) ? 1 : 0;
+        }
+        return proven >= Quorum.majority(lanes.size());
+    }
+
+    /** Rule 16: the longer of the observer's own time and the one the host published, on either plane. */
+    public long suspectNs(HostId host) {
+        long longest = timing.suspectNs();
+        for (Lane lane : lanes.all()) {
+            Sighting sighting = lane.sighting(host);
+            if (sighting != null) {
+                longest = Math.max(longest, sighting.latest().terms().suspectNs());
+            }
+        }
+        PeerView peer = peers.get(host);
+        if (peer != null && peer.request() != null) {
+            longest = Math.max(longest, peer.request().terms().suspectNs());
+        }
+        return longest;
+    }
+
+    /**
+     * Time since a request of the host counted as seen on any plane, or was acknowledged (rule 16: a host that restarts
+     * echoes nothing yet, and lives); at most as long as its life was watched.
+     */
+    public long networkAge(HostId host, long nowNs) {
+        PeerView peer = peers.get(host);
+        long seen = peer == null ? Timing.NEVER : peer.lastSignNs();
+        return nowNs - Math.max(seen, replica.watchedSinceNs(host));
+    }
+
+    /** Time since any lane showed a change of this life; a lane that never did says nothing. */
+    public long storageAge(HostId host, Incarnation life, long nowNs) {
+        long newest = replica.watchedSinceNs(host);
+        for (Lane lane : lanes.all()) {
+            Sighting sighting = lane.sighting(host);
+            newest = Math.max(newest, sighting == null ? Timing.NEVER : sighting.seenNs(life));
+        }
+        return nowNs - newest;
+    }
+
+    /**
+     * A storage's silence counts only while the reader proves that its view is alive: its own write-then-read finished
+     * there within the window, and another host is seen advancing there. Where no other host lives that could use it,
+     * the own write-then-read has to do (the storage passed the coherence check at its init; H16, decision 0200).
+     */
+    private boolean isViewProven(Lane lane, HostId suspect, long windowNs, long nowNs) {
+        if (!lane.serves(windowNs, nowNs)) {
+            return false;
+        }
+        if (isAnyAdvancing(lane, suspect, windowNs, nowNs)) {
+            return true;
+        }
+        for (HostId other : peers.hosts()) {
+            if (!other.equals(suspect)
+                    && isOtherLive(other, windowNs, nowNs)
+                    && !storageless.isWithout(other, lane.id(), windowNs, nowNs)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a host that is heard on the network, the suspect apart, is seen advancing on this storage. */
+    private boolean isAnyAdvancing(Lane lane, HostId suspect, long windowNs, long nowNs) {
+        for (HostId other : peers.hosts()) {
+            Sighting sighting = lane.sighting(other);
+            if (!other.equals(suspect)
+                    && sighting != null
+                    && nowNs - sighting.joinedSinceNs() <= windowNs + lanes.sightingDelayNs()
+                    && isOtherLive(other, windowNs, nowNs)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Another host counts as live for the view's proof when this host hears it on the network. */
+    private boolean isOtherLive(HostId other, long windowNs, long nowNs) {
+        boolean present = replica.known()
+                .filter(record -> RecordReplica.isPresent(record, other))
+                .isPresent();
+        return present && networkAge(other, nowNs) <= windowNs;
+    }
+
+    /** What this host was shown of the terms of this life; empty when nobody ever saw them. */
+    public Optional<ShownTerms> terms(HostId host, Incarnation life) {
+        Optional<ShownTerms> found = Optional.empty();
+        for (Lane lane : lanes.all()) {
+            Sighting sighting = lane.sighting(host);
+            if (sighting != null) {
+                // Whoever began to watch after the latch has seen nothing else of this life.
+                Optional<ShownTerms> shown = sighting.joined()
+                        .or(() -> Optional.of(sighting.latest()).filter(beat -> beat.phase() == HostPhase.LATCHED))
+                        .filter(beat -> beat.incarnation().equals(life))
+                        .map(beat -> new ShownTerms(beat.sequence(), beat.terms()));
+                found = ShownTerms.of(found, shown);
+            }
+        }
+        PeerView peer = peers.get(host);
+        if (peer != null
+                && peer.lastAcked() != null
+                && peer.lastAcked().incarnation().equals(life)) {
+            AckRequest acked = peer.lastAcked();
+            found = ShownTerms.of(found, Optional.of(new ShownTerms(acked.sequence(), acked.terms())));
+        }
+        return found;
+    }
+
+    public boolean isSuspected(HostId host) {
+        return suspectedNs.containsKey(host);
+    }
+
+    /** In the order in which they were suspected. */
+    public Set<HostId> suspects() {
+        return suspectedNs.isEmpty() ? Set.of() : Collections.unmodifiableSet(suspectedNs.keySet());
+    }
+
+    /** Since when the host is suspected; null when it is not. */
+    public @Nullable Long suspectedSinceNs(HostId host) {
+        return suspectedNs.get(host);
+    }
+
+    public void storageSaid(PeerObservation.StorageSaid said) {
+        storageless.said(said);
+    }
+
+    /** Once a beat, asks the hosts that are heard and not seen on a storage where nobody advances. */
+    private void askStorageless(HostId silent, long nowNs, Out out) {
+        if (!storageless.beginRound(context, nowNs)) {
+            return;
+        }
+        long windowNs = suspectNs(silent);
+        for (Lane lane : lanes.all()) {
+            if (lane.serves(windowNs, nowNs) && !isAnyAdvancing(lane, silent, windowNs, nowNs)) {
+                long question = storageless.nextQuestion(context);
+                for (HostId peer : peers.hosts()) {
+                    if (!peer.equals(silent) && isOtherLive(peer, windowNs, nowNs)) {
+                        out.command(new PeerCommand.AskStorage(peer, question, lane.id()));
+                    }
+                }
+            }
+        }
+    }
+}

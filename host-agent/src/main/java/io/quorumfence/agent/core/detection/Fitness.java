@@ -1,0 +1,88 @@
+package io.quorumfence.agent.core.detection;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.lease.Lease;
+import io.quorumfence.agent.core.network.PeerView;
+import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.model.HostId;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.EndedLives;
+import java.util.Optional;
+
+/**
+ * Whether this host is fit to judge a suspect. A host that is cut off itself finds everybody silent. In both methods
+ * {@code confirmedDead} says that an operator has confirmed the death of the suspect.
+ */
+public final class Fitness {
+    private final AgentContext context;
+    private final Peers peers;
+    private final RecordReplica replica;
+    private final LocalHost local;
+    private final Lease lease;
+    private final FailureDetector detector;
+
+    public Fitness(
+            AgentContext context,
+            Peers peers,
+            RecordReplica replica,
+            LocalHost local,
+            Lease lease,
+            FailureDetector detector) {
+        this.context = context;
+        this.peers = peers;
+        this.replica = replica;
+        this.local = local;
+        this.lease = lease;
+        this.detector = detector;
+    }
+
+    /** Why this host may not act against the suspect now; empty when it may. */
+    public Optional<String> unfit(HostId suspect, boolean confirmedDead, long nowNs) {
+        Optional<String> mute = unfitToWitness(suspect, confirmedDead, nowNs);
+        if (mute.isPresent()) {
+            return mute;
+        }
+        boolean claimed = replica.known()
+                .orElseThrow()
+                .standingClaimOn(context.self(), local.requireLife())
+                .isPresent();
+        if (claimed || lease.isHeld()) {
+            return Optional.of("claimed itself");
+        }
+        return detector.seesWell(suspect, nowNs)
+                ? Optional.empty()
+                : Optional.of("its own view of the storages is not proven");
+    }
+
+    /**
+     * Why this host's word on the suspect does not count; empty when it does. It need not see the storages: that they
+     * show nothing of the suspect is for the claimer to know. Nor does it matter who has claimed this host, which may
+     * not have heard that the claim is over (decision 0200).
+     */
+    public Optional<String> unfitToWitness(HostId suspect, boolean confirmedDead, long nowNs) {
+        if (!lease.lives(nowNs) || !replica.isRead()) {
+            return Optional.of("no live lease of its own");
+        }
+        CellRecord record = replica.known().orElseThrow();
+        long window = detector.suspectNs(suspect);
+        int others = 0;
+        int reached = 0;
+        for (PeerView peer : peers.all()) {
+            boolean there = RecordReplica.isPresent(record, peer.host()) && !EndedLives.isEnded(record, peer.host());
+            if (there && !peer.host().equals(suspect) && !(confirmedDead && isExcused(suspect, peer.host()))) {
+                others++;
+                reached += nowNs - peer.lastAckFromNs() <= window ? 1 : 0;
+            }
+        }
+        return 2 * reached >= others
+                ? Optional.empty()
+                : Optional.of("reaches " + reached + " of " + others + " other hosts");
+    }
+
+    /** Whether another host need not agree about a suspect that was confirmed dead: it is silent on both planes too. */
+    public boolean isExcused(HostId suspect, HostId other) {
+        return !other.equals(suspect) && detector.isSuspected(other);
+    }
+}

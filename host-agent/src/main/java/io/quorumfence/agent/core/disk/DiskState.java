@@ -1,0 +1,99 @@
+package io.quorumfence.agent.core.disk;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.StartupFacts;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.host.StartBarriers;
+import io.quorumfence.agent.core.host.VmInventory;
+import io.quorumfence.agent.core.lease.Lease;
+import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.reaction.SelfFencePolicy;
+import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.StorageId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.record.CellRecord;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The state of {@link VmDisks}, and the components that this package uses. */
+final class DiskState {
+    final CellConfig config;
+    final Timing timing;
+    final StartupFacts facts;
+    final AgentContext context;
+    final StorageLanes lanes;
+    final Peers peers;
+    final RecordReplica replica;
+    final LocalHost local;
+    final VmInventory inventory;
+    final StartBarriers barriers;
+    final SelfFencePolicy policy;
+    final Lease lease;
+
+    /** The quorum storages with disks of the VMs that run here, as last described; replaced, never changed. */
+    Map<VmId, List<StorageId>> diskStorages = Map.of();
+    /** VMs that are gone, and what storages have yet to show before their last writes have landed. */
+    final Map<VmId, List<LastWrites.Due>> lastWrites = new LinkedHashMap<>();
+    /** VMs that the self-fence of this life has ended, or was not able to: their last writes are followed there. */
+    final Set<VmId> endedHere = new HashSet<>();
+
+    /** By storage: when the last operation ended that failed, or took so long that the storage may have hung. */
+    final Map<StorageId, Long> unsteadyNs = new HashMap<>();
+
+    LostStorages lost = LostStorages.NONE;
+
+    DiskState(
+            AgentContext context,
+            StorageLanes lanes,
+            Peers peers,
+            RecordReplica replica,
+            LocalHost local,
+            VmInventory inventory,
+            StartBarriers barriers,
+            SelfFencePolicy policy,
+            Lease lease) {
+        config = context.config();
+        timing = context.timing();
+        facts = context.facts();
+        this.context = context;
+        this.lanes = lanes;
+        this.peers = peers;
+        this.replica = replica;
+        this.local = local;
+        this.inventory = inventory;
+        this.barriers = barriers;
+        this.policy = policy;
+        this.lease = lease;
+    }
+
+    /** Fills a new state with a copy of this one. */
+    DiskState copyTo(DiskState twin) {
+        twin.diskStorages = diskStorages;
+        twin.lastWrites.putAll(lastWrites);
+        twin.endedHere.addAll(endedHere);
+        twin.unsteadyNs.putAll(unsteadyNs);
+        twin.lost = lost.copy();
+        return twin;
+    }
+
+    HostId self() {
+        return context.self();
+    }
+
+    long nextId() {
+        return context.nextId();
+    }
+
+    Optional<CellRecord> record() {
+        return replica.known();
+    }
+}

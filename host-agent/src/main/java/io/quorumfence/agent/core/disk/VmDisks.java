@@ -1,0 +1,157 @@
+package io.quorumfence.agent.core.disk;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Refusal;
+import io.quorumfence.agent.core.base.StandingAlert;
+import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.host.StartBarriers;
+import io.quorumfence.agent.core.host.VmInventory;
+import io.quorumfence.agent.core.lease.Lease;
+import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.reaction.SelfFencePolicy;
+import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.model.StorageId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.observation.EffectObservation;
+import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.observation.PeerObservation;
+import io.quorumfence.model.observation.RequestObservation;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Knows which stopped VMs may still write to a storage ({@link LastWrites}), and ends the VMs whose storage is lost to
+ * this host alone ({@link StorageLossRules}).
+ */
+public final class VmDisks {
+    final DiskState s;
+
+    private VmDisks(DiskState s) {
+        this.s = s;
+    }
+
+    public static VmDisks start(
+            AgentContext context,
+            StorageLanes lanes,
+            Peers peers,
+            RecordReplica replica,
+            LocalHost local,
+            VmInventory inventory,
+            StartBarriers barriers,
+            SelfFencePolicy policy,
+            Lease lease) {
+        DiskState s = new DiskState(context, lanes, peers, replica, local, inventory, barriers, policy, lease);
+        s.lost = LostStorages.of(context.config());
+        return new VmDisks(s);
+    }
+
+    public VmDisks copy(
+            AgentContext context,
+            StorageLanes lanes,
+            Peers peers,
+            RecordReplica replica,
+            LocalHost local,
+            VmInventory inventory,
+            StartBarriers barriers,
+            SelfFencePolicy policy,
+            Lease lease) {
+        return new VmDisks(
+                s.copyTo(new DiskState(context, lanes, peers, replica, local, inventory, barriers, policy, lease)));
+    }
+
+    public void progress(long nowNs, Out out) {
+        StorageLossRules.progress(s, nowNs, out);
+    }
+
+    // --- VMs
+
+    public void vmsDescribed() {
+        LastWrites.described(s);
+    }
+
+    /** Takes in a list of VMs; {@code selfFencing} says that the self-fence is stopping them. */
+    public void vmsListed(LocalObservation.VmsListed listed, boolean selfFencing, long nowNs) {
+        LastWrites.listed(s, listed.complete(), selfFencing, nowNs);
+        StorageLossRules.listed(s, listed, nowNs);
+    }
+
+    /** A run of the self-fence has ended; {@code allGone} says that it left no protected VM. */
+    public void vmsStopped(EffectObservation.VmsStopped stopped, boolean allGone, long nowNs) {
+        s.endedHere.addAll(stopped.ended());
+        s.endedHere.addAll(stopped.survivors());
+        if (allGone) {
+            LastWrites.stopped(s, nowNs);
+        }
+    }
+
+    public void vmsEnded(EffectObservation.VmsEnded done, Out out) {
+        StorageLossRules.ended(s, done, out);
+    }
+
+    public void diskLooked(EffectObservation.DiskLooked looked, long nowNs, Out out) {
+        StorageLossRules.looked(s, looked, nowNs, out);
+    }
+
+    // --- storages
+
+    public void storageAsked(RequestObservation.StorageAsked asked, long nowNs, Out out) {
+        StorageLossRules.asked(s, asked, nowNs, out);
+    }
+
+    public void storageSaid(PeerObservation.StorageSaid said, long nowNs) {
+        StorageLossRules.said(s, said, nowNs);
+    }
+
+    /** The lane's operation has ended. Call it before the lane takes the result in. */
+    public void operationEnded(Lane lane, boolean ok, long nowNs) {
+        LastWrites.finished(s, lane, ok, nowNs);
+    }
+
+    public void laneShutForGood(Lane lane, long nowNs) {
+        LastWrites.over(s, lane, nowNs);
+    }
+
+    /** Whether an operation on this lane would show that last writes have landed. */
+    public boolean isBeatOwed(Lane lane, long nowNs) {
+        return LastWrites.isBeatOwed(s, lane, nowNs);
+    }
+
+    /** Forgets the VMs whose last writes have landed; true when there was one. */
+    public boolean takeLanded(long nowNs) {
+        return LastWrites.takeLanded(s, nowNs);
+    }
+
+    // --- queries
+
+    /** Whether the kernel may still hold writes of a protected VM that has ended. */
+    public boolean holdsWrites() {
+        return LastWrites.areHeld(s);
+    }
+
+    /** Whether only the next answer of a storage is missing before the VM counts as gone. */
+    public boolean awaitsStorage(VmId vm) {
+        return LastWrites.waitFor(s, vm).isPresent();
+    }
+
+    /** A storage that may still receive writes of this stopped VM. */
+    public Optional<StorageId> mayStillWrite(VmId vm) {
+        return StorageLossRules.mayStillWrite(s, vm);
+    }
+
+    /** The stopped VMs that may still write. */
+    public List<VmId> stillWriting() {
+        return StorageLossRules.stillWriting(s);
+    }
+
+    /** Why a VM that was ended here for its storage may not start here again. */
+    public Optional<Refusal> barred(VmId vm) {
+        return StorageLossRules.barred(s, vm);
+    }
+
+    public void addAlerts(List<StandingAlert> alerts) {
+        StorageLossAlerts.alerts(s, alerts);
+    }
+}

@@ -1,0 +1,30 @@
+package io.quorumfence.agent.core.fencing;
+
+import io.quorumfence.agent.core.replica.Pending;
+import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.HostId;
+
+/** Why fencing read or changed the record. */
+public sealed interface FenceRequest extends Pending {
+    record ClaimWanted(HostId suspect, long work) implements FenceRequest {}
+
+    record ProofWanted(HostId suspect, long work) implements FenceRequest {}
+
+    record PowerWanted(HostId suspect, long work) implements FenceRequest {}
+
+    /** A read of the record right before an off. */
+    record PowerRead(long work) implements FenceRequest {}
+
+    /** A read of the record right before a shell of the claimer itself. */
+    record OwnShellRead(long work, long askedNs) implements FenceRequest {}
+
+    /** A read of the record right before a shell is sent for somebody else. */
+    record ShellRead(HostId suspect, long id) implements FenceRequest {}
+
+    record AbandonWanted(FenceToken token) implements FenceRequest {}
+
+    record WithdrawWanted(FenceToken token) implements FenceRequest {}
+
+    /** The claim of a silent host on one that is seen well. */
+    record OrphanWanted(FenceToken token, HostId from) implements FenceRequest {}
+}

@@ -1,0 +1,39 @@
+package io.quorumfence.agent.core.fencing;
+
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.record.CellRecord;
+
+/** Tells the caller of a refused start when to try again, if a silent host that had the VM is being fenced. */
+final class RetryAdvice {
+    private static final long SECOND_NS = 1_000 * Timing.MILLI;
+
+    private RetryAdvice() {}
+
+    /** Text to append to the refusal; empty when no proof is under way. */
+    static String of(FencingState s, VmId vm, long nowNs) {
+        CellRecord record = s.record().orElseThrow();
+        return record.hosts().values().stream()
+                .filter(entry -> s.detector.isSuspected(entry.host()) && !record.isOver(entry))
+                .filter(entry -> mayHold(s, entry.host(), vm, record))
+                .findFirst()
+                .map(entry -> advice(s, entry, nowNs))
+                .orElse("");
+    }
+
+    private static boolean mayHold(FencingState s, HostId host, VmId vm, CellRecord record) {
+        return record.openPermits(vm).stream()
+                        .anyMatch(permit -> permit.destination().equals(host))
+                || s.lanes.newestBeat(host).filter(beat -> beat.vms().names(vm)).isPresent();
+    }
+
+    private static String advice(FencingState s, HostEntry entry, long nowNs) {
+        TimeProof.Judgement time = TimeProof.outlook(s, entry.host(), entry.incarnation());
+        long waitNs = time.possible() ? Math.max(0, time.opensNs() - nowNs) : s.timing.selfNs();
+        long seconds = (waitNs + s.lanes.sightingDelayNs()) / SECOND_NS + 2;
+        return "; " + entry.host() + " is being fenced, retry in " + seconds + " s"
+                + (time.possible() ? "" : " or see `qf status`");
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorumfence.agent.core.host;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StartupFacts;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.LocalCommand;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
+
+/** The VMs behind a start barrier on tmpfs: this host has said that they are absent. */
+public final class StartBarriers {
+    /** Upper half of the UUID of a barrier that is no VM but the marker of an idle host's promise. */
+    public static final long IDLE_MARKER = 0x1d1e;
+
+    private final StartupFacts facts;
+
+    private final Set<VmId> barred = new HashSet<>();
+
+    private StartBarriers(AgentContext context) {
+        facts = context.facts();
+    }
+
+    public static StartBarriers start(AgentContext context) {
+        StartBarriers started = new StartBarriers(context);
+        started.resume();
+        return started;
+    }
+
+    public StartBarriers copy(AgentContext context) {
+        StartBarriers twin = new StartBarriers(context);
+        twin.barred.addAll(barred);
+        return twin;
+    }
+
+    private void resume() {
+        barred.addAll(facts.barriers());
+        barred.removeIf(StartBarriers::isIdleMarker);
+    }
+
+    public static boolean isIdleMarker(VmId barrier) {
+        return barrier.value().getMostSignificantBits() == IDLE_MARKER;
+    }
+
+    public boolean contains(VmId vm) {
+        return barred.contains(vm);
+    }
+
+    public Set<VmId> all() {
+        return Collections.unmodifiableSet(barred);
+    }
+
+    public void add(VmId vm) {
+        barred.add(vm);
+    }
+
+    public void lift(VmId vm, Out out) {
+        barred.remove(vm);
+        out.command(new LocalCommand.LiftBarrier(vm));
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorumfence.agent.core.lease;
+
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.event.JournalEvent;
+
+/** Moves {@link Arming} along: keeper and publication in rule 4's order, terms out before a start (rule 12). */
+final class ArmingRules {
+    private ArmingRules() {}
+
+    static void progress(LeaseState s, ArmingDemand demand, long nowNs, Out out) {
+        s.arming.longerHeld |= s.arming.longerTold && s.local.isJoined() && onStorages(s) && onNetwork(s);
+        if (!s.local.isJoined() || !(s.policy.canArm() || s.arming.bounded())) {
+            return;
+        }
+        boolean needed = s.policy.canArm() && isNeeded(s, demand);
+        switch (s.arming.state) {
+            case UNARMED -> {
+                // An expiry that has passed already would be latched at once.
+                if (needed && s.leaseLives(nowNs) && s.policy.mayPromise(nowNs, out)) {
+                    go(s, Arming.State.ARMING, why(s, demand), out);
+                }
+            }
+            case ARMING -> {
+                if (onStorages(s) || onNetwork(s)) {
+                    s.arming.state = Arming.State.ARMED;
+                }
+            }
+            case ARMED -> {
+                if (!needed) {
+                    String why = s.policy.canArm() ? "no protected VM is left" : s.policy.why(nowNs);
+                    go(s, Arming.State.DISARMING, why, out);
+                }
+            }
+            case DISARMING -> {
+                if (needed) {
+                    go(s, Arming.State.ARMING, why(s, demand), out);
+                } else if (onStorages(s) && onNetwork(s) && !demand.powerFences()) {
+                    // Rule 9, also for an operator who disarms: who may be switching a host off ends by its own keeper.
+                    s.arming.state = Arming.State.UNARMED;
+                    s.policy.unarmed(nowNs, out);
+                }
+            }
+        }
+    }
+
+    private static String why(LeaseState s, ArmingDemand demand) {
+        return s.inventory.vms().isEmpty() && demand.powerFences()
+                ? "it is about to switch a host off"
+                : "a protected VM is here or on its way";
+    }
+
+    private static void go(LeaseState s, Arming.State next, String why, Out out) {
+        s.arming.state = next;
+        tell(s);
+        out.event(new JournalEvent.ArmedChanged(next == Arming.State.ARMING, why));
+    }
+
+    /** The next beat and round carry the new terms at once; the keeper got its expiry in this very step. */
+    static void tell(LeaseState s) {
+        s.arming.termsVersion++;
+        s.lanes.beatNow();
+        s.renewals.nextRoundNs = Timing.NEVER;
+    }
+
+    /**
+     * This process is about to end for its successor. Siblings shall wait for that one (rule 16), and where there is a
+     * VM to lose it gets a longer lease to begin in (decision 0180).
+     */
+    static void leave(LeaseState s, ArmingDemand demand) {
+        s.arming.leaving = true;
+        s.arming.longerTold = s.local.isJoined() && isNeeded(s, demand);
+        tell(s);
+    }
+
+    /** An incomplete list stands for any VM: it never disarms. */
+    static boolean isNeeded(LeaseState s, ArmingDemand demand) {
+        boolean unknown = !s.inventory.isComplete() && s.arming.bounded();
+        boolean ofOwn = s.inventory.listsProtected() || s.inventory.isStartInFlight() || unknown || demand.startWaits();
+        // The last writes of a VM that somebody killed end with this kernel, if with nothing else (decision 0193).
+        ofOwn |= s.arming.bounded() && demand.holdsWrites();
+        return ofOwn || hasRedeemed(s) || demand.powerFences();
+    }
+
+    private static boolean hasRedeemed(LeaseState s) {
+        for (Permit permit : s.replica.ownPermits()) {
+            if (permit.stage() == PermitStage.REDEEMED
+                    && permit.destinationIncarnation().equals(s.local.requireLife())
+                    && !s.replica.spares(permit.vm())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a host majority has acknowledged the present terms. */
+    private static boolean onNetwork(LeaseState s) {
+        return s.renewals.networkTermsVersion >= s.arming.termsVersion;
+    }
+
+    /** Whether a storage majority carries the present terms. */
+    static boolean onStorages(LeaseState s) {
+        return s.lanes.carryTerms(s.arming.termsVersion);
+    }
+}

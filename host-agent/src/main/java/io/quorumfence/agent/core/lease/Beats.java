@@ -1,0 +1,100 @@
+package io.quorumfence.agent.core.lease;
+
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.model.Beat;
+import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.MailEntry;
+import io.quorumfence.record.CellRecord;
+import java.util.Optional;
+
+/** The lease's renewals by storage: this host's beats, and the mail that keeps them from counting. */
+final class Beats {
+    private Beats() {}
+
+    static void write(LeaseState s, Lane lane, Optional<FenceToken> obeyed, long nowNs, Out out) {
+        // Whoever waits until this host knows it needs its next agent to know it, too.
+        long version = s.replica.storedVersion();
+        int membership = s.record().map(CellRecord::membership).orElse(0);
+        Beat beat = new Beat(
+                s.self(),
+                s.local.requireLife(),
+                s.local.phase(),
+                ++s.sequence,
+                version,
+                membership,
+                s.replica.storedEpoch(),
+                PublishedTerms.of(s),
+                s.inventory.published(),
+                obeyed);
+        s.lanes.writeBeat(lane, beat, s.arming.termsVersion, nowNs, out);
+    }
+
+    /** A storage counts only if beat write and mailbox read both finished there, clean, for the present life. */
+    static void written(LeaseState s, Lane lane, long nowNs) {
+        if (s.local.isJoined() && s.local.requireLife().counter() == lane.beatCounter()) {
+            s.lanes.countBeat(lane, isHeld(s, lane));
+            renewByStorage(s, nowNs);
+        }
+    }
+
+    /** No beat waits when the lease would not survive that. */
+    static boolean mayWait(LeaseState s, Lane lane, long nowNs) {
+        boolean renewedByPeers = nowNs - s.renewals.networkNs <= 2 * s.timing.beatNs();
+        boolean beatRenews = s.leaseLives(nowNs) && !isHeld(s);
+        long beatEndNs = nowNs + lane.twoWritesNs() + s.timing.scanNs();
+        return renewedByPeers || !beatRenews || beatEndNs < s.leaseEndNs();
+    }
+
+    /**
+     * The storage plane renews at the oldest start among the freshest majority. Each lane has its own cadence: a
+     * claim's mailbox majority and this one share a lane on which either this host's mailbox read came after the
+     * claimer's write, or the claimer's slot read came after this host's beat (decision 0002).
+     */
+    private static void renewByStorage(LeaseState s, long nowNs) {
+        // Where mail of a member is not read, or on other storages than the record's, a majority meets nobody's (rule
+        // 14).
+        if (!s.local.isJoined() || isHeld(s) || s.isMisled) {
+            return;
+        }
+        long start = s.lanes.cleanMajorityStartNs();
+        // A start that was not within the lease when it completes is late: the latch has been checked at nowNs already.
+        if (start <= nowNs && start > Timing.NEVER) {
+            s.renewals.renewedByStorage(start);
+        }
+    }
+
+    /** Whether some mailbox speaks of this life with a token that is not spent. */
+    static boolean isHeld(LeaseState s) {
+        for (Lane lane : s.lanes.all()) {
+            if (isHeld(s, lane)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static boolean isHeld(LeaseState s, Lane lane) {
+        for (MailEntry entry : lane.mail()) {
+            if (binds(s, entry)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static boolean binds(LeaseState s, MailEntry entry) {
+        if (s.local.life() == null || !entry.binds(s.local.life())) {
+            return false;
+        }
+        if (s.replica.knownVersion() < entry.recordVersion() || s.record().isEmpty()) {
+            return true;
+        }
+        return s.record()
+                .get()
+                .claim(entry.token())
+                .filter(claim -> claim.isOpen() || claim.isProven())
+                .isPresent();
+    }
+}

@@ -1,0 +1,223 @@
+package io.quorumfence.agent.core.lease;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StandingAlert;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.host.VmInventory;
+import io.quorumfence.agent.core.host.WatchdogStatus;
+import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.reaction.SelfFencePolicy;
+import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.model.Ack;
+import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.MailEntry;
+import io.quorumfence.model.Terms;
+import java.util.List;
+import java.util.Optional;
+
+/** The right of this host to keep its VMs running, and what it promises others about the end of that right. */
+public final class Lease {
+    final LeaseState s;
+
+    private Lease(LeaseState s) {
+        this.s = s;
+    }
+
+    public static Lease start(
+            AgentContext context,
+            StorageLanes lanes,
+            Peers peers,
+            RecordReplica replica,
+            LocalHost local,
+            WatchdogStatus watchdog,
+            VmInventory inventory,
+            SelfFencePolicy policy) {
+        LeaseState s = new LeaseState(context, lanes, peers, replica, local, watchdog, inventory, policy);
+        Resume.lease(s);
+        return new Lease(s);
+    }
+
+    public Lease copy(
+            AgentContext context,
+            StorageLanes lanes,
+            Peers peers,
+            RecordReplica replica,
+            LocalHost local,
+            WatchdogStatus watchdog,
+            VmInventory inventory,
+            SelfFencePolicy policy) {
+        return new Lease(s.copyTo(new LeaseState(context, lanes, peers, replica, local, watchdog, inventory, policy)));
+    }
+
+    // --- the lease
+
+    public boolean lives(long nowNs) {
+        return s.leaseLives(nowNs);
+    }
+
+    public long endNs() {
+        return s.leaseEndNs();
+    }
+
+    public long lengthNs() {
+        return s.selfNs();
+    }
+
+    /** Warns of the end of the lease and notices it; true when that ends this incarnation. */
+    public boolean expires(long nowNs, Out out) {
+        EarlyWarning.check(s, nowNs, out);
+        return Expiry.check(s, nowNs, out);
+    }
+
+    /** Whether a mailbox holds a claim on this incarnation that is not spent. */
+    public boolean isHeld() {
+        return Beats.isHeld(s);
+    }
+
+    /** Whether the mailbox entry is such a claim. */
+    public boolean binds(MailEntry entry) {
+        return Beats.binds(s, entry);
+    }
+
+    /** Whether this host promised to end while idle, lost its lease, and is claimed. */
+    public boolean isClaimedWhileIdle(long nowNs) {
+        return IdlePromise.isClaimed(s, nowNs);
+    }
+
+    /** A new incarnation asks to join. It has promised nothing yet. */
+    public void reset() {
+        s.arming.state = Arming.State.UNARMED;
+        s.arming.longerTold = false;
+        s.arming.longerHeld = false;
+    }
+
+    /** The join is decided: the lease begins now. */
+    public void begin(long nowNs) {
+        s.renewals.restart(nowNs);
+        s.lanes.forgetBeats();
+        s.renewals.nextRoundNs = Timing.NEVER;
+    }
+
+    /** Call it whenever the known record may have changed. */
+    public void checkRecord() {
+        Resume.checkRecord(s);
+    }
+
+    // --- renewal by network
+
+    /** Moves the keeper's expiry and sends a round when one is due. */
+    public void renew(long nowNs, Out out) {
+        Rounds.progress(s, nowNs, out);
+    }
+
+    /** Like {@link #renew}, but tells the keeper only of a change. */
+    public void renewBetweenTicks(long nowNs, Out out) {
+        Rounds.goOn(s, nowNs, out);
+    }
+
+    public void acknowledged(Ack ack) {
+        Rounds.acked(s, ack);
+    }
+
+    /**
+     * Sends the next round earlier; never more than four a beat, for the acknowledgements of the last ones still count.
+     */
+    public void hurryRound(long nowNs) {
+        long soonestNs = s.renewals.lastRoundNs() + s.timing.beatNs() / 4;
+        s.renewals.nextRoundNs = Math.min(s.renewals.nextRoundNs, Math.max(soonestNs, nowNs));
+    }
+
+    // --- renewal by storage
+
+    public void writeBeat(Lane lane, Optional<FenceToken> obeyed, long nowNs, Out out) {
+        Beats.write(s, lane, obeyed, nowNs, out);
+    }
+
+    public void beatWritten(Lane lane, long nowNs) {
+        Beats.written(s, lane, nowNs);
+    }
+
+    /** A host that wakes under a claim may have little left of its lease when that is taken back. */
+    public boolean isBeatOwed(Lane lane) {
+        return lane.wasHeld() && s.local.isJoined() && !Beats.isHeld(s, lane);
+    }
+
+    public boolean mayBeatWait(Lane lane, long nowNs) {
+        return Beats.mayWait(s, lane, nowNs);
+    }
+
+    // --- arming
+
+    /** Arms or disarms the watchdog as this host's VMs and the demand require. */
+    public void arm(ArmingDemand demand, long nowNs, Out out) {
+        ArmingRules.progress(s, demand, nowNs, out);
+        IdlePromise.progress(s, nowNs, out);
+    }
+
+    public void idleMarkerStored(boolean ok) {
+        s.idle.stored(ok);
+    }
+
+    /** Whether the keeper holds a finite expiry. */
+    public boolean isEndPromised() {
+        return s.arming.bounded();
+    }
+
+    /** Whether beats and rounds say so, and the keeper feeds the watchdog that enforces it. */
+    public boolean isEndEnforced() {
+        return s.arming.published() && s.watchdog.isFed();
+    }
+
+    /** Whether a majority knows of the promised end, so that a protected VM may start. */
+    public boolean isArmed() {
+        return s.arming.state == Arming.State.ARMED;
+    }
+
+    /** Whether arming or disarming waits for a majority. */
+    public boolean isArmingUnderWay() {
+        return s.arming.state == Arming.State.ARMING || s.arming.state == Arming.State.DISARMING;
+    }
+
+    /** This process is about to end for a successor: publishes the terms of a planned restart. */
+    public void prepareRestart(ArmingDemand demand) {
+        ArmingRules.leave(s, demand);
+    }
+
+    /** Whether both majorities have those terms. */
+    public boolean isReadyForRestart() {
+        return !s.arming.longerTold || s.arming.longerHeld;
+    }
+
+    // --- reports
+
+    public Terms terms() {
+        return PublishedTerms.of(s);
+    }
+
+    public LeaseStatus status() {
+        Renewals last = s.renewals;
+        return new LeaseStatus(
+                last.lastRenewalNs(), last.storageNs, last.networkNs, last.firstNs, s.arming.state.name());
+    }
+
+    /** How much of the lease is used: 0, 50 or 75 percent. */
+    public int warningLevel(long nowNs) {
+        return EarlyWarning.level(s, nowNs);
+    }
+
+    public String describeEnd() {
+        return EarlyWarning.then(s);
+    }
+
+    public String describeRenewals(long nowNs) {
+        return EarlyWarning.planes(s, nowNs);
+    }
+
+    public void addAlerts(long nowNs, List<StandingAlert> alerts) {
+        EarlyWarning.alert(s, nowNs, alerts);
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorumfence.agent.core.lease;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.StartupFacts;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.host.VmInventory;
+import io.quorumfence.agent.core.host.WatchdogStatus;
+import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.reaction.SelfFencePolicy;
+import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.HostId;
+import io.quorumfence.record.CellRecord;
+import java.util.Optional;
+
+/** The state of {@link Lease}, and the components that this package uses. */
+final class LeaseState {
+    final CellConfig config;
+    final Timing timing;
+    final StartupFacts facts;
+    final AgentContext context;
+    final StorageLanes lanes;
+    final Peers peers;
+    final RecordReplica replica;
+    final LocalHost local;
+    final WatchdogStatus watchdog;
+    final VmInventory inventory;
+    final SelfFencePolicy policy;
+
+    Renewals renewals = new Renewals();
+    Arming arming = new Arming();
+    IdlePromise idle = new IdlePromise();
+    /** Numbers beats and rounds together. */
+    long sequence;
+
+    boolean leaseLossTold;
+    /** The mark of the lease's way to its end that was told, in percent. */
+    int leaseWarned;
+
+    /**
+     * The last process of this boot knew a record with other members or storages, or one that this life is not in:
+     * somebody may speak to this host where it does not look any more.
+     */
+    boolean isMisled;
+
+    LeaseState(
+            AgentContext context,
+            StorageLanes lanes,
+            Peers peers,
+            RecordReplica replica,
+            LocalHost local,
+            WatchdogStatus watchdog,
+            VmInventory inventory,
+            SelfFencePolicy policy) {
+        config = context.config();
+        timing = context.timing();
+        facts = context.facts();
+        this.context = context;
+        this.lanes = lanes;
+        this.peers = peers;
+        this.replica = replica;
+        this.local = local;
+        this.watchdog = watchdog;
+        this.inventory = inventory;
+        this.policy = policy;
+    }
+
+    /** Fills a new state with a copy of this one. */
+    LeaseState copyTo(LeaseState twin) {
+        twin.renewals = renewals.copy();
+        twin.arming = arming.copy();
+        twin.idle = idle.copy();
+        twin.sequence = sequence;
+        twin.leaseLossTold = leaseLossTold;
+        twin.leaseWarned = leaseWarned;
+        twin.isMisled = isMisled;
+        return twin;
+    }
+
+    HostId self() {
+        return context.self();
+    }
+
+    long nextId() {
+        return context.nextId();
+    }
+
+    Optional<CellRecord> record() {
+        return replica.known();
+    }
+
+    /** The lease's length in force. */
+    long selfNs() {
+        return arming.longerHeld ? timing.restartNs() : idle.limit(timing.selfNs());
+    }
+
+    long leaseEndNs() {
+        return renewals.lastRenewalNs() + selfNs();
+    }
+
+    boolean leaseLives(long nowNs) {
+        return local.isJoined() && nowNs < leaseEndNs();
+    }
+}

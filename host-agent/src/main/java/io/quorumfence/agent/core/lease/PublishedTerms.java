@@ -1,0 +1,50 @@
+package io.quorumfence.agent.core.lease;
+
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.Terms;
+import io.quorumfence.model.WatchdogKind;
+import io.quorumfence.quorum.Quorum;
+import java.util.Arrays;
+
+/** What this host's beats and requests promise of its end. Never more than what the keeper holds (rule 4). */
+final class PublishedTerms {
+    private PublishedTerms() {}
+
+    /** The terms that go out now. */
+    static Terms of(LeaseState s) {
+        boolean counted = s.config.watchdog().isCounted() && s.watchdog.isFed();
+        // A successor that finds a latched life has armed nothing, and that life owes what it has promised.
+        boolean promised = s.arming.published() || (s.local.phase() == HostPhase.LATCHED && s.policy.isEndOwed());
+        Terms terms = new Terms(
+                promised ? s.config.action() : s.policy.inForce(),
+                selfNs(s),
+                s.timing.actNs(),
+                counted ? Math.max(s.watchdog.timeoutNs(), s.timing.watchdogNs()) : 0,
+                counted ? s.config.watchdog() : WatchdogKind.NONE,
+                counted && promised,
+                suspectNs(s),
+                s.timing.marginNs());
+        return terms.withIdlePromise(!promised && IdlePromise.isPublished(s));
+    }
+
+    /** A longer lease is told before it is used. */
+    private static long selfNs(LeaseState s) {
+        return s.arming.longerTold ? s.timing.restartNs() : s.timing.selfNs();
+    }
+
+    /** Rule 16: at least twice the recent round time, so that a slow lane alone never makes this host a suspect. */
+    private static long suspectNs(LeaseState s) {
+        long[] latencies = new long[s.lanes.size()];
+        int open = 0;
+        for (Lane lane : s.lanes.all()) {
+            if (lane.isOpen()) {
+                latencies[open++] = Math.max(lane.latencyNs(), lane.slowRoundNs());
+            }
+        }
+        Arrays.sort(latencies, 0, open);
+        int counted = Math.min(open, Quorum.majority(s.lanes.size()));
+        long slowest = s.arming.leaving ? selfNs(s) : counted == 0 ? 0 : latencies[counted - 1];
+        return Math.min(selfNs(s), Math.max(s.timing.suspectNs(), 2 * (slowest + s.timing.beatNs())));
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorumfence.agent.core.lease;
+
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.network.PeerView;
+import io.quorumfence.model.Ack;
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Terms;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.command.PeerCommand;
+import io.quorumfence.quorum.Quorum;
+import io.quorumfence.record.CellRecord;
+import java.util.Iterator;
+
+/** The lease's renewals by network, and the keeper's expiry that follows the lease. */
+final class Rounds {
+    private Rounds() {}
+
+    static void progress(LeaseState s, long nowNs, Out out) {
+        s.renewals.toldEndNs = Timing.NEVER; // the keeper is told again at each tick, whatever it has heard
+        goOn(s, nowNs, out);
+    }
+
+    /** The same between two ticks: the keeper hears of nothing that it was told before. */
+    static void goOn(LeaseState s, long nowNs, Out out) {
+        moveExpiry(s, out); // before anything goes out: a beat never promises what the keeper does not hold yet
+        if (s.local.isShown() && nowNs >= s.renewals.nextRoundNs) {
+            send(s, nowNs, out);
+        }
+    }
+
+    private static void send(LeaseState s, long nowNs, Out out) {
+        s.renewals.nextRoundNs = nowNs + s.timing.beatNs();
+        long sequence = ++s.sequence;
+        s.renewals.rounds.put(sequence, new Renewals.Round(nowNs, s.arming.termsVersion));
+        forgetOldRounds(s);
+        int membership = s.record().map(CellRecord::membership).orElse(0);
+        Terms terms = PublishedTerms.of(s);
+        for (PeerView peer : s.peers.all()) {
+            out.command(new PeerCommand.SendAckRequest(new AckRequest(
+                    s.self(),
+                    peer.host(),
+                    s.local.requireLife(),
+                    s.local.phase(),
+                    sequence,
+                    peer.nonce(),
+                    s.replica.shownVersion(),
+                    membership,
+                    s.replica.storedEpoch(),
+                    terms)));
+        }
+        renewByNetwork(s, s.renewals.rounds.get(sequence));
+    }
+
+    private static void forgetOldRounds(LeaseState s) {
+        Iterator<Long> oldest = s.renewals.rounds.keySet().iterator();
+        while (s.renewals.rounds.size() > Renewals.ROUNDS_KEPT && oldest.hasNext()) {
+            oldest.next();
+            oldest.remove();
+        }
+    }
+
+    static void acked(LeaseState s, Ack ack) {
+        Renewals.Round round = s.renewals.rounds.get(ack.sequence());
+        boolean mine =
+                s.local.isJoined() && ack.counter() == s.local.requireLife().counter();
+        boolean sameCell = s.record()
+                .filter(record -> record.membership() == ack.membership())
+                .isPresent();
+        if (round != null && mine && sameCell && ack.kind() == Ack.Kind.ACKNOWLEDGED) {
+            round.acked.add(ack.from());
+            renewByNetwork(s, round);
+        }
+    }
+
+    /** The round counts at its SEND time when a majority of the counted hosts acknowledged, this one included. */
+    private static void renewByNetwork(LeaseState s, Renewals.Round round) {
+        boolean news = round.sentNs > s.renewals.networkNs || round.termsVersion > s.renewals.networkTermsVersion;
+        if (!news || !s.local.isJoined() || s.record().isEmpty() || !s.replica.mayCountPeers()) {
+            return;
+        }
+        CellRecord record = s.record().get();
+        int counted = 0;
+        int acked = 0;
+        for (HostId host : record.members()) {
+            if (!record.gone().contains(host)) {
+                counted++;
+                acked += host.equals(s.self()) || round.acked.contains(host) ? 1 : 0;
+            }
+        }
+        if (!record.gone().contains(s.self()) && acked >= Quorum.majority(counted)) {
+            s.renewals.renewedByNetwork(round.sentNs);
+            s.renewals.networkTermsVersion = Math.max(s.renewals.networkTermsVersion, round.termsVersion);
+        }
+    }
+
+    /** A plain store to shared memory; the keeper never sees an end earlier than a beat promised (rule 4). */
+    private static void moveExpiry(LeaseState s, Out out) {
+        if (!s.local.isJoined()) {
+            return;
+        }
+        long endNs = s.leaseEndNs();
+        long expiryNs = s.arming.bounded() ? endNs + s.timing.actNs() : LocalCommand.NO_EXPIRY;
+        if (endNs != s.renewals.toldEndNs || expiryNs != s.renewals.toldExpiryNs) {
+            s.renewals.toldEndNs = endNs;
+            s.renewals.toldExpiryNs = expiryNs;
+            out.command(new LocalCommand.SetExpiry(s.local.requireLife().counter(), expiryNs, endNs));
+        }
+    }
+}

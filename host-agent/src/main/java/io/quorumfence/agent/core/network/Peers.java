@@ -1,0 +1,113 @@
+package io.quorumfence.agent.core.network;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.Ack;
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.PlaneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The other members of the cell, as their requests and acknowledgements show them. */
+public final class Peers {
+    private final Timing timing;
+    private final List<HostId> hosts;
+    /** Where each host stands in both lists; it never changes, so copies share it. */
+    private final Map<HostId, Integer> positions;
+
+    private final List<PeerView> views;
+
+    public Peers(AgentContext context) {
+        timing = context.timing();
+        hosts = context.hosts().stream()
+                .filter(host -> !host.equals(context.self()))
+                .toList();
+        positions = new HashMap<>();
+        hosts.forEach(host -> positions.put(host, positions.size()));
+        views = hosts.stream().map(PeerView::new).toList();
+    }
+
+    private Peers(Peers from) {
+        timing = from.timing;
+        hosts = from.hosts;
+        positions = from.positions;
+        views = from.views.stream().map(PeerView::copy).toList();
+    }
+
+    public Peers copy() {
+        return new Peers(this);
+    }
+
+    /** In the order of the configuration. */
+    public List<PeerView> all() {
+        return views;
+    }
+
+    public List<HostId> hosts() {
+        return hosts;
+    }
+
+    public boolean contains(HostId host) {
+        return positions.containsKey(host);
+    }
+
+    public @Nullable PeerView get(HostId host) {
+        Integer position = positions.get(host);
+        return position == null ? null : views.get(position);
+    }
+
+    /** Notes a request for acknowledgement; false when it is stale or not from a peer. */
+    public boolean accept(PlaneId plane, AckRequest request, long nowNs) {
+        PeerView peer = get(request.from());
+        if (peer == null || isOld(peer, request)) {
+            return false;
+        }
+        if (peer.request == null || request.incarnation().isLaterThan(peer.request.incarnation())) {
+            peer.seenNs.clear();
+            peer.ackSentNs = Timing.NEVER;
+            peer.lastAcked = null;
+        }
+        peer.request = request;
+        // Rule 19b: only a request that echoes a recent acknowledgement of ours shows that both ways work.
+        boolean echoes = request.echo() > 0
+                && request.echo() <= nowNs
+                && nowNs - request.echo()
+                        <= Math.max(timing.suspectNs(), request.terms().suspectNs());
+        if (request.phase() == HostPhase.JOINED && echoes) {
+            peer.seenNs.note(plane, nowNs);
+        }
+        return true;
+    }
+
+    /** Notes an acknowledgement; false when it is not from a peer. */
+    public boolean accept(PlaneId plane, Ack ack, long nowNs) {
+        PeerView peer = get(ack.from());
+        if (peer == null) {
+            return false;
+        }
+        peer.ackFromNs.note(plane, nowNs);
+        peer.nonce = ack.nonce(); // the newest, not the highest: a peer that booted counts from a smaller one
+        return true;
+    }
+
+    /** A replayed or overtaken request says nothing; the same round comes once by every plane. */
+    private static boolean isOld(PeerView peer, AckRequest request) {
+        if (peer.request == null) {
+            return false;
+        }
+        int byLife = request.incarnation().compareTo(peer.request.incarnation());
+        return byLife < 0 || (byLife == 0 && request.sequence() < peer.request.sequence());
+    }
+
+    /** This host has acknowledged a request that was accepted. */
+    public void acknowledged(AckRequest request, long nowNs) {
+        PeerView peer = Objects.requireNonNull(get(request.from()));
+        peer.ackSentNs = nowNs;
+        peer.lastAcked = request;
+    }
+}

@@ -1,0 +1,365 @@
+package io.quorumfence.agent.core.replica;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StartupFacts;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.observation.EffectObservation;
+import io.quorumfence.record.BlockRoom;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.RecordChange;
+import io.quorumfence.record.Register;
+import io.quorumfence.record.RegisterOutcome;
+import io.quorumfence.wire.StorageBlocks;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest cell record that this host knows, and its requests to the register behind it. The caller takes the
+ * outcomes and hands each to the component that asked.
+ */
+public final class RecordReplica {
+    /** The open permits for this host in a record; a record never changes, so they are picked out once. */
+    private record OwnPermits(@Nullable CellRecord of, List<Permit> permits) {}
+
+    private record RefreshWanted() implements Pending {}
+
+    private static final Pending REFRESH = new RefreshWanted();
+
+    private final CellConfig config;
+    private final Timing timing;
+    private final StartupFacts facts;
+    private final AgentContext context;
+    private final StorageLanes lanes;
+    private final Peers peers;
+
+    final Register register;
+    final Tidings tidings;
+    private final FirstSights sights;
+
+    private final Map<Long, Pending> pending = new HashMap<>();
+
+    private boolean recordRead;
+
+    private long appliedVersion;
+    /** The newest of them that is surely on tmpfs. */
+    private long storedVersion;
+    /** Its epoch: what beats and requests show, for a successor must not fall back behind it (decision 0003). */
+    private long storedEpoch;
+    /** When the applied record is to be kept once more, since that failed; {@link Long#MAX_VALUE} if it need not. */
+    private long storeAgainNs = Long.MAX_VALUE;
+
+    private long readAgainNs = Timing.NEVER;
+
+    private OwnPermits ownPermits = new OwnPermits(null, List.of());
+
+    private RecordReplica(
+            AgentContext context,
+            StorageLanes lanes,
+            Peers peers,
+            Register register,
+            Tidings tidings,
+            FirstSights sights) {
+        config = context.config();
+        timing = context.timing();
+        facts = context.facts();
+        this.context = context;
+        this.lanes = lanes;
+        this.peers = peers;
+        this.register = register;
+        this.tidings = tidings;
+        this.sights = sights;
+    }
+
+    public static RecordReplica start(AgentContext context, StorageLanes lanes, Peers peers) {
+        RecordReplica started = new RecordReplica(
+                context,
+                lanes,
+                peers,
+                new Register(
+                        context.self(),
+                        context.hosts(),
+                        context.config().storageIds(),
+                        BlockRoom.unknown(StorageBlocks::bytesOf)),
+                new Tidings(),
+                new FirstSights());
+        started.resume();
+        return started;
+    }
+
+    public RecordReplica copy(AgentContext context, StorageLanes lanes, Peers peers) {
+        RecordReplica twin = new RecordReplica(context, lanes, peers, register.copy(), tidings.copy(), sights.copy());
+        twin.pending.putAll(pending);
+        twin.recordRead = recordRead;
+        twin.appliedVersion = appliedVersion;
+        twin.storedVersion = storedVersion;
+        twin.storedEpoch = storedEpoch;
+        twin.storeAgainNs = storeAgainNs;
+        twin.readAgainNs = readAgainNs;
+        twin.ownPermits = ownPermits;
+        return twin;
+    }
+
+    private void resume() {
+        facts.record().filter(this::isOfThisCell).ifPresent(register::seed);
+        storedEpoch = known().map(CellRecord::epoch).orElse(0L);
+    }
+
+    /** Whether the record speaks of the cell as configured here. */
+    private boolean isOfThisCell(CellRecord record) {
+        return register.isFor(record) && record.cell().equals(config.cell());
+    }
+
+    // --- the record
+
+    public Optional<CellRecord> known() {
+        return register.known();
+    }
+
+    public long knownVersion() {
+        return register.knownVersion();
+    }
+
+    /** Whether this process has had an answer from the register; until then it knows only what tmpfs held. */
+    public boolean isRead() {
+        return recordRead;
+    }
+
+    /** Whether an earlier process left a usable record on tmpfs. */
+    public boolean wasResumed() {
+        return facts.record().filter(this::isOfThisCell).isPresent();
+    }
+
+    /** The newest version that any host is known to have. */
+    public long heardVersion() {
+        return tidings.version();
+    }
+
+    /** The newest version that this host's ballot block shows. */
+    public long shownVersion() {
+        return tidings.own();
+    }
+
+    public long storedVersion() {
+        return storedVersion;
+    }
+
+    public long storedEpoch() {
+        return storedEpoch;
+    }
+
+    /** Why the stored record does not fit this configuration; empty when it does. */
+    public Optional<String> obstacle() {
+        return register.obstacle();
+    }
+
+    /**
+     * Whether the known record may be counted with on the network: read by this process, or left by the last one beside
+     * intact promises (H18b). A promise binds without the record, so an older one acknowledges nobody it must not.
+     */
+    public boolean mayCountPeers() {
+        return recordRead || (facts.promisesIntact() && facts.stored().isPresent());
+    }
+
+    /** Whether the record knows this host's newest life as joined and not gone. */
+    public static boolean isPresent(CellRecord record, HostId host) {
+        HostEntry entry = record.hosts().get(host);
+        return entry != null && !entry.gone();
+    }
+
+    /**
+     * Whether this host leaves the VM alone: the record it knows says so. An older record may do so longer than the
+     * newest one; the exemption does not end before this life has said that it knows (decision 0042).
+     */
+    public boolean spares(VmId vm) {
+        CellRecord record = register.known().orElse(null);
+        return record != null && record.ignores(vm);
+    }
+
+    /** The VMs that this host leaves alone. */
+    public Set<VmId> spared() {
+        return register.known().map(CellRecord::ignored).orElse(Set.of());
+    }
+
+    /** The permits of the known record. */
+    public List<Permit> permits() {
+        return register.known().map(CellRecord::permits).orElse(List.of());
+    }
+
+    /** Those of them for this host that have not ended. */
+    public List<Permit> ownPermits() {
+        CellRecord record = register.known().orElse(null);
+        if (ownPermits.of() != record) {
+            List<Permit> own = permits().stream()
+                    .filter(permit -> permit.isOpen() && permit.destination().equals(context.self()))
+                    .toList();
+            ownPermits = new OwnPermits(record, own);
+        }
+        return ownPermits.permits();
+    }
+
+    /** Those of them that were redeemed. */
+    public List<Permit> ownRedeemed() {
+        List<Permit> found = List.of();
+        for (Permit permit : ownPermits()) {
+            if (permit.stage() == PermitStage.REDEEMED) {
+                found = found.isEmpty() ? new ArrayList<>() : found;
+                found.add(permit);
+            }
+        }
+        return found;
+    }
+
+    /** Since when this process could have seen something of a host's newest life. */
+    public long watchedSinceNs(HostId host) {
+        FirstSeen born = sights.bornNs.get(host);
+        return born == null ? facts.processStartNs() : Math.max(facts.processStartNs(), born.sinceNs());
+    }
+
+    public @Nullable FirstSeen goneSeen(HostId host) {
+        return sights.goneSeen.get(host);
+    }
+
+    public @Nullable FirstSeen endedSeen(HostId host) {
+        return sights.endedSeen.get(host);
+    }
+
+    /** Tokens whose claim is older than the storm window on this host's clock; unknown counts as now (rule 15). */
+    public Set<FenceToken> aged(long nowNs) {
+        return sights.claimSeenNs.entrySet().stream()
+                .filter(entry -> nowNs - entry.getValue() > timing.stormWindowNs())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    // --- requests
+
+    public void submit(RecordChange change, Pending why, long nowNs) {
+        long request = context.nextId();
+        pending.put(request, why);
+        register.submit(request, change, nowNs);
+    }
+
+    public void read(Pending why, long nowNs) {
+        long request = context.nextId();
+        pending.put(request, why);
+        register.read(request, nowNs);
+    }
+
+    /**
+     * Once in a suspicion time: who decided that a host is gone, and so does not count, may have died before its beat
+     * told anybody (script H16).
+     */
+    public void readAgain(long nowNs) {
+        if (nowNs - readAgainNs >= timing.suspectNs() && !isPending(REFRESH)) {
+            readAgainNs = nowNs;
+            read(REFRESH, nowNs);
+        }
+    }
+
+    public boolean isPending(Pending why) {
+        return pending.containsValue(why);
+    }
+
+    /** Somebody has applied this version; a newer one than ours is read soon. */
+    public void heardOf(long version, long nowNs) {
+        tidings.heard(version, nowNs);
+        register.heardOf(version);
+    }
+
+    /** The same, of somebody whose ballot block shows it. */
+    public void shownBy(HostId host, long version, long nowNs) {
+        if (peers.contains(host)) {
+            tidings.shownBy(host, version);
+        }
+        heardOf(version, nowNs);
+    }
+
+    /** Another host has sent its record along. */
+    public void shown(CellRecord record, long nowNs) {
+        register.shown(record, nowNs);
+    }
+
+    public void tick(long nowNs) {
+        register.tick(nowNs);
+    }
+
+    /** Reads the record when this host is behind, and stores it again when that has failed. */
+    public void refresh(long nowNs, Out out) {
+        tidings.follow(register.knownVersion(), nowNs);
+        boolean behind = !recordRead || tidings.version() > register.knownVersion();
+        if (behind
+                && !isPending(REFRESH)
+                && !(recordRead && tidings.mayComeSoon(lanes.all(), timing.scanNs(), nowNs))) {
+            read(REFRESH, nowNs);
+        }
+        storeAgain(nowNs, out);
+    }
+
+    /** tmpfs was full, say: whoever redeems here waits until the record that shows it is kept. */
+    private void storeAgain(long nowNs, Out out) {
+        if (nowNs >= storeAgainNs) {
+            storeAgainNs = Long.MAX_VALUE;
+            known().ifPresent(record -> out.command(new LocalCommand.StoreRecord(record)));
+        }
+    }
+
+    /** Whether the register has an answer for somebody, or a record that was not applied yet. */
+    public boolean hasNews() {
+        return !register.hasNoNews() || register.knownVersion() > appliedVersion;
+    }
+
+    public List<RegisterOutcome> takeOutcomes() {
+        return register.takeOutcomes();
+    }
+
+    /** Notes that the register has answered; true the first time. */
+    public boolean markRead() {
+        boolean first = !recordRead;
+        recordRead = true;
+        return first;
+    }
+
+    /** Why the request behind this outcome was made. It is pending no longer. */
+    public @Nullable Pending takePending(RegisterOutcome outcome) {
+        return pending.remove(outcome.request());
+    }
+
+    /** Applies the known record and returns it, if it is newer than the last applied one. */
+    public Optional<CellRecord> applyNewer(long nowNs, Out out) {
+        CellRecord record = known().orElse(null);
+        if (record == null || record.version() <= appliedVersion) {
+            return Optional.empty();
+        }
+        appliedVersion = record.version();
+        out.command(new LocalCommand.StoreRecord(record));
+        sights.note(record, nowNs, out);
+        return Optional.of(record);
+    }
+
+    public void stored(EffectObservation.RecordStored stored, long nowNs) {
+        // Where none is kept a successor reads the cell's, which is no older.
+        storedEpoch = Math.max(storedEpoch, stored.epoch());
+        if (stored.ok()) {
+            storedVersion = Math.max(storedVersion, stored.version());
+        } else {
+            storeAgainNs = nowNs + timing.beatNs();
+        }
+    }
+}

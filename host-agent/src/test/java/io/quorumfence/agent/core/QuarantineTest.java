@@ -1,0 +1,138 @@
+package io.quorumfence.agent.core;
+
+import static io.quorumfence.agent.core.PillTest.LIFE;
+import static io.quorumfence.agent.core.PillTest.SELF;
+import static io.quorumfence.agent.core.PillTest.START_NS;
+import static io.quorumfence.agent.core.PillTest.VM;
+import static io.quorumfence.agent.core.PillTest.claim;
+import static io.quorumfence.agent.core.PillTest.config;
+import static io.quorumfence.agent.core.PillTest.facts;
+import static io.quorumfence.agent.core.PillTest.record;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.host.Quarantine;
+import io.quorumfence.config.Rejoin;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.command.Command;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.observation.LocalObservation.Ticked;
+import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.ChangeResult;
+import io.quorumfence.record.RecordChange;
+import io.quorumfence.step.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Which hosts wait for an operator before they start a VM again. */
+class QuarantineTest {
+
+    private final AgentCore core = new AgentCore();
+    private final List<JournalEvent> events = new ArrayList<>();
+    private final List<Command> commands = new ArrayList<>();
+    private AgentState state = new AgentState(config(Rejoin.AUTOMATIC), facts(record(List.of(claim()), List.of())));
+
+    @Test
+    void aFencedHostStartsNothingBeforeAnOperatorReleasesItAndItsJournalSaysWho() {
+        state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(claim()), List.of())));
+        Out out = joinsAnew();
+        assertThat(CoreFixture.events(out))
+                .contains(new JournalEvent.ReleaseAwaited(SELF, "its life 4 was fenced with token 9"));
+        assertThat(CoreFixture.commands(out)).contains(new LocalCommand.StoreBarrier(Quarantine.ANY));
+        assertThat(Alerts.standing(state, nowNs()))
+                .extracting(Alerts.Alert::code)
+                .contains("release-awaited");
+        state.replica.markRead();
+        step(new RequestObservation.RedeemAsked(new ReplyId(1), 3, VM));
+        assertThat(refusals()).containsExactly("quarantine");
+
+        commands.clear();
+        step(new RequestObservation.ReleaseAsked(new ReplyId(2), "coordinator", "someone", "disk replaced"));
+        assertThat(commands)
+                .contains(
+                        new ReplyCommand.ReplyReleased(new ReplyId(2), SELF),
+                        new LocalCommand.LiftBarrier(Quarantine.ANY));
+        assertThat(events).contains(new JournalEvent.HostReleased(SELF, "coordinator", "someone", "disk replaced"));
+        step(new RequestObservation.RedeemAsked(new ReplyId(3), 3, VM));
+        assertThat(refusals()).isEmpty();
+    }
+
+    @Test
+    void aRestartedAgentOfAHostInQuarantineStaysThere() {
+        BootFacts left = facts(record(List.of(), List.of()));
+        state = new AgentState(
+                config(Rejoin.OPERATOR),
+                new BootFacts(
+                        left.bootId(),
+                        START_NS,
+                        left.bootAgeNs(),
+                        left.stored(),
+                        true,
+                        0,
+                        START_NS + 70_000 * Timing.MILLI,
+                        false,
+                        List.of(),
+                        true,
+                        Set.of(Quarantine.ANY),
+                        left.record()));
+        assertThat(state.quarantine.holds()).isPresent();
+    }
+
+    @Test
+    void isInQuarantineBeforeItsJoinCanBeDecided() {
+        state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(claim()), List.of())));
+        state.local.beginJoin(LIFE);
+        state.replica.markRead();
+        step(new Ticked());
+        assertThat(commands).contains(new LocalCommand.StoreBarrier(Quarantine.ANY));
+    }
+
+    @Test
+    void aHostThatComesBackByItselfIsInNoQuarantine() {
+        assertThat(CoreFixture.commands(joinsAnew())).doesNotContain(new LocalCommand.StoreBarrier(Quarantine.ANY));
+    }
+
+    @Test
+    void anUnfencedLifeIsInNoQuarantine() {
+        state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(), List.of())));
+        state.local.beginJoin(LIFE);
+        assertThat(CoreFixture.commands(joinsAnew())).doesNotContain(new LocalCommand.StoreBarrier(Quarantine.ANY));
+    }
+
+    private Out joinsAnew() {
+        Out out = new Out();
+        CellRecord before = state.replica.known().orElseThrow();
+        state.quarantine.begins(before, out);
+        Incarnation next = new Incarnation(5, LIFE.bootId());
+        CellRecord after = ((ChangeResult.Applied) new RecordChange.Join(SELF, next).applyTo(before)).next();
+        state.local.beginJoin(next);
+        state.joining.joined(after, nowNs(), out);
+        return out;
+    }
+
+    private List<String> refusals() {
+        return commands.stream()
+                .filter(ReplyCommand.ReplyRefused.class::isInstance)
+                .map(command -> ((ReplyCommand.ReplyRefused) command).code())
+                .toList();
+    }
+
+    private void step(Observation observation) {
+        Step<AgentState> next = core.step(state, observation, nowNs());
+        state = next.next();
+        commands.addAll(next.commands());
+        events.addAll(next.events());
+    }
+
+    private static long nowNs() {
+        return START_NS + 60_000 * Timing.MILLI;
+    }
+}
