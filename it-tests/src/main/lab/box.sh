@@ -6,6 +6,8 @@
 #   box.sh power-off LAB HOST         the plug is pulled; prints when
 #   box.sh watchdog-reset LAB HOST    what the watchdog does after it pulled the plug (box.env: WATCHDOG_ACTION)
 #   box.sh attach LAB NAME ADDRESS [PLANE]   a further machine, as a namespace; by default on the management plane
+#   box.sh delay LAB HOST PLANE MS+JITTER    delays the host's link in both directions, across reboots too
+#   box.sh undelay LAB HOST PLANE     ends that delay
 #   box.sh spawn LAB GROUP LOG CMD... a process of the lab outside the boxes; prints its pid
 #   box.sh down LAB                   remove all of it, also when its owner is long dead
 #   box.sh guard LAB                  runs `down` when stdin closes (the owner holds the other end) unless told "keep"
@@ -16,7 +18,7 @@ set -euo pipefail
 
 die() { echo "lab: $*" >&2; exit 1; }
 
-[ $# -ge 2 ] || die "usage: box.sh switch-on|power-on|power-off|watchdog-reset|attach|spawn|down|guard LAB [HOST]"
+[ $# -ge 2 ] || die "usage: box.sh VERB LAB [HOST]; the head of this file lists the verbs"
 VERB=$1 LAB=$2 HOST=${3:-}
 [ -f "$LAB/lab.env" ] || die "$LAB is no lab (no lab.env)"
 # shellcheck disable=SC1091
@@ -67,7 +69,11 @@ plug_in() { # INDEX PID
             local port=p${1}${plane:0:1}
             # The same MAC after every boot, as a real card has, or the peers' ARP caches would be wrong for a while.
             echo "link add $port type veth peer name $plane address $(printf '02:51:46:%02x:00:%02x' $n "$1") netns $2"
-            echo "link set $port master $plane"
+            if [ -d "$LAB/delays/${port#p}" ]; then
+                echo "link set $port master d${port#p}"
+            else
+                echo "link set $port master $plane"
+            fi
             echo "link set $port up"
         done
     } | in_switch ip -batch -
@@ -146,6 +152,46 @@ attach() { # ADDRESS PLANE
     nsenter -t "$pid" -n ip link set "$2" up
 }
 
+# Many kernels lack netem, so wirefilter holds the packets back. For link 1m, the host's port p1m moves to a bridge d1m
+# with the tap a1m. The delay lies between that tap and the tap b1m, which takes the port's place on the plane.
+delay() { # PLANE MS+JITTER
+    local link=${HOST#h}${1:0:1}
+    local home=$LAB/delays/$link enter=(nsenter "--net=$(switch_net)")
+    undelay "$1"
+    mkdir -p "$home"
+    printf '%s\n' "link add d$link type bridge stp_state 0 forward_delay 0 mcast_snooping 0" "link set d$link up" \
+        "tuntap add a$link mode tap" "link set a$link master d$link up" \
+        "tuntap add b$link mode tap" "link set b$link master $1 up" | in_switch ip -batch -
+    spawn "delay-$link" "$home/log" "${enter[@]}" \
+        sh -c 'sleep infinity | vde_switch --hub --tap "$0" --sock "$1"' "a$link" "$home/hub" >/dev/null
+    await_carrier "a$link" "$home/hub/ctl"
+    spawn "delay-$link" "$home/log" "${enter[@]}" \
+        sh -c 'sleep infinity | wirefilter -v "$0" -d "$1"' "$home/hub:tap://b$link" "$2" >/dev/null
+    await_carrier "b$link" "$home/hub/ctl"
+    in_switch ip link set "p$link" master "d$link" 2>/dev/null || true # a host that is off has no port
+}
+
+await_carrier() { # TAP SOCKET
+    local left=500
+    until [ -S "$2" ] && [[ $(in_switch ip link show "$1") = *LOWER_UP* ]]; do
+        ((left-- > 0)) || die "$HOST: the delay does not start: $(tail -n 1 "${2%/hub/ctl}/log")"
+        sleep 0.02
+    done
+}
+
+undelay() { # PLANE
+    local link=${HOST#h}${1:0:1} left=250
+    [ -d "$LAB/delays/$link" ] || return 0
+    rm -rf "$LAB/delays/$link"
+    in_switch ip link set "p$link" master "$1" 2>/dev/null || true
+    echo 1 >"$CGROUP/delay-$link/cgroup.kill" || true
+    until [ ! -d "$CGROUP/delay-$link" ] || rmdir "$CGROUP/delay-$link" 2>/dev/null; do
+        ((left-- > 0)) || die "$HOST: the delay on $1 does not end"
+        sleep 0.02
+    done
+    printf 'link del %s\n' "a$link" "b$link" "d$link" | in_switch ip -force -batch -
+}
+
 spawn() { # GROUP LOG CMD...
     local group=$1 log=$2
     shift 2
@@ -195,6 +241,8 @@ case $VERB in
     power-off) power_off ;;
     watchdog-reset) watchdog_reset ;;
     attach) attach "$4" "${5:-management}" ;;
+    delay) delay "$4" "$5" ;;
+    undelay) undelay "$4" ;;
     down) down ;;
     spawn) spawn "${@:3}" ;;
     guard) guard ;;

@@ -18,7 +18,7 @@
  *   drop [PREFIX]                       answer what is withheld with EIO, nothing lands; later requests still hang
  *   release [drop] [PREFIX]             land (or drop) what is withheld and hang no more
  *   fail EIO|EROFS|ENOSPC|... [all|writes] [PREFIX]
- *   slow MS [all|writes] [PREFIX]
+ *   slow MS[/TAIL_MS/N] [all|writes] [PREFIX]   a random one in N requests takes TAIL_MS instead
  *   ok [PREFIX]                         forget the rules for PREFIX (all without it) and land what is withheld
  *   status                              one JSON line
  * Several rules may stand; the longest matching prefix wins, the later one among equals.

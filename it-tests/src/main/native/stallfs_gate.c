@@ -19,6 +19,7 @@ struct rule {
     struct rule *next;
     enum mode mode;
     int writes_only, number; /* errno or milliseconds */
+    int tail_ms, one_in;     /* SLOW: a random one in so many requests takes tail_ms instead; 0 for none */
     char prefix[512];
 };
 struct held {
@@ -33,6 +34,7 @@ static struct rule *rules; /* latest first */
 static struct held *waiting;
 static unsigned long reads, writes, others, withheld_total, landed, dropped;
 static FILE *log_file;
+static unsigned tail_seed;
 
 static void note(const char *format, ...) {
     if (!log_file) return;
@@ -83,7 +85,7 @@ int gate_pass(const char *path, enum gate_op op, off_t off, size_t len) {
     *(op == OP_READ ? &reads : op == OP_WRITE ? &writes : &others) += 1;
     struct rule *r = ruling(path, op);
     if (r && r->mode == FAIL) answer = r->number;
-    if (r && r->mode == SLOW) wait_ms = r->number;
+    if (r && r->mode == SLOW) wait_ms = r->one_in && rand_r(&tail_seed) % r->one_in == 0 ? r->tail_ms : r->number;
     if (r && r->mode == HANG) answer = withhold(path, op, off, len);
     pthread_mutex_unlock(&lock);
     if (wait_ms) usleep((useconds_t)wait_ms * 1000);
@@ -107,11 +109,13 @@ static void forget(int mode, const char *prefix) {
     }
 }
 
-static void add(enum mode mode, int number, int writes_only, const char *prefix) {
+static void add(enum mode mode, int number, int writes_only, const char *prefix, int tail_ms, int one_in) {
     struct rule *r = calloc(1, sizeof *r);
     if (!r) return;
     r->mode = mode;
     r->number = number;
+    r->tail_ms = tail_ms;
+    r->one_in = one_in;
     r->writes_only = writes_only;
     snprintf(r->prefix, sizeof r->prefix, "%s", prefix);
     r->next = rules;
@@ -152,15 +156,16 @@ static const char *word_after(char **rest) {
 static void obey(char *line, char *out, size_t size) {
     char *rest = line;
     const char *verb = word_after(&rest), *arg = word_after(&rest);
-    int number = 0, writes_only = 0, dropping = 0;
+    int number = 0, writes_only = 0, dropping = 0, tail_ms = 0, one_in = 0;
     snprintf(out, size, "ok\n");
     if (!strcmp(verb, "status")) {
         status(out, size);
         return;
     }
     if (!strcmp(verb, "fail") || !strcmp(verb, "slow")) {
-        number = *verb == 'f' ? error_named(arg) : atoi(arg);
-        if (number <= 0) {
+        if (*verb == 'f') number = error_named(arg);
+        else sscanf(arg, "%d/%d/%d", &number, &tail_ms, &one_in);
+        if (number <= 0 || tail_ms < 0 || one_in < 0) {
             snprintf(out, size, "error: '%s %s': want fail EIO|EROFS|ENOSPC|EACCES|ESTALE|ENOENT or slow MS\n", verb,
                      arg);
             return;
@@ -179,9 +184,9 @@ static void obey(char *line, char *out, size_t size) {
         return;
     }
     note("command %s %s%s %s", verb, writes_only ? "writes" : "all", dropping ? " drop" : "", *arg ? arg : "/");
-    if (!strcmp(verb, "hang")) add(HANG, 0, writes_only, arg);
-    else if (!strcmp(verb, "fail")) add(FAIL, number, writes_only, arg);
-    else if (!strcmp(verb, "slow")) add(SLOW, number, writes_only, arg);
+    if (!strcmp(verb, "hang")) add(HANG, 0, writes_only, arg, 0, 0);
+    else if (!strcmp(verb, "fail")) add(FAIL, number, writes_only, arg, 0, 0);
+    else if (!strcmp(verb, "slow")) add(SLOW, number, writes_only, arg, tail_ms, one_in);
     else if (!strcmp(verb, "land")) decide(LAND, arg);
     else if (!strcmp(verb, "drop")) decide(DROP, arg);
     else if (!strcmp(verb, "release")) forget(HANG, arg), decide(dropping ? DROP : LAND, arg);
@@ -227,6 +232,7 @@ int gate_listen(const char *socket_path, const char *log_path) {
     static int server;
     struct sockaddr_un at;
     pthread_t thread;
+    tail_seed = (unsigned)time(NULL) ^ (unsigned)getpid();
     if (log_path) log_file = fopen(log_path, "ae");
     server = address(socket_path, &at);
     unlink(socket_path);

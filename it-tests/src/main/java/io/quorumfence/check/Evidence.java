@@ -120,6 +120,7 @@ public record Evidence(
      * @param stormLimit most hosts that may be fenced in a window
      * @param budgetMs within what a dead host's VM must be allowed in this run; 0 when the run does not promise it
      * @param ignored VMs that were of class ignore at some time: their host's end is not theirs
+     * @param stormFree fencing methods that the storm guard does not count in this cell's configuration
      */
     public record Terms(
             int hosts,
@@ -128,8 +129,10 @@ public record Evidence(
             long watchdogMs,
             int stormLimit,
             long budgetMs,
-            Set<String> ignored) {
+            Set<String> ignored,
+            Set<String> stormFree) {
         public Terms {
+            stormFree = Set.copyOf(stormFree);
             ignored = Set.copyOf(ignored);
         }
     }

@@ -113,12 +113,13 @@ final class FencingInvariants {
         return byStorage || byNetwork;
     }
 
-    /** I6: no more hosts fenced than the storm guard allows; a run is shorter than the guard's window. */
+    /** I6: no more hosts fenced than the storm guard allows; the whole run counts as one window. */
     Finding storm() {
         Set<Long> fenced = new HashSet<>();
         for (View view : byVersion) {
             view.claims().stream()
                     .filter(claim -> claim.isProven() && !HARMLESS.contains(claim.rung()))
+                    .filter(claim -> !evidence.terms().stormFree().contains(claim.rung()))
                     .forEach(claim -> fenced.add(claim.token()));
         }
         int limit = evidence.terms().stormLimit();
@@ -127,6 +128,6 @@ final class FencingInvariants {
         }
         return fenced.size() > limit
                 ? Finding.violated(fenced.size() + " hosts were fenced, the guard's limit is " + limit)
-                : Finding.ok(fenced.size() + " fenced of at most " + limit);
+                : Finding.ok(fenced.size() + " fenced that count, of at most " + limit);
     }
 }

@@ -2,8 +2,10 @@ package io.quorumfence.check;
 
 import io.quorumfence.check.Evidence.Presence;
 import io.quorumfence.check.Evidence.Write;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,19 +115,16 @@ final class RunningInvariants {
         int ended = 0;
         for (String host :
                 evidence.views().stream().map(Evidence.View::host).distinct().toList()) {
-            Optional<Evidence.View> end = leaseEnd(host);
-            if (end.isEmpty()) {
-                continue;
-            }
-            ended++;
-            long deadline = end.get().atNs() + limit;
-            for (Presence presence : evidence.presences()) {
-                if (presence.host().equals(host)
-                        && !evidence.terms().ignored().contains(presence.vm())
-                        && presence.fromNs() < end.get().atNs()
-                        && presence.untilNs() > deadline) {
-                    return Finding.violated(presence.vm() + " was on " + host + " for "
-                            + millis(presence.untilNs() - end.get().atNs()) + " ms after the lease had ended");
+            for (Evidence.View end : leaseEnds(host)) {
+                ended++;
+                for (Presence presence : evidence.presences()) {
+                    if (presence.host().equals(host)
+                            && !evidence.terms().ignored().contains(presence.vm())
+                            && presence.fromNs() < end.atNs()
+                            && presence.untilNs() > end.atNs() + limit) {
+                        return Finding.violated(presence.vm() + " was on " + host + " for "
+                                + millis(presence.untilNs() - end.atNs()) + " ms after the lease had ended");
+                    }
                 }
             }
         }
@@ -134,22 +133,23 @@ final class RunningInvariants {
                 : Finding.ok(ended + " ended leases, no VM outlived one");
     }
 
-    /** The first view in which a joined incarnation's lease was over, where the action is one that stops VMs. */
-    private Optional<Evidence.View> leaseEnd(String host) {
+    /** For each joined incarnation, the first view in which its lease was over, where the action stops VMs. */
+    private Collection<Evidence.View> leaseEnds(String host) {
+        Map<Long, Evidence.View> ends = new LinkedHashMap<>();
         Set<Long> lived = new HashSet<>(); // incarnations; a new one begins without a lease, and that is no end
         for (Evidence.View view : evidence.views()) {
             boolean stops = STOPPING.contains(view.action());
             if (view.host().equals(host) && stops) {
                 boolean over = view.phase().equals("LATCHED") || !view.leaseLive();
                 if (over && lived.contains(view.counter())) {
-                    return Optional.of(view);
+                    ends.putIfAbsent(view.counter(), view);
                 }
                 if (!over) {
                     lived.add(view.counter());
                 }
             }
         }
-        return Optional.empty();
+        return ends.values();
     }
 
     private static long millis(long nanos) {

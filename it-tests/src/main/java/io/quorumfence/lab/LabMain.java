@@ -19,6 +19,8 @@ public final class LabMain {
             subcommands = {
                 UpCommand.class,
                 RunCommand.class,
+                ChaosCommand.class,
+                FaultCommand.class,
                 DownCommand.class,
                 ListCommand.class,
                 ShellCommand.class,

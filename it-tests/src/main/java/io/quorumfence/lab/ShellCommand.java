@@ -24,23 +24,12 @@ final class ShellCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        List<String> words = new ArrayList<>(Labs.inside(chosen(), host));
+        List<String> words = new ArrayList<>(Labs.inside(Labs.choose(lab), host));
         words.addAll(command.isEmpty() ? List.of("bash") : command);
         try {
             return new ProcessBuilder(words).inheritIO().start().waitFor();
         } catch (IOException e) {
             throw new LabException("cannot enter " + host + ": " + e.getMessage(), e);
         }
-    }
-
-    private String chosen() {
-        List<String> ids = Labs.ids();
-        if (!lab.isEmpty()) {
-            return lab;
-        }
-        if (ids.size() != 1) {
-            throw new LabException("which lab? there are " + ids + "; --lab NAME says it");
-        }
-        return ids.get(0);
     }
 }

@@ -140,6 +140,24 @@ class JudgeTest {
     }
 
     @Test
+    void theGuardCountsOnlyTheMethodsThatItsConfigurationCounts() {
+        Story story = new Story()
+                .stormGuardSkips("time")
+                .record(2, 10, claim(1, "h1", "PROVEN", "time"), claim(2, "h3", "PROVEN", "power"));
+        assertThat(story.verdict("I6")).isEqualTo(OK);
+        assertThat(story.record(3, 20, claim(3, "h2", "PROVEN", "power")).verdict("I6"))
+                .isEqualTo(VIOLATED);
+    }
+
+    @Test
+    void aVmMayNotOutliveTheLeaseOfALaterIncarnationEither() {
+        Story story = new Story().lease("h1", true, 0).lease("h1", false, 1000).rejoins();
+        story.lease("h1", true, 20_000).processOnly("h1", 21_000, 60_000);
+        assertThat(story.verdict("I3")).isEqualTo(OK);
+        assertThat(story.lease("h1", false, 30_000).verdict("I3")).isEqualTo(VIOLATED);
+    }
+
+    @Test
     void proofsThatTouchNobodyPassTheGuard() {
         Story story = new Story();
         assertThat(story.record(2, 10, claim(1, "h1", "PROVEN", "time"), claim(2, "h3", "PROVEN", "reborn"))

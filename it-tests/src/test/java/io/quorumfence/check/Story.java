@@ -23,12 +23,14 @@ final class Story {
     private final List<View> views = new ArrayList<>();
     private long budgetMs;
     private Set<String> ignored = Set.of();
+    private Set<String> stormFree = Set.of();
+    private long counter = 1;
 
     /** The VM writes every 200 ms, and its process is there. */
     Story runs(String host, long fromMs, long untilMs) {
-        long counter = 0;
+        long written = 0;
         for (long at = fromMs; at <= untilMs; at += 200) {
-            writes.add(new Write("v1", host, "boot-" + host + fromMs, ++counter, ns(at - 20), ns(at)));
+            writes.add(new Write("v1", host, "boot-" + host + fromMs, ++written, ns(at - 20), ns(at)));
         }
         presences.add(new Presence("v1", host, ns(fromMs), ns(untilMs)));
         return this;
@@ -80,6 +82,17 @@ final class Story {
         return this;
     }
 
+    Story stormGuardSkips(String rung) {
+        stormFree = Set.of(rung);
+        return this;
+    }
+
+    /** Later views are of the next incarnation. */
+    Story rejoins() {
+        counter++;
+        return this;
+    }
+
     Story promises(long budget) {
         budgetMs = budget;
         return this;
@@ -90,7 +103,7 @@ final class Story {
     }
 
     Map<String, Finding> judged(long lostMs) {
-        Evidence.Terms terms = new Evidence.Terms(3, 2000, 1000, 2000, 1, budgetMs, ignored);
+        Evidence.Terms terms = new Evidence.Terms(3, 2000, 1000, 2000, 1, budgetMs, ignored, stormFree);
         Evidence told = new Evidence(writes, presences, starts, decisions, redemptions, views, terms);
         return Judge.judge(told, lostMs < 0 ? -1 : ns(lostMs));
     }
@@ -103,12 +116,11 @@ final class Story {
         return finding.verdict();
     }
 
-    private static View view(
-            String host, long atMs, boolean live, List<Sight> sights, long version, List<ClaimSeen> claims) {
+    private View view(String host, long atMs, boolean live, List<Sight> sights, long version, List<ClaimSeen> claims) {
         return new View(
                 ns(atMs),
                 host,
-                1,
+                counter,
                 "JOINED",
                 live,
                 100,

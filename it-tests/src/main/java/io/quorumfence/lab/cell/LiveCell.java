@@ -115,7 +115,8 @@ public final class LiveCell implements AutoCloseable {
         timeline.note("lab", "", "the cell has joined", plan().founders() + " see each other");
     }
 
-    private boolean hasJoined(String host) {
+    /** Whether the host has a live lease and sees every other, on storage and network. */
+    public boolean hasJoined(String host) {
         return agents.view(host)
                 .filter(view -> view.phase().equals("JOINED") && view.leaseLive())
                 .filter(view -> plan().founders().stream()
@@ -236,7 +237,8 @@ public final class LiveCell implements AutoCloseable {
                 plan.deadlineMs(first, "watchdog"),
                 stormLimit(plan),
                 budgetMs,
-                ignored);
+                ignored,
+                stormFree(plan));
         return new Evidence(
                 disks.writes(),
                 processes.presences(),
@@ -248,6 +250,14 @@ public final class LiveCell implements AutoCloseable {
                 gate.redemptions(),
                 agents.views(),
                 terms);
+    }
+
+    /** By default a host has fenced itself before a peer acts, and the default storm limit does not count that. */
+    private static Set<String> stormFree(LabPlan plan) {
+        boolean defaults = Stream.concat(Stream.of(plan.settings()), plan.hostSettings().values().stream())
+                .flatMap(settings -> settings.keySet().stream())
+                .noneMatch(Set.of("storm", "ssh", "power", "selfFence", "watchdog")::contains);
+        return defaults ? Set.of("time", "poison-pill", "sibling-ssh") : Set.of();
     }
 
     private static int stormLimit(LabPlan plan) {

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 public final class Box implements Ground.Host {
     private static final Pattern OFF_AT = Pattern.compile("off at=(\\d+)");
     private static final Duration POWER = Duration.ofSeconds(45);
+    private static final String UNMOUNTED = "/run/qf-unmounted-";
 
     private final String name;
     private final Path labDir;
@@ -96,10 +97,63 @@ public final class Box implements Ground.Host {
         return Command.of(Namespaces.all(control().resolve("pid")), words);
     }
 
+    /** As {@link #inside}, for a daemon: it and its children count among the box's processes and freeze with it. */
+    public Command daemon(Object... words) {
+        return Command.of("sh", "-c", "echo 0 >\"$0\" && exec \"$@\"", cgroup.resolve("cgroup.procs"))
+                .with(Namespaces.all(control().resolve("pid")).toArray())
+                .with(words);
+    }
+
+    /**
+     * Leaves an empty directory where the storage was mounted, until {@link #remount} or the next boot. Files that are
+     * open stay usable, as after {@code umount --lazy}.
+     */
+    public void unmount(String storage) {
+        faults(storage).mend(""); // mount(8) would hang on a hung storage
+        inside("sh", "-c", "[ -d \"$1\" ] || { mkdir \"$1\" && mount --move \"$0\" \"$1\"; }")
+                .with("/qf/" + storage, UNMOUNTED + storage)
+                .check("cannot unmount " + storage + " on " + name);
+    }
+
+    /** Mounts the storage again if {@link #unmount} took it away. */
+    public void remount(String storage) {
+        if (Files.isDirectory(Path.of("/proc/" + pid().orElse(0) + "/root" + UNMOUNTED + storage))) {
+            inside("sh", "-c", "mount --move \"$1\" \"$0\" && rmdir \"$1\"")
+                    .with("/qf/" + storage, UNMOUNTED + storage)
+                    .check("cannot mount " + storage + " on " + name);
+        }
+    }
+
+    /**
+     * Powers the box off and erases the state of its agent and its libvirt. Configuration and keys stay, as if
+     * {@code qf cell rejoin} had put them back.
+     */
+    public void eraseSystemDisk() {
+        if (isOn()) {
+            powerOff();
+        }
+        Command.of("find", disk("var-lib-quorumfence"), disk("var-lib-libvirt"), disk("var-cache-libvirt"))
+                .with("-mindepth", "1", "-delete")
+                .check("cannot erase the disk of " + name);
+        Command.of("rm", "-rf", disk("etc-libvirt").resolve("qemu"), logs().resolve("libvirt/qemu"))
+                .check("cannot erase the VM definitions of " + name);
+    }
+
+    /** The agent's own directories on disk and on tmpfs, as the machine sees them. */
+    public List<Path> agentDirectories() {
+        return List.of(disk("var-lib-quorumfence"), Path.of("/proc/" + pid().orElse(0) + "/root/run/quorumfence"));
+    }
+
     public StorageFaults faults(String storage) {
         Path socket = control().resolve(storage + ".sock");
+        if (!isOn()) {
+            throw new LabException(name + " is off");
+        }
         if (!Files.exists(socket)) {
-            throw new LabException(name + " has no storage '" + storage + "' (or is off)");
+            throw new LabException(name + " has no storage '" + storage + "' (or still boots)");
+        }
+        if (read(cgroup.resolve("cgroup.freeze")).startsWith("1")) {
+            throw new LabException(name + " is frozen, and its storages with it; thaw it first");
         }
         return new StorageFaults(socket, name + "'s " + storage);
     }

@@ -63,12 +63,18 @@ public record Checkout(Path home) {
         }
     }
 
-    /** The words that start the host agent, or one of its commands. */
-    public List<String> agentCommand(String... arguments) {
+    /** The java program with an agent's options. */
+    public List<String> agentJvm() {
         List<String> words = new ArrayList<>(List.of(java(), "-Xms32m"));
         words.addAll(SMALL_JVM);
         words.addAll(hazelcastFlags());
         words.add("-Dhazelcast.phone.home.enabled=false");
+        return words;
+    }
+
+    /** The words that start the host agent, or one of its commands. */
+    public List<String> agentCommand(String... arguments) {
+        List<String> words = new ArrayList<>(agentJvm());
         words.add("-XX:SharedArchiveFile=" + archive()); // nobody minds where there is none
         words.add("-Dqf.native=" + hostPrograms());
         words.addAll(List.of("-cp", classPath("host-agent"), "io.quorumfence.agent.app.AgentMain"));
@@ -127,6 +133,16 @@ public record Checkout(Path home) {
         }
         Path target = home.resolve(module).resolve("target");
         return target.resolve(module + ".jar") + ":" + target.resolve("lib") + "/*";
+    }
+
+    /** Fails unless this process can start a lab, with or without the product. */
+    public void requireLab(boolean product) {
+        if (!"root".equals(System.getProperty("user.name"))) {
+            throw new LabException("the lab makes network namespaces and mounts: it needs root");
+        }
+        missing(product).ifPresent(what -> {
+            throw new LabException(what);
+        });
     }
 
     /** Says what is missing of the build, in one line: the boxes' programs, and the product's if it is to run. */

@@ -56,6 +56,8 @@ public final class Command {
         /** What it complained about, on one line and not too long, for a message. */
         public String complaint() {
             String text = (err.isBlank() ? out : err).strip().replaceAll("\\s*\\n\\s*", " | ");
+            // libvirt quotes a failed hook's environment, which would crowd out the hook's own message.
+            text = text.replaceAll("internal error: Child process \\([^)]*\\) ", "");
             String shown = text.length() > 400 ? text.substring(0, 397) + "..." : text;
             return (shown.isEmpty() ? "no message" : shown) + " (exit code " + code + ")";
         }

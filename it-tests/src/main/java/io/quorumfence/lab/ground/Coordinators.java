@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** The coordinators of a lab as processes. Each is alone on a machine of the management plane; any thread. */
 public final class Coordinators {
@@ -72,6 +73,16 @@ public final class Coordinators {
         Command.of("kill", "-KILL", pid).check("cannot kill coordinator " + number);
         LabBoot.until(
                 () -> Namespaces.livePid(process(number)).isEmpty(), END, "coordinator " + number + " does not end");
+    }
+
+    /** Its process as the machine counts; empty while it does not run. */
+    public OptionalLong pid(int number) {
+        return Namespaces.livePid(process(number));
+    }
+
+    /** Its history, with SQLite's write-ahead log. */
+    public List<Path> historyFiles(int number) {
+        return List.of(home(number).resolve("history.db"), home(number).resolve("history.db-wal"));
     }
 
     private Path home(int number) {

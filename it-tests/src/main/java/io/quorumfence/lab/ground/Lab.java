@@ -38,7 +38,7 @@ public final class Lab implements Ground {
         this.guard = guard;
         this.checkout = checkout;
         this.boxScript = checkout.scripts().resolve("box.sh");
-        this.cables = new Cables(dir.resolve("switch.pid"));
+        this.cables = new Cables(dir, boxScript, plan.hosts());
         plan.hosts().forEach(host -> boxes.put(host, new Box(host, dir, cgroup, boxScript)));
         // The guard would do it anyway, a moment after us; whoever stopped us should find it done.
         Runtime.getRuntime().addShutdownHook(hook);
@@ -164,6 +164,14 @@ public final class Lab implements Ground {
     /** Stops a VM the hard way (virsh destroy). */
     public void destroyVm(String vm, String host) {
         virsh(box(host), "destroy", vm).check("cannot stop " + vm + " on " + host);
+    }
+
+    /** Live-migrates a VM over the management plane; returns when it has arrived. */
+    public void migrateVm(String vm, String source, String destination) {
+        String address = AgentFiles.address(destination, 1);
+        virsh(box(source), "migrate", "--live", "--unsafe", "--p2p", vm)
+                .with("qemu+tcp://" + address + "/system", "tcp://" + address)
+                .check("cannot migrate " + vm + " from " + source + " to " + destination);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class LabBoot {
 
     /** Everything up to agents that were started; whether they joined is for the caller to see. */
     public Lab up() {
-        requireRoot();
+        checkout.requireLab(plan.agents());
         LabFiles files = new LabFiles(plan, checkout, dir, cgroup);
         files.writeIdentity();
         Path boxScript = checkout.scripts().resolve("box.sh");
@@ -68,15 +68,6 @@ public final class LabBoot {
             lab.close();
             throw e instanceof CompletionException c && c.getCause() instanceof LabException cause ? cause : e;
         }
-    }
-
-    private void requireRoot() {
-        if (!"root".equals(System.getProperty("user.name"))) {
-            throw new LabException("the lab makes network namespaces and mounts: it needs root");
-        }
-        checkout.missing(plan.agents()).ifPresent(what -> {
-            throw new LabException(what);
-        });
     }
 
     private void recordOwner() {

@@ -31,6 +31,7 @@ final class LabFiles {
     void write() {
         try {
             layOut();
+            PlanFile.write(dir, plan);
             CellKeys keys = CellKeys.withSsh(dir.resolve("keys"));
             Map<String, String> hostKeys = new HashMap<>();
             for (String host : plan.hosts()) {

@@ -42,6 +42,25 @@ public final class Labs {
         return Namespaces.livePid(base().resolve(id).resolve("owner.pid")).isPresent();
     }
 
+    /** The lab of this name; for an empty name, the only one that is up. */
+    public static String choose(String name) {
+        List<String> ids = ids();
+        if (ids.isEmpty()) {
+            throw new LabException("no lab is up; ./qf lab up starts one");
+        }
+        if (name.isEmpty() ? ids.size() > 1 : !ids.contains(name)) {
+            throw new LabException((name.isEmpty() ? "which lab?" : "no lab '" + name + "';") + " there are " + ids
+                    + "; --lab NAME says it");
+        }
+        return name.isEmpty() ? ids.get(0) : name;
+    }
+
+    /** A lab that another process started. Closing it leaves it up. */
+    public static Lab open(Checkout checkout, String id) {
+        Path dir = base().resolve(id);
+        return new Lab(PlanFile.read(dir), checkout, dir, Cgroup.of(id), null);
+    }
+
     /** Words that run what follows inside a host of a lab. */
     public static List<String> inside(String id, String host) {
         return Namespaces.all(base().resolve(id).resolve("boxes").resolve(host).resolve("ctl/pid"));

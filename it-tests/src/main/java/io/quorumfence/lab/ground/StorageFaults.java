@@ -37,6 +37,11 @@ public final class StorageFaults {
         send("slow " + millis + " " + (writesOnly ? "writes" : "all") + " " + path);
     }
 
+    /** As {@link #slow}, but a random one in {@code oneIn} requests takes {@code tailMillis} instead. */
+    public void slowWithTail(long millis, long tailMillis, int oneIn, boolean writesOnly, String path) {
+        send("slow " + millis + "/" + tailMillis + "/" + oneIn + " " + (writesOnly ? "writes" : "all") + " " + path);
+    }
+
     /** Forgets every rule; what is withheld lands. */
     public void mend(String path) {
         send("ok " + path);

@@ -1,41 +1,27 @@
 package io.quorumfence.lab.report;
 
 import io.quorumfence.check.Evidence;
-import io.quorumfence.check.Evidence.Presence;
-import io.quorumfence.check.Evidence.Write;
 import io.quorumfence.check.Finding;
 import io.quorumfence.lab.watch.Timeline;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
-/** One self-contained page: verdict, who ran and wrote when, the findings, the timeline. */
+/** One self-contained page: verdict, chart, downtime, resource use, findings and timelines. */
 final class HtmlReport {
     private static final int WIDTH = 1000;
-    private static final int LEFT = 150;
-    private static final int ROW = 26;
 
     private final RunResult result;
     private final Evidence evidence;
     private final Timeline timeline;
-    private final double from;
-    private final double until;
     private final StringBuilder out = new StringBuilder();
 
     private HtmlReport(RunResult result, Evidence evidence, Timeline timeline) {
         this.result = result;
         this.evidence = evidence;
         this.timeline = timeline;
-        List<Timeline.Entry> entries = timeline.entries();
-        this.from = entries.stream()
-                .filter(entry -> entry.kind().equals("step"))
-                .findFirst()
-                .map(entry -> Math.max(0, timeline.seconds(entry.atNs()) - 3))
-                .orElse(0.0);
-        this.until = entries.isEmpty()
-                ? 1
-                : timeline.seconds(entries.get(entries.size() - 1).atNs()) + 1;
     }
 
     static String page(RunResult result, Evidence evidence, Timeline timeline) {
@@ -53,9 +39,23 @@ final class HtmlReport {
                 .append("tr.alert td{background:#fdd}.ok{color:#172}.violated,.failed{color:#b00}")
                 .append(".not-judged{color:#777}svg text{font-size:11px}td.t{font-family:monospace}</style>");
         head();
-        chart();
+        List<String> hosts = IntStream.rangeClosed(1, evidence.terms().hosts())
+                .mapToObj(n -> "h" + n)
+                .toList();
+        out.append(new Chart(timeline, evidence, WIDTH)
+                .html(hosts, result.measures().downtimes()));
+        figures("Downtime", result.measures().downtimeTable());
+        figures(
+                "Resources, from the first checkpoint to the last",
+                result.measures().usageTable());
         findings();
-        table();
+        out.append("<h2>Timeline</h2>");
+        for (String host : hosts) {
+            out.append("<details><summary>").append(host).append(" only</summary>");
+            events(entry -> concerns(entry, host));
+            out.append("</details>");
+        }
+        events(entry -> true);
         return out.append("</html>\n").toString();
     }
 
@@ -83,75 +83,24 @@ final class HtmlReport {
         }
     }
 
-    /** A row for each VM on each host: a thin bar where its process was, a tick for each write. */
-    private void chart() {
-        List<String> rows = evidence.presences().stream()
-                .map(presence -> presence.vm() + " on " + presence.host())
-                .distinct()
-                .sorted()
-                .toList();
-        int height = ROW * (rows.size() + 2);
-        out.append("<svg width=")
-                .append(WIDTH)
-                .append(" height=")
-                .append(height)
-                .append(" role=img aria-label='where the VMs ran'>");
+    /** The first row is the heading; a table without other rows is left out. */
+    private void figures(String title, List<List<String>> rows) {
+        if (rows.size() < 2) {
+            return;
+        }
+        out.append("<h2>").append(title).append("</h2><table>");
         for (int i = 0; i < rows.size(); i++) {
-            int y = ROW * i + 18;
-            out.append("<text x=0 y=")
-                    .append(y)
-                    .append('>')
-                    .append(text(rows.get(i)))
-                    .append("</text>");
-            for (Presence presence : evidence.presences()) {
-                if (rows.get(i).equals(presence.vm() + " on " + presence.host())) {
-                    bar(presence, y);
-                }
-            }
-            for (Write write : evidence.writes()) {
-                if (rows.get(i).equals(write.vm() + " on " + write.host())) {
-                    tick(x(write.byNs()), y - 12, y, "#172");
-                }
-            }
+            String tag = i == 0 ? "<th>" : "<td>";
+            out.append("<tr>");
+            rows.get(i).forEach(cell -> out.append(tag).append(text(cell)));
         }
-        marks(height);
-        out.append("</svg><p>Bars: a process of the VM was there. Ticks: writes, as sampled from outside. ")
-                .append("Blue lines: steps. Green lines: answers of the gate.</p>");
+        out.append("</table>");
     }
 
-    private void bar(Presence presence, int y) {
-        double x = x(presence.fromNs());
-        out.append(String.format(
-                Locale.ROOT,
-                "<rect x=%.1f y=%d width=%.1f height=4 fill='#88a'/>",
-                x,
-                y + 2,
-                Math.max(1, x(presence.untilNs()) - x)));
-    }
-
-    private void tick(double x, int y1, int y2, String colour) {
-        out.append(String.format(Locale.ROOT, "<line x1=%.1f x2=%.1f y1=%d y2=%d stroke='%s'/>", x, x, y1, y2, colour));
-    }
-
-    private void marks(int height) {
-        int level = 0;
-        for (Timeline.Entry entry : timeline.entries()) {
-            boolean step = entry.kind().equals("step") && !entry.event().startsWith("begin ");
-            boolean answer = entry.event().startsWith("answered ");
-            if (step || answer) {
-                double x = x(entry.atNs());
-                tick(x, 0, height - ROW, step ? "#44c" : "#2a2");
-                out.append(String.format(
-                                Locale.ROOT, "<text x=%.1f y=%d>", x + 2, height - ROW + 10 + 12 * (level++ % 2)))
-                        .append(text(entry.event()))
-                        .append("</text>");
-            }
-        }
-    }
-
-    private double x(long atNs) {
-        double share = (timeline.seconds(atNs) - from) / Math.max(0.001, until - from);
-        return LEFT + Math.max(0, Math.min(1, share)) * (WIDTH - LEFT - 60);
+    /** Whether the event happened on the host, or is a fence claim on it. */
+    static boolean concerns(Timeline.Entry entry, String host) {
+        return List.of(entry.host().split(",", -1)).contains(host)
+                || (entry.event().startsWith("claim ") && entry.event().contains(" on " + host + " "));
     }
 
     private void findings() {
@@ -171,10 +120,9 @@ final class HtmlReport {
         out.append("</table>");
     }
 
-    private void table() {
-        out.append("<h2>Timeline</h2><table><tr><th>s<th>host<th>what<th></tr>");
-        List<Timeline.Entry> shown = new ArrayList<>(timeline.entries());
-        for (Timeline.Entry entry : shown) {
+    private void events(Predicate<Timeline.Entry> shown) {
+        out.append("<table><tr><th>s<th>host<th>what<th></tr>");
+        for (Timeline.Entry entry : timeline.entries().stream().filter(shown).toList()) {
             out.append("<tr class=").append(text(entry.kind())).append("><td class=t>");
             out.append(String.format(Locale.ROOT, "%.3f", timeline.seconds(entry.atNs())));
             out.append("<td>").append(text(entry.host()));
@@ -184,7 +132,7 @@ final class HtmlReport {
         out.append("</table>");
     }
 
-    private static String text(String raw) {
+    static String text(String raw) {
         return raw.replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")

@@ -24,7 +24,8 @@ public record RunResult(
         Map<String, Finding> invariants,
         List<String> failures,
         double seconds,
-        Path report) {
+        Path report,
+        Measures measures) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -63,6 +64,7 @@ public record RunResult(
         failures.forEach(json.putArray("failures")::add);
         json.put("repetition", repetition).put("seconds", Math.round(seconds * 10) / 10.0);
         json.put("report", report.toString());
+        measures.addTo(json);
         return json;
     }
 }

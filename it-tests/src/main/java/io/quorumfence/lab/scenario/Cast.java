@@ -2,6 +2,7 @@ package io.quorumfence.lab.scenario;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Who and what a scenario speaks of; names that are not in it are refused where they stand. */
 record Cast(List<String> hosts, List<String> storages, Map<String, String> vms, int coordinators) {
@@ -35,6 +36,18 @@ record Cast(List<String> hosts, List<String> storages, Map<String, String> vms, 
             return hosts;
         }
         return value.isList() ? value.items().stream().map(this::host).toList() : List.of(host(value));
+    }
+
+    /** The hosts that a step acts on: its value, or its keys {@code host}, {@code on} and {@code to}. */
+    List<String> namedIn(Yaml value) {
+        Keys keys = value.keys("a step", "host");
+        List<String> named = Stream.of("host", "on", "to")
+                .flatMap(key -> keys.find(key).stream())
+                .flatMap(one -> one.texts().stream())
+                .toList();
+        return hosts.stream()
+                .filter(host -> named.contains(host) || named.contains("all"))
+                .toList();
     }
 
     /** A VM: one of the scenario's, wherever it runs. */

@@ -1,11 +1,12 @@
 package io.quorumfence.lab.scenario;
 
 import io.quorumfence.lab.ground.Cables;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Cut cables and healed ones. */
+/** Cuts, packet loss and delay, and their end. */
 final class NetworkVerbs {
     private static final List<String> DIRECTIONS = List.of("both", "in", "out");
 
@@ -13,35 +14,66 @@ final class NetworkVerbs {
 
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("cut", NetworkVerbs::cut);
+        verbs.put("lose-packets", NetworkVerbs::lose);
+        verbs.put("delay-packets", NetworkVerbs::delay);
         verbs.put("heal", NetworkVerbs::heal);
     }
 
     private static Action cut(Yaml value, Cast cast) {
         Keys keys = value.keys("cut", "host");
+        Cables.Direction direction = direction(keys);
+        List<String> peers = keys.find("from").map(cast::hosts).orElse(List.of());
+        return onLinks(keys, cast, (cables, host, plane) -> cables.cut(host, plane, direction, peers));
+    }
+
+    private static Action lose(Yaml value, Cast cast) {
+        Keys keys = value.keys("lose-packets", "host");
+        Cables.Direction direction = direction(keys);
+        List<String> peers = keys.find("from").map(cast::hosts).orElse(List.of());
+        int percent = keys.number("percent", 30);
+        if (percent < 1 || percent > 100) {
+            throw keys.wrong("percent is from 1 to 100, not " + percent);
+        }
+        return onLinks(keys, cast, (cables, host, plane) -> cables.lose(host, plane, direction, peers, percent));
+    }
+
+    private static Action delay(Yaml value, Cast cast) {
+        Keys keys = value.keys("delay-packets", "host");
+        Duration by = keys.duration("by", Duration.ofMillis(100));
+        Duration jitter = keys.duration("jitter", Duration.ZERO);
+        if (by.toMillis() < 1 || jitter.compareTo(by) > 0) {
+            throw keys.wrong("'by' is at least 1ms, and 'jitter' at most as long");
+        }
+        return onLinks(keys, cast, (cables, host, plane) -> cables.delay(host, plane, by, jitter));
+    }
+
+    private static Action heal(Yaml value, Cast cast) {
+        Action heal = onLinks(value.keys("heal", "host"), cast, Cables::heal);
+        return (stage, step) -> {
+            heal.play(stage, step);
+            return System.nanoTime();
+        };
+    }
+
+    private interface LinkChange {
+        void apply(Cables cables, String host, String plane);
+    }
+
+    private static Action onLinks(Keys keys, Cast cast, LinkChange change) {
         List<String> hosts = cast.hosts(keys.need("host"));
         List<String> planes = planes(keys);
-        Cables.Direction direction = Cables.Direction.valueOf(
-                keys.oneOf("direction", DIRECTIONS, "both").toUpperCase(Locale.ROOT));
-        List<String> peers = keys.find("from").map(cast::hosts).orElse(List.of());
         keys.end();
         return (stage, step) -> {
             long at = System.nanoTime();
             Cables cables = stage.cell().lab().cables();
-            hosts.forEach(host -> planes.forEach(plane -> cables.cut(host, plane, direction, peers)));
+            hosts.forEach(host -> planes.forEach(plane -> change.apply(cables, host, plane)));
             return at;
         };
     }
 
-    private static Action heal(Yaml value, Cast cast) {
-        Keys keys = value.keys("heal", "host");
-        List<String> hosts = cast.hosts(keys.need("host"));
-        List<String> planes = planes(keys);
-        keys.end();
-        return (stage, step) -> {
-            Cables cables = stage.cell().lab().cables();
-            hosts.forEach(host -> planes.forEach(plane -> cables.heal(host, plane)));
-            return System.nanoTime();
-        };
+    private static Cables.Direction direction(Keys keys) {
+        return Cables.Direction.valueOf(
+                keys.oneOf("direction", DIRECTIONS, "both").toUpperCase(Locale.ROOT));
     }
 
     private static List<String> planes(Keys keys) {

@@ -21,6 +21,12 @@ final class PowerVerbs {
         verbs.put("freeze", (value, cast) -> onHosts(value, cast, "freeze", stamped(Box::freeze)));
         verbs.put("thaw", (value, cast) -> onHosts(value, cast, "thaw", stamped(Box::thaw)));
         verbs.put("power-cycle", PowerVerbs::powerCycle);
+        verbs.put(
+                "reinstall",
+                (value, cast) -> onHosts(value, cast, "reinstall", stamped(box -> {
+                    box.eraseSystemDisk();
+                    box.powerOn();
+                })));
         verbs.put("power-off-claimer", PowerVerbs::powerOffClaimer);
     }
 

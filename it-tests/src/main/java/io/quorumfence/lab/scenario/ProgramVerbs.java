@@ -77,12 +77,12 @@ final class ProgramVerbs {
     }
 
     private static void startLibvirtd(Box box) {
-        box.inside("/usr/sbin/libvirtd", "-d", "--listen", "-f", "/etc/libvirt/libvirtd.conf")
+        box.daemon("/usr/sbin/libvirtd", "-d", "--listen", "-f", "/etc/libvirt/libvirtd.conf")
                 .check("cannot start libvirtd on " + box.name());
     }
 
     static void startSshd(Box box) {
-        box.inside("/usr/sbin/sshd", "-f", "/etc/ssh/sshd_config", "-E", "/var/log/qf/sshd.log")
+        box.daemon("/usr/sbin/sshd", "-f", "/etc/ssh/sshd_config", "-E", "/var/log/qf/sshd.log")
                 .check("cannot start sshd on " + box.name());
     }
 }

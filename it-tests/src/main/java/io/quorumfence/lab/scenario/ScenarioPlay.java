@@ -29,9 +29,10 @@ final class ScenarioPlay {
         for (Step step : steps) {
             step.at().ifPresent(at -> sleepUntil(beganNs + at.toNanos()));
             if (step.background()) {
-                background.put(
-                        step,
-                        CompletableFuture.runAsync(() -> perform(step), task -> new Thread(task, step.name()).start()));
+                CompletableFuture<Void> running =
+                        CompletableFuture.runAsync(() -> perform(step), task -> new Thread(task, step.name()).start());
+                background.put(step, running);
+                stage.runsInBackground(running);
             } else if (!attempt(step, () -> perform(step), failures)) {
                 break;
             }
@@ -59,10 +60,20 @@ final class ScenarioPlay {
 
     private static long perform(Stage stage, Step step) {
         Timeline timeline = stage.cell().timeline();
-        timeline.note("step", "", "begin " + step.name(), step.verb());
-        long at = step.action().play(stage, step.name());
+        String hosts = String.join(",", step.hosts());
+        timeline.note("step", hosts, "begin " + step.name(), step.text());
+        long at;
+        try {
+            at = step.action().play(stage, step.name());
+        } catch (LabException e) {
+            if (!step.mayFail()) {
+                throw e;
+            }
+            timeline.note("step", hosts, step.name() + " failed, as it may", String.valueOf(e.getMessage()));
+            return System.nanoTime();
+        }
         stage.tookEffect(step.name(), at);
-        timeline.noteAt(at, "step", "", step.name(), "line " + step.line());
+        timeline.noteAt(at, "step", hosts, step.name(), step.text() + ", line " + step.line());
         return at;
     }
 

@@ -160,6 +160,7 @@ final class ScenarioReader {
         Keys keys = item.keys("a step");
         Optional<Duration> at = keys.find("at").map(Yaml::duration);
         boolean background = keys.flag("background", false);
+        boolean mayFail = keys.flag("may-fail", false);
         Optional<String> as = keys.find("as").map(Yaml::text);
         Optional<Yaml> together = keys.find("together");
         List<String> verbs = keys.rest();
@@ -169,16 +170,14 @@ final class ScenarioReader {
         if (together.isPresent()) {
             List<Step> inner =
                     together.get().items().stream().map(one -> step(one, cast)).toList();
-            return new Step(
-                    named("together", as), "together", item.line(), at, background, ScenarioPlay.together(inner));
+            Action all = ScenarioPlay.together(inner);
+            return new Step(named("together", as), "together", List.of(), item.line(), at, background, mayFail, all);
         }
-        String name = verbs.get(0);
-        Verb verb = Verbs.ALL.get(name);
-        if (verb == null) {
-            throw item.wrong("unknown step '" + name + "' (known: together, "
-                    + String.join(", ", Verbs.ALL.keySet().stream().sorted().toList()) + ")");
-        }
-        return new Step(named(name, as), name, item.line(), at, background, verb.read(keys.need(name), cast));
+        String verb = verbs.get(0);
+        Yaml value = keys.need(verb);
+        Action action = Verbs.read(verb, item, value, cast);
+        String text = verb + ": " + value.flow();
+        return new Step(named(verb, as), text, cast.namedIn(value), item.line(), at, background, mayFail, action);
     }
 
     private String named(String verb, Optional<String> as) {

@@ -1,5 +1,6 @@
 package io.quorumfence.lab.scenario;
 
+import io.quorumfence.check.Downtime;
 import io.quorumfence.check.Evidence;
 import io.quorumfence.check.Evidence.Decision;
 import io.quorumfence.check.Finding;
@@ -7,6 +8,7 @@ import io.quorumfence.check.Judge;
 import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.LabException;
+import io.quorumfence.lab.report.Measures;
 import io.quorumfence.lab.report.ReportFolder;
 import io.quorumfence.lab.report.RunResult;
 import io.quorumfence.lab.watch.Timeline;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** One run of one scenario, from boot to clean-up. */
 final class ScenarioRun {
@@ -27,6 +30,7 @@ final class ScenarioRun {
     private final Path report;
     private final boolean keep;
     private final Consumer<String> progress;
+    private final Predicate<Timeline.Entry> isProgress;
     private final Timeline timeline = new Timeline();
     private final List<String> failures = new ArrayList<>();
 
@@ -34,7 +38,14 @@ final class ScenarioRun {
      * @param report the folder for what the run leaves
      * @param keep whether a failed run's lab stays up to be looked at
      */
-    ScenarioRun(Scenario scenario, int repetition, Path report, boolean keep, Consumer<String> progress) {
+    ScenarioRun(
+            Scenario scenario,
+            int repetition,
+            Path report,
+            boolean keep,
+            Consumer<String> progress,
+            Predicate<Timeline.Entry> isProgress) {
+        this.isProgress = isProgress;
         this.scenario = scenario;
         this.repetition = repetition;
         this.report = report;
@@ -44,13 +55,17 @@ final class ScenarioRun {
 
     RunResult run(Checkout checkout) {
         long beganNs = System.nanoTime();
-        timeline.listen(entry -> progress.accept(shown(entry)));
+        timeline.listen(entry -> {
+            if (isProgress.test(entry)) {
+                progress.accept(shown(entry));
+            }
+        });
         try (LiveCell cell =
                 LiveCell.boot(scenario.plan(), checkout, timeline, line -> timeline.note("lab", "", line, ""))) {
             return play(cell, beganNs);
         } catch (LabException e) {
             failures.add("the lab: " + e.getMessage());
-            RunResult result = result(Optional.empty(), -1, Map.of(), beganNs);
+            RunResult result = result(Optional.empty(), -1, Map.of(), beganNs, Measures.NONE);
             ReportFolder.write(result, nothing(), timeline);
             return result;
         }
@@ -67,6 +82,7 @@ final class ScenarioRun {
             failures.add("before the first step: " + e.getMessage());
         }
         long lostNs = stage.moment(scenario.lossStep()).orElse(-1);
+        long endNs = System.nanoTime();
         Evidence evidence = cell.evidence(scenario.budgetMs());
         Map<String, Finding> findings = new LinkedHashMap<>(Judge.judge(evidence, lostNs));
         cell.lab().collect(report);
@@ -86,7 +102,8 @@ final class ScenarioRun {
                 "journals replayed",
                 replay.processes() + " processes, " + replay.steps() + " steps, " + replay.decisions() + " decisions");
         failures.addAll(replay.differences());
-        RunResult result = result(outcome.decision(), lostNs, findings, beganNs);
+        Measures measures = new Measures(Downtime.of(evidence.writes(), endNs), stage.usages());
+        RunResult result = result(outcome.decision(), lostNs, findings, beganNs, measures);
         ReportFolder.write(result, evidence, timeline);
         if (keep && !result.passed()) {
             cell.lab().keep();
@@ -96,7 +113,8 @@ final class ScenarioRun {
         return result;
     }
 
-    private RunResult result(Optional<Decision> decision, long lostNs, Map<String, Finding> findings, long beganNs) {
+    private RunResult result(
+            Optional<Decision> decision, long lostNs, Map<String, Finding> findings, long beganNs, Measures measures) {
         double took = lostNs < 0 || decision.isEmpty() ? -1 : (decision.get().answeredNs() - lostNs) / 1e9;
         return new RunResult(
                 scenario.name(),
@@ -107,7 +125,8 @@ final class ScenarioRun {
                 findings,
                 failures,
                 (System.nanoTime() - beganNs) / 1e9,
-                report);
+                report,
+                measures);
     }
 
     private static Evidence nothing() {
@@ -118,7 +137,7 @@ final class ScenarioRun {
                 List.of(),
                 List.of(),
                 List.of(),
-                new Evidence.Terms(0, 0, 0, 0, 0, 0, Set.of()));
+                new Evidence.Terms(0, 0, 0, 0, 0, 0, Set.of(), Set.of()));
     }
 
     private String shown(Timeline.Entry entry) {

@@ -2,6 +2,7 @@ package io.quorumfence.lab.scenario;
 
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.report.RunResult;
+import io.quorumfence.lab.watch.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Runs scenario folders one after the other. */
@@ -77,7 +79,17 @@ public final class ScenarioRunner {
     /** Every run is a lab of its own: the id is drawn when the scenario is read. */
     private RunResult play(Scenario scenario, int n, Path folder) {
         Scenario fresh = ScenarioReader.read(scenario.dir(), storages);
-        return new ScenarioRun(fresh, n, folder, keep, progress).run(checkout);
+        return new ScenarioRun(fresh, n, folder, keep, progress, entry -> true).run(checkout);
+    }
+
+    /**
+     * Plays one scenario once, and writes the report into the reports folder itself.
+     *
+     * @param isProgress which events to pass on as progress
+     */
+    public RunResult runOne(Path folder, Predicate<Timeline.Entry> isProgress) {
+        return new ScenarioRun(ScenarioReader.read(folder, storages), 1, reports, keep, progress, isProgress)
+                .run(checkout);
     }
 
     /** Reads the scenarios without playing them; the names of those that can be played. */

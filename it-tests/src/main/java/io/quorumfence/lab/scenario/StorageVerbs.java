@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -39,14 +40,56 @@ final class StorageVerbs {
         verbs.put(
                 "fill",
                 (value, cast) -> faulty(value.keys("fill"), cast, (faults, path) -> faults.fail("ENOSPC", true, path)));
-        verbs.put("slow", (value, cast) -> {
-            Keys keys = value.keys("slow");
-            Duration by = keys.need("by").duration();
-            boolean writes = keys.oneOf("what", WHAT, "all").equals("writes");
-            return faulty(keys, cast, (faults, path) -> faults.slow(by.toMillis(), writes, path));
-        });
-        verbs.put("mend", (value, cast) -> faulty(value.keys("mend"), cast, StorageFaults::mend));
+        verbs.put("slow", StorageVerbs::slow);
+        verbs.put("mend", StorageVerbs::mend);
+        verbs.put("unmount", StorageVerbs::unmount);
         verbs.put("corrupt", StorageVerbs::corrupt);
+    }
+
+    private static Action slow(Yaml value, Cast cast) {
+        Keys keys = value.keys("slow");
+        long byMs = keys.need("by").duration().toMillis();
+        boolean writes = keys.oneOf("what", WHAT, "all").equals("writes");
+        Optional<Duration> tail = keys.find("tail").map(Yaml::duration);
+        int oneIn = keys.number("one-in", 20);
+        if (tail.isEmpty() && keys.find("one-in").isPresent()) {
+            throw keys.wrong("'one-in' needs 'tail'");
+        }
+        if (tail.isEmpty()) {
+            return faulty(keys, cast, (faults, path) -> faults.slow(byMs, writes, path));
+        }
+        long tailMs = tail.get().toMillis();
+        if (oneIn < 1 || tailMs < byMs) {
+            throw keys.wrong("'one-in' is at least 1, and 'tail' at least as long as 'by'");
+        }
+        return faulty(keys, cast, (faults, path) -> faults.slowWithTail(byMs, tailMs, oneIn, writes, path));
+    }
+
+    private static Action mend(Yaml value, Cast cast) {
+        Keys keys = value.keys("mend");
+        Action mend = faulty(keys, cast, StorageFaults::mend);
+        List<String> hosts = cast.hosts(keys.need("host"));
+        List<String> storages = keys.find("path").isPresent() ? List.of() : cast.storages(keys.need("storage"));
+        return (stage, step) -> {
+            long at = mend.play(stage, step);
+            hosts.forEach(host -> storages.forEach(stage.cell().lab().box(host)::remount));
+            return at;
+        };
+    }
+
+    private static Action unmount(Yaml value, Cast cast) {
+        Keys keys = value.keys("unmount");
+        List<String> hosts = cast.hosts(keys.need("host"));
+        List<String> storages = cast.storages(keys.need("storage"));
+        if (storages.contains("journal")) {
+            throw keys.wrong("the journal is on the system disk, which cannot be unmounted");
+        }
+        keys.end();
+        return (stage, step) -> {
+            long at = System.nanoTime();
+            hosts.forEach(host -> storages.forEach(stage.cell().lab().box(host)::unmount));
+            return at;
+        };
     }
 
     private static Action faulty(Keys keys, Cast cast, BiConsumer<StorageFaults, String> fault) {

@@ -9,11 +9,22 @@ final class Verbs {
 
     private Verbs() {}
 
+    /** @param step where an unknown verb is reported */
+    static Action read(String name, Yaml step, Yaml value, Cast cast) {
+        Verb verb = ALL.get(name);
+        if (verb == null) {
+            throw step.wrong("unknown step '" + name + "' (known: together, "
+                    + String.join(", ", ALL.keySet().stream().sorted().toList()) + ")");
+        }
+        return verb.read(value, cast);
+    }
+
     private static Map<String, Verb> all() {
         Map<String, Verb> verbs = new TreeMap<>();
         PowerVerbs.addTo(verbs);
         NetworkVerbs.addTo(verbs);
         StorageVerbs.addTo(verbs);
+        SnapshotVerbs.addTo(verbs);
         ProgramVerbs.addTo(verbs);
         StrainVerbs.addTo(verbs);
         VmVerbs.addTo(verbs);
@@ -22,6 +33,7 @@ final class Verbs {
         SshVerbs.addTo(verbs);
         CallerVerbs.addTo(verbs);
         RecoveryVerbs.addTo(verbs);
+        verbs.put("checkpoint", Checkpoint::read);
         verbs.put("ask", AskVerb::read);
         verbs.put("ask-all", CrowdVerb::read);
         return Map.copyOf(verbs);

@@ -1,5 +1,7 @@
 package io.quorumfence.lab.scenario;
 
+import io.quorumfence.check.VmStops;
+import io.quorumfence.check.VmStops.Kind;
 import io.quorumfence.lab.api.AgentApi;
 import io.quorumfence.lab.api.Answer;
 import io.quorumfence.lab.ground.Command;
@@ -20,6 +22,7 @@ final class VmVerbs {
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("start-vm", VmVerbs::start);
         verbs.put("stop-vm", VmVerbs::stop);
+        verbs.put("migrate-vm", VmVerbs::migrate);
         verbs.put("virsh", VmVerbs::virsh);
         verbs.put("let-start", VmVerbs::letStart);
         verbs.put("vm-class", VmVerbs::vmClass);
@@ -126,13 +129,16 @@ final class VmVerbs {
     }
 
     private static Action stop(Yaml value, Cast cast) {
-        Keys keys = value.keys("stop-vm");
+        Keys keys = value.keys("stop-vm", "vm");
         String vm = cast.vm(keys.need("vm"));
-        String host = cast.host(keys.need("on"));
+        Optional<String> named = keys.find("on").map(cast::host);
         String how = keys.oneOf("how", HOW, "destroy");
         keys.end();
         return (stage, step) -> {
             Lab lab = stage.cell().lab();
+            String host = named.orElseGet(() -> hostOf(stage, vm));
+            stage.ordered(
+                    new VmStops.Order(vm, how.equals("destroy") ? Kind.STOP : Kind.CRASH, host, System.nanoTime()));
             if (how.equals("destroy")) {
                 lab.destroyVm(vm, host);
             } else {
@@ -143,5 +149,25 @@ final class VmVerbs {
             }
             return System.nanoTime();
         };
+    }
+
+    private static Action migrate(Yaml value, Cast cast) {
+        Keys keys = value.keys("migrate-vm");
+        String vm = cast.vm(keys.need("vm"));
+        String destination = cast.host(keys.need("to"));
+        keys.end();
+        return (stage, step) -> {
+            long at = System.nanoTime();
+            String source = hostOf(stage, vm);
+            if (!source.equals(destination)) {
+                stage.ordered(new VmStops.Order(vm, Kind.MIGRATE, destination, at));
+                stage.cell().lab().migrateVm(vm, source, destination);
+            }
+            return at;
+        };
+    }
+
+    private static String hostOf(Stage stage, String vm) {
+        return stage.cell().processes().hostOf(vm).orElseThrow(() -> new LabException(vm + " runs nowhere"));
     }
 }

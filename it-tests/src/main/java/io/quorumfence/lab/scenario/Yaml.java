@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** One value of a YAML file that remembers where it stands, so that every complaint can name file and line. */
 final class Yaml {
@@ -134,6 +135,16 @@ final class Yaml {
     /** One of an enumeration's names, in lower case with hyphens. */
     String oneOf(List<String> allowed) {
         return scalar().among(allowed).orElseThrow(() -> wrong("'" + text() + "' is none of " + allowed));
+    }
+
+    /** The value on one line, for people. */
+    String flow() {
+        if (isMap()) {
+            return keys("a value").all().entrySet().stream()
+                    .map(entry -> entry.getKey() + ": " + entry.getValue().flow())
+                    .collect(Collectors.joining(", ", "{", "}"));
+        }
+        return isList() ? items().stream().map(Yaml::flow).collect(Collectors.joining(", ", "[", "]")) : text();
     }
 
     /** The value as plain Java: for settings that are handed on to the product unread. */

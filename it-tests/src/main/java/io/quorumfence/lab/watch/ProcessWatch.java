@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,13 @@ public final class ProcessWatch implements AutoCloseable {
 
     public synchronized boolean isPresent(String vm, String host) {
         return current.containsKey(vm + "/" + host);
+    }
+
+    /** A host that has a process of the VM. */
+    public synchronized Optional<String> hostOf(String vm) {
+        return ground.plan().hosts().stream()
+                .filter(host -> isPresent(vm, host))
+                .findFirst();
     }
 
     public synchronized List<Presence> presences() {

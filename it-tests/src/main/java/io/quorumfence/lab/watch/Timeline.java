@@ -14,7 +14,7 @@ public final class Timeline {
 
     /**
      * @param kind what sort of thing, for colours and filters: step, answer, vm, box, agent, claim, lab
-     * @param host the host it happened on; empty when on none
+     * @param host the host it happened on; empty when on none; for a step, the hosts it names, joined by commas
      * @param event a short stable name by which scenarios refer to it, such as {@code "h1 stopped writing v1"}
      */
     public record Entry(long atNs, String kind, String host, String event, String detail) {}

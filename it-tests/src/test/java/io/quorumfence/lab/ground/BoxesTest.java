@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -122,6 +123,63 @@ class BoxesTest {
     }
 
     @Test
+    void aDelayHoldsPacketsBackAndLeavesCutsInForce() {
+        lab.cables().delay("h1", "third", Duration.ofMillis(100), Duration.ZERO);
+        until(() -> pings("h2", "10.77.3.1", 1).size() == 1);
+        assertThat(pings("h2", "10.77.3.1", 3)).isNotEmpty().allMatch(millis -> millis >= 190);
+
+        lab.cables().cut("h1", "third", Cables.Direction.IN, List.of("h2"));
+        assertThat(reaches("h2", "10.77.3.1")).isFalse();
+
+        lab.cables().heal("h1", "third");
+        until(() -> pings("h2", "10.77.3.1", 1).stream().anyMatch(millis -> millis < 190));
+    }
+
+    @Test
+    void anotherProcessHealsALossOfSomePackets() {
+        until(() -> reaches("h2", "10.77.2.1"));
+        lab.cables().lose("h1", "storage", Cables.Direction.IN, List.of(), 50);
+        assertThat(pings("h2", "10.77.2.1", 60)).hasSizeBetween(5, 55);
+
+        try (Lab opened = Labs.open(Checkout.find(), lab.plan().id())) {
+            assertThat(opened.plan()).isEqualTo(lab.plan());
+            opened.cables().heal("h1", "storage");
+        }
+        assertThat(pings("h2", "10.77.2.1", 20)).hasSize(20);
+    }
+
+    @Test
+    void anUnmountedStorageIsAnEmptyDirectoryUntilItIsMountedAgain() {
+        Box box = lab.box("h1");
+        box.inside("touch", "/qf/s1/here").check("touch");
+
+        box.unmount("s1");
+        assertThat(box.inside("ls", "/qf/s1").check("ls")).isEmpty();
+        assertThat(box.inside("cat", "/proc/mounts").check("cat")).doesNotContain(" /qf/s1 ");
+
+        box.remount("s1");
+        assertThat(box.inside("ls", "/qf/s1").check("ls")).contains("here");
+    }
+
+    @Test
+    void aLongTailDelaysSomeRequestsMore() {
+        Box box = lab.box("h1");
+        box.inside("touch", "/qf/s1/tail").check("touch");
+        box.faults("s1").slowWithTail(1, 100, 4, true, "/tail");
+        String script = "exec 3>>/qf/s1/tail; for _ in {1..50}; do a=${EPOCHREALTIME/./}; echo x >&3;"
+                + " echo $((${EPOCHREALTIME/./} - a)); done";
+
+        List<Long> micros = box.inside("bash", "-c", script)
+                .check("writes")
+                .lines()
+                .map(Long::valueOf)
+                .toList();
+
+        box.faults("s1").mend("/tail");
+        assertThat(micros).anyMatch(took -> took >= 100_000).anyMatch(took -> took < 100_000);
+    }
+
+    @Test
     void aFrozenBoxCanBePoweredOff() {
         Box box = lab.box("h1");
         box.freeze();
@@ -137,6 +195,19 @@ class BoxesTest {
                         .run()
                         .code()
                 == 0;
+    }
+
+    /** The round trips in milliseconds of those that were answered. */
+    private List<Double> pings(String host, String address, int count) {
+        String said = lab.box(host)
+                .inside("busybox", "ping", "-c", count, "-i", count > 5 ? "0.01" : "0.3", "-w", "2", address)
+                .run()
+                .out();
+        return Pattern.compile("time=([0-9.]+)")
+                .matcher(said)
+                .results()
+                .map(found -> Double.valueOf(found.group(1)))
+                .toList();
     }
 
     private static String state(Box box, String pid) {

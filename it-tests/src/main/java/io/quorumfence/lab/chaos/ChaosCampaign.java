@@ -1,0 +1,74 @@
+package io.quorumfence.lab.chaos;
+
+import io.quorumfence.lab.ground.LabException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A random scenario: cycles of overlapping faults, each healed and followed by a checkpoint. The same arguments always
+ * give the same text.
+ *
+ * @param minutes the cycles' expected length; how long a checkpoint waits is up to the cell
+ */
+public record ChaosCampaign(long seed, int hosts, int minutes) {
+    private static final int MINUTES_MAX = 240;
+
+    public ChaosCampaign {
+        if (hosts < 2 || hosts > 9) {
+            throw new LabException("--hosts is from 2 to 9, not " + hosts);
+        }
+        if (minutes < 1 || minutes > MINUTES_MAX) {
+            throw new LabException("--minutes is from 1 to " + MINUTES_MAX + ", not " + minutes);
+        }
+    }
+
+    public String command() {
+        return "./qf lab chaos --minutes " + minutes + " --seed " + seed + " --hosts " + hosts;
+    }
+
+    public String readme() {
+        return "# Random faults from seed " + seed + "\nWritten by `" + command()
+                + "`. `./qf lab run` on this folder plays the same steps again.\n";
+    }
+
+    /** The text of scenario.yaml. */
+    public String scenario() {
+        Cell cell = new Cell(hosts);
+        List<Cycle> cycles = cycles(cell);
+        StringBuilder text = new StringBuilder("""
+                tier: nightly
+                hosts: %d
+                storages: %d
+                profile: normal
+                coordinators: 2
+                recovery: restart
+                settings: {hook: {mode: enforce}}
+                vms: [%s]
+                steps:
+                """.formatted(
+                        hosts,
+                        Cell.STORAGES.size(),
+                        cell.vms().stream()
+                                .map(vm -> "{name: " + vm + ", on: h" + vm.substring(1) + "}")
+                                .collect(Collectors.joining(", "))));
+        for (int i = 0; i < cycles.size(); i++) {
+            cycles.get(i)
+                    .lines("cycle-" + (i + 1) + "-of-" + cycles.size())
+                    .forEach(line -> text.append("  ").append(line).append('\n'));
+        }
+        return text.append("expect:\n  invariants: {I1: ok, I4: ok, I5: ok}\n").toString();
+    }
+
+    private List<Cycle> cycles(Cell cell) {
+        Dice dice = new Dice(seed);
+        List<Cycle> cycles = new ArrayList<>();
+        int leftSeconds = 60 * minutes;
+        do {
+            Cycle cycle = new CycleDraw(cell, dice).draw();
+            cycles.add(cycle);
+            leftSeconds -= cycle.expectedSeconds();
+        } while (leftSeconds > cycles.get(cycles.size() - 1).expectedSeconds() / 2);
+        return cycles;
+    }
+}
