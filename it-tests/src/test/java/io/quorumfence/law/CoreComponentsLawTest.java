@@ -6,8 +6,12 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.lang.ArchRule;
 import io.quorumfence.agent.core.AgentState;
@@ -15,6 +19,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +49,28 @@ class CoreComponentsLawTest {
             "selffence",
             "membership",
             "alert");
+
+    /**
+     * The packages that are given a component's class, and so may change its state. All others get an interface such
+     * as {@code LeaseView}. Every component has the context.
+     */
+    private static final Map<String, Set<String>> HOLDERS = Map.ofEntries(
+            entry("StorageLanes", Set.of("replica", "host", "lease", "fencing")),
+            entry("Peers", Set.of("witness")),
+            entry("LocalHost", Set.of("selffence", "membership")),
+            entry("WatchdogStatus", Set.of("lease")),
+            entry("VmInventory", Set.of("permit")),
+            entry("StartBarriers", Set.of("disk", "permit")),
+            entry("Quarantine", Set.of("permit", "membership")),
+            entry("SelfFencePolicy", Set.of("lease", "selffence", "membership")),
+            entry("Lease", Set.of("selffence", "membership")),
+            entry("Fitness", Set.of("witness", "fencing")),
+            entry("Witness", Set.of("fencing", "membership")),
+            entry("Fencing", Set.of("selffence")),
+            entry("VmDisks", Set.of("permit", "selffence")),
+            entry("Permits", Set.of("selffence", "membership")),
+            entry("Latch", Set.of("membership")),
+            entry("Pill", Set.of("membership")));
 
     @Test
     void everyComponentHasALayer() {
@@ -72,6 +102,23 @@ class CoreComponentsLawTest {
                     .should()
                     .dependOnClassesThat(resideInAPackage(CORE + "..").and(not(resideInAnyPackage(allowed)))));
         }
+    }
+
+    @Test
+    void onlyTheListedPackagesHoldAWholeComponent() {
+        Map<String, Set<String>> callers = new TreeMap<>();
+        for (JavaField field : ImportedClasses.main().get(AgentState.class).getFields()) {
+            JavaClass component = field.getRawType();
+            component.getMethodCallsToSelf().stream()
+                    .filter(call -> call.getTarget().resolveMember().stream()
+                            .noneMatch(method -> method.getModifiers().contains(JavaModifier.STATIC)))
+                    .map(call -> call.getOriginOwner().getPackage())
+                    .filter(from -> !from.getName().equals(CORE) && !from.equals(component.getPackage()))
+                    .forEach(from -> callers.computeIfAbsent(component.getSimpleName(), name -> new TreeSet<>())
+                            .add(from.getRelativeName()));
+        }
+        callers.remove("AgentContext");
+        assertThat(callers).containsExactlyInAnyOrderEntriesOf(HOLDERS);
     }
 
     @Test

@@ -40,7 +40,9 @@ class CoreStateLawTest {
                 AgentState old = Objects.requireNonNull(copies.get(host));
                 boolean compared = !inPlace.events().isEmpty();
                 String before = compared ? new StateGraph(old).text() : "";
-                AgentState next = new AgentCore().step(old, observation, nowNs).next();
+                Step<AgentState> onCopy = new AgentCore().step(old, observation, nowNs);
+                assertThat(onCopy.events()).isEqualTo(inPlace.events());
+                AgentState next = onCopy.next();
                 copies.put(host, next);
                 if (compared) {
                     assertThat(new StateGraph(old).text()).isEqualTo(before);

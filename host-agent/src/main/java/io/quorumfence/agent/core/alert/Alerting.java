@@ -3,7 +3,7 @@ package io.quorumfence.agent.core.alert;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.reaction.SelfFencePolicy;
+import io.quorumfence.agent.core.reaction.PolicyView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
@@ -23,7 +23,7 @@ public final class Alerting {
     /** Told of itself by status and metrics: an alert that cannot be delivered must not ask for another delivery. */
     private static final String OWN = "alert-undelivered";
 
-    private final SelfFencePolicy policy;
+    private final PolicyView policy;
 
     private long nextAlertNs = Timing.NEVER;
     private Map<String, StandingAlert> standing = Map.of();
@@ -37,11 +37,11 @@ public final class Alerting {
     /** The policy's transitions at the last check. */
     private long transitions;
 
-    public Alerting(SelfFencePolicy policy) {
+    public Alerting(PolicyView policy) {
         this.policy = policy;
     }
 
-    public Alerting copy(SelfFencePolicy policy) {
+    public Alerting copy(PolicyView policy) {
         Alerting twin = new Alerting(policy);
         twin.nextAlertNs = nextAlertNs;
         twin.standing = standing;

@@ -3,12 +3,13 @@ package io.quorumfence.agent.core.detection;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.network.PeerView;
-import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordClient;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.agent.core.storage.Sighting;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
@@ -33,12 +34,12 @@ import org.jspecify.annotations.Nullable;
  * One observer's belief: a host is a suspect when BOTH planes are silent for T_suspect, as no change on the observer's
  * own clock, and the observer's own view of each plane is proven alive. Slow is not dead (I5).
  */
-public final class FailureDetector {
+public final class FailureDetector implements DetectorView {
     private final Timing timing;
     private final AgentContext context;
-    private final StorageLanes lanes;
-    private final Peers peers;
-    private final RecordReplica replica;
+    private final StorageView lanes;
+    private final NetworkView peers;
+    private final RecordClient replica;
 
     private final StoragelessPeers storageless;
 
@@ -48,9 +49,9 @@ public final class FailureDetector {
 
     private FailureDetector(
             AgentContext context,
-            StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
+            StorageView lanes,
+            NetworkView peers,
+            RecordClient replica,
             StoragelessPeers storageless) {
         timing = context.timing();
         this.context = context;
@@ -60,11 +61,12 @@ public final class FailureDetector {
         this.storageless = storageless;
     }
 
-    public static FailureDetector start(AgentContext context, StorageLanes lanes, Peers peers, RecordReplica replica) {
+    public static FailureDetector start(
+            AgentContext context, StorageView lanes, NetworkView peers, RecordClient replica) {
         return new FailureDetector(context, lanes, peers, replica, new StoragelessPeers());
     }
 
-    public FailureDetector copy(AgentContext context, StorageLanes lanes, Peers peers, RecordReplica replica) {
+    public FailureDetector copy(AgentContext context, StorageView lanes, NetworkView peers, RecordClient replica) {
         FailureDetector twin = new FailureDetector(context, lanes, peers, replica, storageless.copy());
         twin.suspectedNs.putAll(suspectedNs);
         twin.clearedNs.putAll(clearedNs);
@@ -183,7 +185,7 @@ public final class FailureDetector {
                 && nowNs - clearedNs.getOrDefault(host, Timing.NEVER) >= limit;
     }
 
-    /** Whether this very life gave a sign on either plane not long ago; that it is new to this host is none. */
+    @Override
     public boolean isSeen(HostId host, Incarnation life, long nowNs) {
         PeerView peer = peers.get(host);
         long newest = peer == null ? Timing.NEVER : peer.lastSignNs();
@@ -196,7 +198,7 @@ public final class FailureDetector {
         return !suspectedNs.containsKey(host) && nowNs - newest < timing.suspectNs();
     }
 
-    /** Whether the view of a majority of lanes is proven alive: only then their silence counts. */
+    @Override
     public boolean seesWell(HostId host, long nowNs) {
         long window = suspectNs(host);
         int proven = 0;
@@ -206,7 +208,7 @@ public final class FailureDetector {
         return proven >= Quorum.majority(lanes.size());
     }
 
-    /** Rule 16: the longer of the observer's own time and the one the host published, on either plane. */
+    @Override
     public long suspectNs(HostId host) {
         long longest = timing.suspectNs();
         for (Lane lane : lanes.all()) {
@@ -222,17 +224,14 @@ public final class FailureDetector {
         return longest;
     }
 
-    /**
-     * Time since a request of the host counted as seen on any plane, or was acknowledged (rule 16: a host that restarts
-     * echoes nothing yet, and lives); at most as long as its life was watched.
-     */
+    @Override
     public long networkAge(HostId host, long nowNs) {
         PeerView peer = peers.get(host);
         long seen = peer == null ? Timing.NEVER : peer.lastSignNs();
         return nowNs - Math.max(seen, replica.watchedSinceNs(host));
     }
 
-    /** Time since any lane showed a change of this life; a lane that never did says nothing. */
+    @Override
     public long storageAge(HostId host, Incarnation life, long nowNs) {
         long newest = replica.watchedSinceNs(host);
         for (Lane lane : lanes.all()) {
@@ -281,12 +280,12 @@ public final class FailureDetector {
     /** Another host counts as live for the view's proof when this host hears it on the network. */
     private boolean isOtherLive(HostId other, long windowNs, long nowNs) {
         boolean present = replica.known()
-                .filter(record -> RecordReplica.isPresent(record, other))
+                .filter(record -> RecordView.isPresent(record, other))
                 .isPresent();
         return present && networkAge(other, nowNs) <= windowNs;
     }
 
-    /** What this host was shown of the terms of this life; empty when nobody ever saw them. */
+    @Override
     public Optional<ShownTerms> terms(HostId host, Incarnation life) {
         Optional<ShownTerms> found = Optional.empty();
         for (Lane lane : lanes.all()) {
@@ -310,16 +309,17 @@ public final class FailureDetector {
         return found;
     }
 
+    @Override
     public boolean isSuspected(HostId host) {
         return suspectedNs.containsKey(host);
     }
 
-    /** In the order in which they were suspected. */
+    @Override
     public Set<HostId> suspects() {
         return suspectedNs.isEmpty() ? Set.of() : Collections.unmodifiableSet(suspectedNs.keySet());
     }
 
-    /** Since when the host is suspected; null when it is not. */
+    @Override
     public @Nullable Long suspectedSinceNs(HostId host) {
         return suspectedNs.get(host);
     }

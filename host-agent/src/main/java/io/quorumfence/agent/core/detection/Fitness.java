@@ -1,11 +1,11 @@
 package io.quorumfence.agent.core.detection;
 
 import io.quorumfence.agent.core.base.AgentContext;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.lease.Lease;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.network.PeerView;
-import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.EndedLives;
@@ -17,19 +17,19 @@ import java.util.Optional;
  */
 public final class Fitness {
     private final AgentContext context;
-    private final Peers peers;
-    private final RecordReplica replica;
-    private final LocalHost local;
-    private final Lease lease;
-    private final FailureDetector detector;
+    private final NetworkView peers;
+    private final RecordView replica;
+    private final HostView local;
+    private final LeaseView lease;
+    private final DetectorView detector;
 
     public Fitness(
             AgentContext context,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            Lease lease,
-            FailureDetector detector) {
+            NetworkView peers,
+            RecordView replica,
+            HostView local,
+            LeaseView lease,
+            DetectorView detector) {
         this.context = context;
         this.peers = peers;
         this.replica = replica;
@@ -70,7 +70,7 @@ public final class Fitness {
         int others = 0;
         int reached = 0;
         for (PeerView peer : peers.all()) {
-            boolean there = RecordReplica.isPresent(record, peer.host()) && !EndedLives.isEnded(record, peer.host());
+            boolean there = RecordView.isPresent(record, peer.host()) && !EndedLives.isEnded(record, peer.host());
             if (there && !peer.host().equals(suspect) && !(confirmedDead && isExcused(suspect, peer.host()))) {
                 others++;
                 reached += nowNs - peer.lastAckFromNs() <= window ? 1 : 0;

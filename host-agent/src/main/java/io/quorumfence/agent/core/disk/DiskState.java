@@ -3,14 +3,14 @@ package io.quorumfence.agent.core.disk;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.agent.core.host.StartBarriers;
-import io.quorumfence.agent.core.host.VmInventory;
-import io.quorumfence.agent.core.lease.Lease;
-import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.network.NetworkView;
+import io.quorumfence.agent.core.reaction.PolicyView;
+import io.quorumfence.agent.core.replica.RecordView;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
@@ -30,14 +30,14 @@ final class DiskState {
     final Timing timing;
     final StartupFacts facts;
     final AgentContext context;
-    final StorageLanes lanes;
-    final Peers peers;
-    final RecordReplica replica;
-    final LocalHost local;
-    final VmInventory inventory;
+    final StorageView lanes;
+    final NetworkView peers;
+    final RecordView replica;
+    final HostView local;
+    final InventoryView inventory;
     final StartBarriers barriers;
-    final SelfFencePolicy policy;
-    final Lease lease;
+    final PolicyView policy;
+    final LeaseView lease;
 
     /** The quorum storages with disks of the VMs that run here, as last described; replaced, never changed. */
     Map<VmId, List<StorageId>> diskStorages = Map.of();
@@ -53,14 +53,14 @@ final class DiskState {
 
     DiskState(
             AgentContext context,
-            StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            VmInventory inventory,
+            StorageView lanes,
+            NetworkView peers,
+            RecordView replica,
+            HostView local,
+            InventoryView inventory,
             StartBarriers barriers,
-            SelfFencePolicy policy,
-            Lease lease) {
+            PolicyView policy,
+            LeaseView lease) {
         config = context.config();
         timing = context.timing();
         facts = context.facts();

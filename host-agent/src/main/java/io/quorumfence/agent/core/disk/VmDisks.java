@@ -4,15 +4,15 @@ import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
 import io.quorumfence.agent.core.base.StandingAlert;
-import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.agent.core.host.StartBarriers;
-import io.quorumfence.agent.core.host.VmInventory;
-import io.quorumfence.agent.core.lease.Lease;
-import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.network.NetworkView;
+import io.quorumfence.agent.core.reaction.PolicyView;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.Lane;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.EffectObservation;
@@ -35,14 +35,14 @@ public final class VmDisks {
 
     public static VmDisks start(
             AgentContext context,
-            StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            VmInventory inventory,
+            StorageView lanes,
+            NetworkView peers,
+            RecordView replica,
+            HostView local,
+            InventoryView inventory,
             StartBarriers barriers,
-            SelfFencePolicy policy,
-            Lease lease) {
+            PolicyView policy,
+            LeaseView lease) {
         DiskState s = new DiskState(context, lanes, peers, replica, local, inventory, barriers, policy, lease);
         s.lost = LostStorages.of(context.config());
         return new VmDisks(s);
@@ -50,14 +50,14 @@ public final class VmDisks {
 
     public VmDisks copy(
             AgentContext context,
-            StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            VmInventory inventory,
+            StorageView lanes,
+            NetworkView peers,
+            RecordView replica,
+            HostView local,
+            InventoryView inventory,
             StartBarriers barriers,
-            SelfFencePolicy policy,
-            Lease lease) {
+            PolicyView policy,
+            LeaseView lease) {
         return new VmDisks(
                 s.copyTo(new DiskState(context, lanes, peers, replica, local, inventory, barriers, policy, lease)));
     }

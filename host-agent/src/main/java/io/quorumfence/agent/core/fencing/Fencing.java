@@ -3,13 +3,13 @@ package io.quorumfence.agent.core.fencing;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
-import io.quorumfence.agent.core.detection.FailureDetector;
+import io.quorumfence.agent.core.detection.DetectorView;
 import io.quorumfence.agent.core.detection.Fitness;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.lease.Lease;
-import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.network.NetworkView;
+import io.quorumfence.agent.core.reaction.PolicyView;
+import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.agent.core.storage.Sighting;
 import io.quorumfence.agent.core.storage.StorageLanes;
@@ -32,7 +32,7 @@ import java.util.Optional;
  * Claims suspected hosts and proves that their VMs are gone. {@link Declaration} has the stages of a claim, and
  * {@link Ladder} races the fencing methods.
  */
-public final class Fencing {
+public final class Fencing implements FencingView {
     final FencingState s;
 
     private Fencing(FencingState s) {
@@ -42,12 +42,12 @@ public final class Fencing {
     public static Fencing start(
             AgentContext context,
             StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            SelfFencePolicy policy,
-            Lease lease,
-            FailureDetector detector,
+            NetworkView peers,
+            RecordClient replica,
+            HostView local,
+            PolicyView policy,
+            LeaseView lease,
+            DetectorView detector,
             Fitness fitness,
             Witness witness) {
         return new Fencing(
@@ -57,12 +57,12 @@ public final class Fencing {
     public Fencing copy(
             AgentContext context,
             StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            SelfFencePolicy policy,
-            Lease lease,
-            FailureDetector detector,
+            NetworkView peers,
+            RecordClient replica,
+            HostView local,
+            PolicyView policy,
+            LeaseView lease,
+            DetectorView detector,
             Fitness fitness,
             Witness witness) {
         return new Fencing(s.copyTo(
@@ -150,6 +150,7 @@ public final class Fencing {
 
     // --- queries
 
+    @Override
     public boolean isIdle() {
         return s.works.isEmpty();
     }
@@ -159,7 +160,7 @@ public final class Fencing {
         return PowerIntents.bindThisHost(s);
     }
 
-    /** False while a power-off from before the last boot may still be on its way. */
+    @Override
     public boolean allowsJoin(CellRecord record, long nowNs) {
         return PowerIntents.letJoin(s, record, nowNs);
     }
@@ -168,7 +169,7 @@ public final class Fencing {
         return s.words.containsKey(host);
     }
 
-    /** Text to append to a refused start when the VM's last host is being fenced; otherwise empty. */
+    @Override
     public String retryAdvice(VmId vm, long nowNs) {
         return RetryAdvice.of(s, vm, nowNs);
     }

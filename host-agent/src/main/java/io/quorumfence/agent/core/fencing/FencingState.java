@@ -3,13 +3,13 @@ package io.quorumfence.agent.core.fencing;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.detection.FailureDetector;
+import io.quorumfence.agent.core.detection.DetectorView;
 import io.quorumfence.agent.core.detection.Fitness;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.lease.Lease;
-import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.network.NetworkView;
+import io.quorumfence.agent.core.reaction.PolicyView;
+import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.agent.core.storage.StorageLanes;
 import io.quorumfence.agent.core.witness.Witness;
 import io.quorumfence.config.CellConfig;
@@ -32,12 +32,12 @@ final class FencingState {
     final StartupFacts facts;
     final AgentContext context;
     final StorageLanes lanes;
-    final Peers peers;
-    final RecordReplica replica;
-    final LocalHost local;
-    final SelfFencePolicy policy;
-    final Lease lease;
-    final FailureDetector detector;
+    final NetworkView peers;
+    final RecordClient replica;
+    final HostView local;
+    final PolicyView policy;
+    final LeaseView lease;
+    final DetectorView detector;
     final Fitness fitness;
     final Witness witness;
 
@@ -70,12 +70,12 @@ final class FencingState {
     FencingState(
             AgentContext context,
             StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            SelfFencePolicy policy,
-            Lease lease,
-            FailureDetector detector,
+            NetworkView peers,
+            RecordClient replica,
+            HostView local,
+            PolicyView policy,
+            LeaseView lease,
+            DetectorView detector,
             Fitness fitness,
             Witness witness) {
         config = context.config();

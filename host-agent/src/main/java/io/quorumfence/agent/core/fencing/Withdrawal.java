@@ -2,7 +2,7 @@ package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.network.PeerView;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.Incarnation;
@@ -120,7 +120,7 @@ final class Withdrawal {
         return nowNs - peer.lastAckFromNs() < s.timing.suspectNs()
                 && peer.request() != null
                 && peer.request().terms().action() != SelfFenceAction.SHADOW
-                && RecordReplica.isPresent(record, peer.host())
+                && RecordView.isPresent(record, peer.host())
                 && record.isJoined(peer.host(), peer.request().incarnation());
     }
 

@@ -8,7 +8,7 @@ import io.quorumfence.model.Incarnation;
 import org.jspecify.annotations.Nullable;
 
 /** This host's incarnation and its phase. Only the membership begins an incarnation, and only the latch ends one. */
-public final class LocalHost {
+public final class LocalHost implements HostView {
     private final Timing timing;
     private final StartupFacts facts;
     private final AgentContext context;
@@ -60,15 +60,17 @@ public final class LocalHost {
         phase = latched || expired ? HostPhase.LATCHED : HostPhase.JOINED;
     }
 
+    @Override
     public HostPhase phase() {
         return phase;
     }
 
-    /** The present incarnation, joined or not; null before one has begun. */
+    @Override
     public @Nullable Incarnation life() {
         return life;
     }
 
+    @Override
     public Incarnation requireLife() {
         if (life == null) {
             throw new IllegalStateException("host " + context.self() + " acts without a life at " + phase);
@@ -76,21 +78,22 @@ public final class LocalHost {
         return life;
     }
 
-    /** Whether this life has joined and was not latched. */
+    @Override
     public boolean isJoined() {
         return phase == HostPhase.JOINED && life != null;
     }
 
-    /** An unjoined life's number may be taken again by the next boot, which would look old (decision 0010). */
+    @Override
     public boolean isShown() {
         return life != null && phase != HostPhase.JOINING;
     }
 
+    @Override
     public boolean goesDown() {
         return goesDown;
     }
 
-    /** Since when this process has taken its steps without a pause. */
+    @Override
     public long awakeSinceNs() {
         return awake.sinceNs();
     }

@@ -30,7 +30,7 @@ public final class Quarantine {
     private final CellConfig config;
     private final StartupFacts facts;
     private final AgentContext context;
-    private final LocalHost local;
+    private final HostView local;
     private final StartBarriers barriers;
 
     /** What the life before the present one came to, for the quarantine. */
@@ -39,7 +39,7 @@ public final class Quarantine {
     private boolean formerLatched;
     private String quarantineWhy = "";
 
-    public Quarantine(AgentContext context, LocalHost local, StartBarriers barriers) {
+    public Quarantine(AgentContext context, HostView local, StartBarriers barriers) {
         config = context.config();
         facts = context.facts();
         this.context = context;
@@ -47,7 +47,7 @@ public final class Quarantine {
         this.barriers = barriers;
     }
 
-    public Quarantine copy(AgentContext context, LocalHost local, StartBarriers barriers) {
+    public Quarantine copy(AgentContext context, HostView local, StartBarriers barriers) {
         Quarantine twin = new Quarantine(context, local, barriers);
         twin.formerCounter = formerCounter;
         twin.formerLatched = formerLatched;

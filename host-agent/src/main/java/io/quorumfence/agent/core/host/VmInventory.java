@@ -1,6 +1,6 @@
 package io.quorumfence.agent.core.host;
 
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.StorageLanes;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmList;
@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /** The VMs on this host, as they were last listed and described. */
-public final class VmInventory {
+public final class VmInventory implements InventoryView {
     private final StorageLanes lanes;
-    private final RecordReplica replica;
+    private final RecordView replica;
 
     private List<VmSeen> vms = List.of();
     private boolean complete;
@@ -21,12 +21,12 @@ public final class VmInventory {
     private Map<VmId, VmTraits> traits = Map.of();
     private VmList published = new VmList(List.of(), false);
 
-    public VmInventory(StorageLanes lanes, RecordReplica replica) {
+    public VmInventory(StorageLanes lanes, RecordView replica) {
         this.lanes = lanes;
         this.replica = replica;
     }
 
-    public VmInventory copy(StorageLanes lanes, RecordReplica replica) {
+    public VmInventory copy(StorageLanes lanes, RecordView replica) {
         VmInventory twin = new VmInventory(lanes, replica);
         twin.vms = vms;
         twin.complete = complete;
@@ -36,28 +36,32 @@ public final class VmInventory {
         return twin;
     }
 
+    @Override
     public List<VmSeen> vms() {
         return vms;
     }
 
+    @Override
     public boolean isComplete() {
         return complete;
     }
 
+    @Override
     public boolean isStartInFlight() {
         return startInFlight;
     }
 
-    /** What the definitions of the running VMs say. */
+    @Override
     public Map<VmId, VmTraits> traits() {
         return traits;
     }
 
-    /** The list as beats carry it. */
+    @Override
     public VmList published() {
         return published;
     }
 
+    @Override
     public boolean lists(VmId vm) {
         for (VmSeen seen : vms) {
             if (seen.vm().equals(vm)) {
@@ -67,7 +71,7 @@ public final class VmInventory {
         return false;
     }
 
-    /** Listed with a process: what libvirt calls active before its fork, or after an end, is listed only. */
+    @Override
     public boolean runs(VmId vm) {
         for (VmSeen seen : vms) {
             if (seen.vm().equals(vm) && seen.pid() > 0) {
@@ -77,7 +81,7 @@ public final class VmInventory {
         return false;
     }
 
-    /** Whether a VM is listed that this host has to stop at its end. */
+    @Override
     public boolean listsProtected() {
         for (VmSeen seen : vms) {
             if (!replica.spares(seen.vm())) {

@@ -4,12 +4,12 @@ import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.host.VmInventory;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.agent.core.host.WatchdogStatus;
-import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.agent.core.storage.StorageLanes;
 import io.quorumfence.model.Ack;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The right of this host to keep its VMs running, and what it promises others about the end of that right. */
-public final class Lease {
+public final class Lease implements LeaseView {
     final LeaseState s;
 
     private Lease(LeaseState s) {
@@ -30,11 +30,11 @@ public final class Lease {
     public static Lease start(
             AgentContext context,
             StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
+            NetworkView peers,
+            RecordView replica,
+            HostView local,
             WatchdogStatus watchdog,
-            VmInventory inventory,
+            InventoryView inventory,
             SelfFencePolicy policy) {
         LeaseState s = new LeaseState(context, lanes, peers, replica, local, watchdog, inventory, policy);
         Resume.lease(s);
@@ -44,21 +44,23 @@ public final class Lease {
     public Lease copy(
             AgentContext context,
             StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
+            NetworkView peers,
+            RecordView replica,
+            HostView local,
             WatchdogStatus watchdog,
-            VmInventory inventory,
+            InventoryView inventory,
             SelfFencePolicy policy) {
         return new Lease(s.copyTo(new LeaseState(context, lanes, peers, replica, local, watchdog, inventory, policy)));
     }
 
     // --- the lease
 
+    @Override
     public boolean lives(long nowNs) {
         return s.leaseLives(nowNs);
     }
 
+    @Override
     public long endNs() {
         return s.leaseEndNs();
     }
@@ -73,7 +75,7 @@ public final class Lease {
         return Expiry.check(s, nowNs, out);
     }
 
-    /** Whether a mailbox holds a claim on this incarnation that is not spent. */
+    @Override
     public boolean isHeld() {
         return Beats.isHeld(s);
     }
@@ -162,17 +164,17 @@ public final class Lease {
         s.idle.stored(ok);
     }
 
-    /** Whether the keeper holds a finite expiry. */
+    @Override
     public boolean isEndPromised() {
         return s.arming.bounded();
     }
 
-    /** Whether beats and rounds say so, and the keeper feeds the watchdog that enforces it. */
+    @Override
     public boolean isEndEnforced() {
         return s.arming.published() && s.watchdog.isFed();
     }
 
-    /** Whether a majority knows of the promised end, so that a protected VM may start. */
+    @Override
     public boolean isArmed() {
         return s.arming.state == Arming.State.ARMED;
     }

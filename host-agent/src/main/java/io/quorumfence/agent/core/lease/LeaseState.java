@@ -3,12 +3,12 @@ package io.quorumfence.agent.core.lease;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.host.VmInventory;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.agent.core.host.WatchdogStatus;
-import io.quorumfence.agent.core.network.Peers;
+import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.StorageLanes;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
@@ -22,11 +22,11 @@ final class LeaseState {
     final StartupFacts facts;
     final AgentContext context;
     final StorageLanes lanes;
-    final Peers peers;
-    final RecordReplica replica;
-    final LocalHost local;
+    final NetworkView peers;
+    final RecordView replica;
+    final HostView local;
     final WatchdogStatus watchdog;
-    final VmInventory inventory;
+    final InventoryView inventory;
     final SelfFencePolicy policy;
 
     Renewals renewals = new Renewals();
@@ -48,11 +48,11 @@ final class LeaseState {
     LeaseState(
             AgentContext context,
             StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
+            NetworkView peers,
+            RecordView replica,
+            HostView local,
             WatchdogStatus watchdog,
-            VmInventory inventory,
+            InventoryView inventory,
             SelfFencePolicy policy) {
         config = context.config();
         timing = context.timing();

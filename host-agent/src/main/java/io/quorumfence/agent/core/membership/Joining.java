@@ -3,12 +3,12 @@ package io.quorumfence.agent.core.membership;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StartupFacts;
-import io.quorumfence.agent.core.fencing.Fencing;
+import io.quorumfence.agent.core.fencing.FencingView;
 import io.quorumfence.agent.core.host.LocalHost;
 import io.quorumfence.agent.core.host.Quarantine;
 import io.quorumfence.agent.core.lease.Lease;
 import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.agent.core.selffence.Latch;
 import io.quorumfence.agent.core.selffence.Pill;
 import io.quorumfence.agent.core.witness.Witness;
@@ -28,13 +28,13 @@ import io.quorumfence.record.RegisterOutcome;
 public final class Joining {
     private final StartupFacts facts;
     private final AgentContext context;
-    private final RecordReplica replica;
+    private final RecordClient replica;
     private final LocalHost local;
     private final Quarantine quarantine;
     private final SelfFencePolicy policy;
     private final Lease lease;
     private final Witness witness;
-    private final Fencing fencing;
+    private final FencingView fencing;
     private final Latch latch;
     private final Pill pill;
     private final Membership membership;
@@ -43,13 +43,13 @@ public final class Joining {
 
     public Joining(
             AgentContext context,
-            RecordReplica replica,
+            RecordClient replica,
             LocalHost local,
             Quarantine quarantine,
             SelfFencePolicy policy,
             Lease lease,
             Witness witness,
-            Fencing fencing,
+            FencingView fencing,
             Latch latch,
             Pill pill,
             Membership membership) {
@@ -69,13 +69,13 @@ public final class Joining {
 
     public Joining copy(
             AgentContext context,
-            RecordReplica replica,
+            RecordClient replica,
             LocalHost local,
             Quarantine quarantine,
             SelfFencePolicy policy,
             Lease lease,
             Witness witness,
-            Fencing fencing,
+            FencingView fencing,
             Latch latch,
             Pill pill,
             Membership membership) {

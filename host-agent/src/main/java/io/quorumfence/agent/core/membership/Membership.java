@@ -5,14 +5,14 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.fencing.Fencing;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.host.VmInventory;
-import io.quorumfence.agent.core.lease.Lease;
+import io.quorumfence.agent.core.fencing.FencingView;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.host.InventoryView;
+import io.quorumfence.agent.core.lease.LeaseView;
 import io.quorumfence.agent.core.permit.Permits;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.agent.core.selffence.Latch;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.Claim;
@@ -39,12 +39,12 @@ public final class Membership {
     private final CellConfig config;
     private final StartupFacts facts;
     private final AgentContext context;
-    private final StorageLanes lanes;
-    private final RecordReplica replica;
-    private final LocalHost local;
-    private final VmInventory inventory;
-    private final Lease lease;
-    private final Fencing fencing;
+    private final StorageView lanes;
+    private final RecordClient replica;
+    private final HostView local;
+    private final InventoryView inventory;
+    private final LeaseView lease;
+    private final FencingView fencing;
     private final Permits permits;
     private final Latch latch;
 
@@ -56,12 +56,12 @@ public final class Membership {
 
     public Membership(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
-            LocalHost local,
-            VmInventory inventory,
-            Lease lease,
-            Fencing fencing,
+            StorageView lanes,
+            RecordClient replica,
+            HostView local,
+            InventoryView inventory,
+            LeaseView lease,
+            FencingView fencing,
             Permits permits,
             Latch latch) {
         config = context.config();
@@ -79,12 +79,12 @@ public final class Membership {
 
     public Membership copy(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
-            LocalHost local,
-            VmInventory inventory,
-            Lease lease,
-            Fencing fencing,
+            StorageView lanes,
+            RecordClient replica,
+            HostView local,
+            InventoryView inventory,
+            LeaseView lease,
+            FencingView fencing,
             Permits permits,
             Latch latch) {
         Membership twin = new Membership(context, lanes, replica, local, inventory, lease, fencing, permits, latch);

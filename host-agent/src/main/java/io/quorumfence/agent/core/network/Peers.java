@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The other members of the cell, as their requests and acknowledgements show them. */
-public final class Peers {
+public final class Peers implements NetworkView {
     private final Timing timing;
     private final List<HostId> hosts;
     /** Where each host stands in both lists; it never changes, so copies share it. */
@@ -43,19 +43,22 @@ public final class Peers {
         return new Peers(this);
     }
 
-    /** In the order of the configuration. */
+    @Override
     public List<PeerView> all() {
         return views;
     }
 
+    @Override
     public List<HostId> hosts() {
         return hosts;
     }
 
+    @Override
     public boolean contains(HostId host) {
         return positions.containsKey(host);
     }
 
+    @Override
     public @Nullable PeerView get(HostId host) {
         Integer position = positions.get(host);
         return position == null ? null : views.get(position);

@@ -1,17 +1,17 @@
 package io.quorumfence.agent.core.permit;
 
 import io.quorumfence.agent.core.base.AgentContext;
-import io.quorumfence.agent.core.detection.FailureDetector;
+import io.quorumfence.agent.core.detection.DetectorView;
 import io.quorumfence.agent.core.disk.VmDisks;
-import io.quorumfence.agent.core.fencing.Fencing;
-import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.fencing.FencingView;
+import io.quorumfence.agent.core.host.HostView;
 import io.quorumfence.agent.core.host.Quarantine;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.core.host.VmInventory;
-import io.quorumfence.agent.core.lease.Lease;
-import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.reaction.PolicyView;
+import io.quorumfence.agent.core.replica.RecordClient;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
@@ -101,16 +101,16 @@ final class PermitState {
 
     final CellConfig config;
     final AgentContext context;
-    final StorageLanes lanes;
-    final RecordReplica replica;
-    final LocalHost local;
+    final StorageView lanes;
+    final RecordClient replica;
+    final HostView local;
     final VmInventory inventory;
     final StartBarriers barriers;
     final Quarantine quarantine;
-    final SelfFencePolicy policy;
-    final Lease lease;
-    final FailureDetector detector;
-    final Fencing fencing;
+    final PolicyView policy;
+    final LeaseView lease;
+    final DetectorView detector;
+    final FencingView fencing;
     final VmDisks disks;
 
     final Map<ReplyId, AbsenceWait> absences = new LinkedHashMap<>();
@@ -153,16 +153,16 @@ final class PermitState {
 
     PermitState(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
-            LocalHost local,
+            StorageView lanes,
+            RecordClient replica,
+            HostView local,
             VmInventory inventory,
             StartBarriers barriers,
             Quarantine quarantine,
-            SelfFencePolicy policy,
-            Lease lease,
-            FailureDetector detector,
-            Fencing fencing,
+            PolicyView policy,
+            LeaseView lease,
+            DetectorView detector,
+            FencingView fencing,
             VmDisks disks) {
         config = context.config();
         this.context = context;

@@ -3,18 +3,18 @@ package io.quorumfence.agent.core.permit;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
-import io.quorumfence.agent.core.detection.FailureDetector;
+import io.quorumfence.agent.core.detection.DetectorView;
 import io.quorumfence.agent.core.disk.VmDisks;
-import io.quorumfence.agent.core.fencing.Fencing;
-import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.fencing.FencingView;
+import io.quorumfence.agent.core.host.HostView;
 import io.quorumfence.agent.core.host.Quarantine;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.core.host.VmInventory;
-import io.quorumfence.agent.core.lease.Lease;
+import io.quorumfence.agent.core.lease.LeaseView;
 import io.quorumfence.agent.core.permit.PermitState.StartWait;
-import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.reaction.PolicyView;
+import io.quorumfence.agent.core.replica.RecordClient;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmList;
 import io.quorumfence.model.VmSeen;
@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Decides which VM may start on this host, and ends its permit when the VM is gone. */
-public final class Permits {
+public final class Permits implements PermitsView {
     final PermitState s;
 
     private Permits(PermitState s) {
@@ -37,16 +37,16 @@ public final class Permits {
 
     public static Permits start(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
-            LocalHost local,
+            StorageView lanes,
+            RecordClient replica,
+            HostView local,
             VmInventory inventory,
             StartBarriers barriers,
             Quarantine quarantine,
-            SelfFencePolicy policy,
-            Lease lease,
-            FailureDetector detector,
-            Fencing fencing,
+            PolicyView policy,
+            LeaseView lease,
+            DetectorView detector,
+            FencingView fencing,
             VmDisks disks) {
         PermitState s = new PermitState(
                 context,
@@ -68,16 +68,16 @@ public final class Permits {
 
     public Permits copy(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
-            LocalHost local,
+            StorageView lanes,
+            RecordClient replica,
+            HostView local,
             VmInventory inventory,
             StartBarriers barriers,
             Quarantine quarantine,
-            SelfFencePolicy policy,
-            Lease lease,
-            FailureDetector detector,
-            Fencing fencing,
+            PolicyView policy,
+            LeaseView lease,
+            DetectorView detector,
+            FencingView fencing,
             VmDisks disks) {
         return new Permits(s.copyTo(new PermitState(
                 context,
@@ -208,12 +208,12 @@ public final class Permits {
 
     // --- the end of an incarnation
 
-    /** Whether this incarnation redeemed a permit whose VM was never seen. */
+    @Override
     public boolean mayStartUnseen() {
         return UnseenStarts.mayStartUnseen(s);
     }
 
-    /** The same for the earlier incarnations of this boot. */
+    @Override
     public boolean mayOlderStart() {
         return UnseenStarts.mayOlderStart(s);
     }

@@ -4,8 +4,8 @@ import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.host.VmInventory;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.SelfFenceAction;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * promised, so whatever ends an armed boot, the next one begins in its cooldown and promises nothing: a reboot loop is
  * impossible by construction, and no peer ever counts on an action that the cooldown would have left out.
  */
-public final class SelfFencePolicy {
+public final class SelfFencePolicy implements PolicyView {
     /** A disk that has not answered by then counts as failed. */
     public static final long STORE_WAIT_NS = 2_000 * Timing.MILLI;
     /** After a failed store this host promises nothing for so long. */
@@ -40,8 +40,8 @@ public final class SelfFencePolicy {
     private final Timing timing;
     private final StartupFacts facts;
     private final AgentContext context;
-    private final LocalHost local;
-    private final VmInventory inventory;
+    private final HostView local;
+    private final InventoryView inventory;
 
     private SelfFenceMemory memory;
     /** The memory that is being stored, and since when; 0 for none. */
@@ -70,7 +70,7 @@ public final class SelfFencePolicy {
     /** How often an incarnation began or ended, or its lease was lost. */
     private long transitions;
 
-    private SelfFencePolicy(AgentContext context, LocalHost local, VmInventory inventory) {
+    private SelfFencePolicy(AgentContext context, HostView local, InventoryView inventory) {
         config = context.config();
         timing = context.timing();
         facts = context.facts();
@@ -81,13 +81,13 @@ public final class SelfFencePolicy {
         storing = memory;
     }
 
-    public static SelfFencePolicy start(AgentContext context, LocalHost local, VmInventory inventory) {
+    public static SelfFencePolicy start(AgentContext context, HostView local, InventoryView inventory) {
         SelfFencePolicy started = new SelfFencePolicy(context, local, inventory);
         started.resume();
         return started;
     }
 
-    public SelfFencePolicy copy(AgentContext context, LocalHost local, VmInventory inventory) {
+    public SelfFencePolicy copy(AgentContext context, HostView local, InventoryView inventory) {
         SelfFencePolicy twin = new SelfFencePolicy(context, local, inventory);
         twin.memory = memory;
         twin.op = op;
@@ -122,7 +122,7 @@ public final class SelfFencePolicy {
         owed = local.phase() == HostPhase.LATCHED && facts.endPromised();
     }
 
-    /** What this host does when a lease ends of which it has promised nothing. */
+    @Override
     public SelfFenceAction inForce() {
         if (config.reaction().shadow()) {
             return SelfFenceAction.SHADOW;
@@ -133,7 +133,7 @@ public final class SelfFencePolicy {
         return cooling && config.action().isDeed() ? SelfFenceAction.COOLDOWN : config.action();
     }
 
-    /** Whether this host can promise an end that its watchdog enforces. */
+    @Override
     public boolean canArm() {
         return inForce().isEnforceable() && config.watchdog().isCounted();
     }
@@ -157,7 +157,7 @@ public final class SelfFencePolicy {
         return cooling ? Math.max(0, cooldownUntilNs - nowNs) : 0;
     }
 
-    /** Grows when an incarnation begins or ends, or loses its lease. Alerts are then checked without delay. */
+    @Override
     public long transitions() {
         return transitions;
     }

@@ -4,11 +4,10 @@ import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.network.NetworkView;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.FenceToken;
-import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The newest cell record that this host knows, and its requests to the register behind it. The caller takes the
  * outcomes and hands each to the component that asked.
  */
-public final class RecordReplica {
+public final class RecordReplica implements RecordClient {
     /** The open permits for this host in a record; a record never changes, so they are picked out once. */
     private record OwnPermits(@Nullable CellRecord of, List<Permit> permits) {}
 
@@ -46,8 +45,8 @@ public final class RecordReplica {
     private final Timing timing;
     private final StartupFacts facts;
     private final AgentContext context;
-    private final StorageLanes lanes;
-    private final Peers peers;
+    private final StorageView lanes;
+    private final NetworkView peers;
 
     final Register register;
     final Tidings tidings;
@@ -71,8 +70,8 @@ public final class RecordReplica {
 
     private RecordReplica(
             AgentContext context,
-            StorageLanes lanes,
-            Peers peers,
+            StorageView lanes,
+            NetworkView peers,
             Register register,
             Tidings tidings,
             FirstSights sights) {
@@ -87,7 +86,7 @@ public final class RecordReplica {
         this.sights = sights;
     }
 
-    public static RecordReplica start(AgentContext context, StorageLanes lanes, Peers peers) {
+    public static RecordReplica start(AgentContext context, StorageView lanes, NetworkView peers) {
         RecordReplica started = new RecordReplica(
                 context,
                 lanes,
@@ -103,7 +102,7 @@ public final class RecordReplica {
         return started;
     }
 
-    public RecordReplica copy(AgentContext context, StorageLanes lanes, Peers peers) {
+    public RecordReplica copy(AgentContext context, StorageView lanes, NetworkView peers) {
         RecordReplica twin = new RecordReplica(context, lanes, peers, register.copy(), tidings.copy(), sights.copy());
         twin.pending.putAll(pending);
         twin.recordRead = recordRead;
@@ -128,38 +127,42 @@ public final class RecordReplica {
 
     // --- the record
 
+    @Override
     public Optional<CellRecord> known() {
         return register.known();
     }
 
+    @Override
     public long knownVersion() {
         return register.knownVersion();
     }
 
-    /** Whether this process has had an answer from the register; until then it knows only what tmpfs held. */
+    @Override
     public boolean isRead() {
         return recordRead;
     }
 
-    /** Whether an earlier process left a usable record on tmpfs. */
+    @Override
     public boolean wasResumed() {
         return facts.record().filter(this::isOfThisCell).isPresent();
     }
 
-    /** The newest version that any host is known to have. */
+    @Override
     public long heardVersion() {
         return tidings.version();
     }
 
-    /** The newest version that this host's ballot block shows. */
+    @Override
     public long shownVersion() {
         return tidings.own();
     }
 
+    @Override
     public long storedVersion() {
         return storedVersion;
     }
 
+    @Override
     public long storedEpoch() {
         return storedEpoch;
     }
@@ -169,40 +172,28 @@ public final class RecordReplica {
         return register.obstacle();
     }
 
-    /**
-     * Whether the known record may be counted with on the network: read by this process, or left by the last one beside
-     * intact promises (H18b). A promise binds without the record, so an older one acknowledges nobody it must not.
-     */
+    @Override
     public boolean mayCountPeers() {
         return recordRead || (facts.promisesIntact() && facts.stored().isPresent());
     }
 
-    /** Whether the record knows this host's newest life as joined and not gone. */
-    public static boolean isPresent(CellRecord record, HostId host) {
-        HostEntry entry = record.hosts().get(host);
-        return entry != null && !entry.gone();
-    }
-
-    /**
-     * Whether this host leaves the VM alone: the record it knows says so. An older record may do so longer than the
-     * newest one; the exemption does not end before this life has said that it knows (decision 0042).
-     */
+    @Override
     public boolean spares(VmId vm) {
         CellRecord record = register.known().orElse(null);
         return record != null && record.ignores(vm);
     }
 
-    /** The VMs that this host leaves alone. */
+    @Override
     public Set<VmId> spared() {
         return register.known().map(CellRecord::ignored).orElse(Set.of());
     }
 
-    /** The permits of the known record. */
+    @Override
     public List<Permit> permits() {
         return register.known().map(CellRecord::permits).orElse(List.of());
     }
 
-    /** Those of them for this host that have not ended. */
+    @Override
     public List<Permit> ownPermits() {
         CellRecord record = register.known().orElse(null);
         if (ownPermits.of() != record) {
@@ -214,7 +205,7 @@ public final class RecordReplica {
         return ownPermits.permits();
     }
 
-    /** Those of them that were redeemed. */
+    @Override
     public List<Permit> ownRedeemed() {
         List<Permit> found = List.of();
         for (Permit permit : ownPermits()) {
@@ -226,21 +217,23 @@ public final class RecordReplica {
         return found;
     }
 
-    /** Since when this process could have seen something of a host's newest life. */
+    @Override
     public long watchedSinceNs(HostId host) {
         FirstSeen born = sights.bornNs.get(host);
         return born == null ? facts.processStartNs() : Math.max(facts.processStartNs(), born.sinceNs());
     }
 
+    @Override
     public @Nullable FirstSeen goneSeen(HostId host) {
         return sights.goneSeen.get(host);
     }
 
+    @Override
     public @Nullable FirstSeen endedSeen(HostId host) {
         return sights.endedSeen.get(host);
     }
 
-    /** Tokens whose claim is older than the storm window on this host's clock; unknown counts as now (rule 15). */
+    @Override
     public Set<FenceToken> aged(long nowNs) {
         return sights.claimSeenNs.entrySet().stream()
                 .filter(entry -> nowNs - entry.getValue() > timing.stormWindowNs())
@@ -250,22 +243,21 @@ public final class RecordReplica {
 
     // --- requests
 
+    @Override
     public void submit(RecordChange change, Pending why, long nowNs) {
         long request = context.nextId();
         pending.put(request, why);
         register.submit(request, change, nowNs);
     }
 
+    @Override
     public void read(Pending why, long nowNs) {
         long request = context.nextId();
         pending.put(request, why);
         register.read(request, nowNs);
     }
 
-    /**
-     * Once in a suspicion time: who decided that a host is gone, and so does not count, may have died before its beat
-     * told anybody (script H16).
-     */
+    @Override
     public void readAgain(long nowNs) {
         if (nowNs - readAgainNs >= timing.suspectNs() && !isPending(REFRESH)) {
             readAgainNs = nowNs;
@@ -273,17 +265,18 @@ public final class RecordReplica {
         }
     }
 
+    @Override
     public boolean isPending(Pending why) {
         return pending.containsValue(why);
     }
 
-    /** Somebody has applied this version; a newer one than ours is read soon. */
+    @Override
     public void heardOf(long version, long nowNs) {
         tidings.heard(version, nowNs);
         register.heardOf(version);
     }
 
-    /** The same, of somebody whose ballot block shows it. */
+    @Override
     public void shownBy(HostId host, long version, long nowNs) {
         if (peers.contains(host)) {
             tidings.shownBy(host, version);
@@ -291,7 +284,7 @@ public final class RecordReplica {
         heardOf(version, nowNs);
     }
 
-    /** Another host has sent its record along. */
+    @Override
     public void shown(CellRecord record, long nowNs) {
         register.shown(record, nowNs);
     }

@@ -5,14 +5,14 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.disk.VmDisks;
 import io.quorumfence.agent.core.fencing.Fencing;
+import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.host.VmInventory;
 import io.quorumfence.agent.core.lease.Lease;
 import io.quorumfence.agent.core.permit.Permits;
 import io.quorumfence.agent.core.reaction.SelfFencePolicy;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.Lane;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
@@ -36,10 +36,10 @@ public final class Latch {
     private final CellConfig config;
     private final Timing timing;
     private final AgentContext context;
-    private final StorageLanes lanes;
-    private final RecordReplica replica;
+    private final StorageView lanes;
+    private final RecordView replica;
     private final LocalHost local;
-    private final VmInventory inventory;
+    private final InventoryView inventory;
     private final SelfFencePolicy policy;
     private final Lease lease;
     private final Fencing fencing;
@@ -58,10 +58,10 @@ public final class Latch {
 
     public Latch(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
+            StorageView lanes,
+            RecordView replica,
             LocalHost local,
-            VmInventory inventory,
+            InventoryView inventory,
             SelfFencePolicy policy,
             Lease lease,
             Fencing fencing,
@@ -83,10 +83,10 @@ public final class Latch {
 
     public Latch copy(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
+            StorageView lanes,
+            RecordView replica,
             LocalHost local,
-            VmInventory inventory,
+            InventoryView inventory,
             SelfFencePolicy policy,
             Lease lease,
             Fencing fencing,

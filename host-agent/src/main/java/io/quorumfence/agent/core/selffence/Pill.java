@@ -3,12 +3,12 @@ package io.quorumfence.agent.core.selffence;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.host.VmInventory;
-import io.quorumfence.agent.core.permit.Permits;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.host.InventoryView;
+import io.quorumfence.agent.core.permit.PermitsView;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.Lane;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.StorageId;
@@ -30,11 +30,11 @@ public final class Pill {
 
     private final Timing timing;
     private final AgentContext context;
-    private final StorageLanes lanes;
-    private final RecordReplica replica;
-    private final LocalHost local;
-    private final VmInventory inventory;
-    private final Permits permits;
+    private final StorageView lanes;
+    private final RecordView replica;
+    private final HostView local;
+    private final InventoryView inventory;
+    private final PermitsView permits;
     private final Latch latch;
 
     /** The last claim that was told as obeyed, 0 if none. */
@@ -51,11 +51,11 @@ public final class Pill {
 
     public Pill(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
-            LocalHost local,
-            VmInventory inventory,
-            Permits permits,
+            StorageView lanes,
+            RecordView replica,
+            HostView local,
+            InventoryView inventory,
+            PermitsView permits,
             Latch latch) {
         timing = context.timing();
         this.context = context;
@@ -69,11 +69,11 @@ public final class Pill {
 
     public Pill copy(
             AgentContext context,
-            StorageLanes lanes,
-            RecordReplica replica,
-            LocalHost local,
-            VmInventory inventory,
-            Permits permits,
+            StorageView lanes,
+            RecordView replica,
+            HostView local,
+            InventoryView inventory,
+            PermitsView permits,
             Latch latch) {
         Pill twin = new Pill(context, lanes, replica, local, inventory, permits, latch);
         twin.obeyedToken = obeyedToken;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lanes of all quorum storages. It tracks operations and their results; the caller decides what a lane does next.
  */
-public final class StorageLanes {
+public final class StorageLanes implements StorageView {
     private final Timing timing;
     private final AgentContext context;
 
@@ -44,14 +44,17 @@ public final class StorageLanes {
         return new StorageLanes(context, lanes.stream().map(Lane::copy).toList());
     }
 
+    @Override
     public List<Lane> all() {
         return lanes;
     }
 
+    @Override
     public int size() {
         return lanes.size();
     }
 
+    @Override
     public @Nullable Lane get(StorageId id) {
         for (Lane lane : lanes) {
             if (lane.id.equals(id)) {
@@ -61,7 +64,7 @@ public final class StorageLanes {
         return null;
     }
 
-    /** The newest beat of a host on any lane. */
+    @Override
     public Optional<Beat> newestBeat(HostId host) {
         Optional<Beat> newest = Optional.empty();
         for (Lane lane : lanes) {
@@ -82,7 +85,7 @@ public final class StorageLanes {
         return true;
     }
 
-    /** The round time of the slowest open storage, which any majority may need; 0 when all are fast. */
+    @Override
     public long slowRoundNs() {
         long slowestNs = 0;
         for (Lane lane : lanes) {
@@ -91,17 +94,17 @@ public final class StorageLanes {
         return slowestNs;
     }
 
-    /** Extra time for another host's next beat to be seen here. */
+    @Override
     public long sightingDelayNs() {
         return StorageLatency.SIGHTING_ROUNDS * slowRoundNs();
     }
 
-    /** Extra time for one change of the record. */
+    @Override
     public long decisionDelayNs() {
         return StorageLatency.DECISION_ROUNDS * slowRoundNs();
     }
 
-    /** Extra time from the start of one own beat to the end of the next. */
+    @Override
     public long beatGapNs() {
         return StorageLatency.BEAT_GAP_ROUNDS * slowRoundNs();
     }

@@ -2,9 +2,9 @@ package io.quorumfence.agent.core.vmclass;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.host.VmInventory;
-import io.quorumfence.agent.core.lease.Lease;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.host.InventoryView;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.Exemption;
 import io.quorumfence.model.VmId;
@@ -43,21 +43,21 @@ final class DeclaredClasses {
     record Taken(long startTicks, DeclaredClass declared, boolean due, long againNs) {}
 
     private final AgentContext context;
-    private final RecordReplica replica;
-    private final VmInventory inventory;
-    private final Lease lease;
+    private final RecordClient replica;
+    private final InventoryView inventory;
+    private final LeaseView lease;
 
     /** Which definitions were taken to the record. */
     private final Map<VmId, Taken> taken = new HashMap<>();
 
-    DeclaredClasses(AgentContext context, RecordReplica replica, VmInventory inventory, Lease lease) {
+    DeclaredClasses(AgentContext context, RecordClient replica, InventoryView inventory, LeaseView lease) {
         this.context = context;
         this.replica = replica;
         this.inventory = inventory;
         this.lease = lease;
     }
 
-    DeclaredClasses copy(AgentContext context, RecordReplica replica, VmInventory inventory, Lease lease) {
+    DeclaredClasses copy(AgentContext context, RecordClient replica, InventoryView inventory, LeaseView lease) {
         DeclaredClasses twin = new DeclaredClasses(context, replica, inventory, lease);
         twin.taken.putAll(taken);
         return twin;

@@ -2,10 +2,10 @@ package io.quorumfence.agent.core.vmclass;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.host.VmInventory;
-import io.quorumfence.agent.core.lease.Lease;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.host.InventoryView;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.model.Exemption;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
@@ -26,9 +26,9 @@ import java.util.Set;
  */
 public final class VmClasses {
     private final AgentContext context;
-    private final RecordReplica replica;
-    private final LocalHost local;
-    private final Lease lease;
+    private final RecordClient replica;
+    private final HostView local;
+    private final LeaseView lease;
 
     private final DeclaredClasses declared;
 
@@ -37,10 +37,10 @@ public final class VmClasses {
 
     private VmClasses(
             AgentContext context,
-            RecordReplica replica,
-            LocalHost local,
-            VmInventory inventory,
-            Lease lease,
+            RecordClient replica,
+            HostView local,
+            InventoryView inventory,
+            LeaseView lease,
             DeclaredClasses declared) {
         this.context = context;
         this.replica = replica;
@@ -50,13 +50,13 @@ public final class VmClasses {
     }
 
     public static VmClasses start(
-            AgentContext context, RecordReplica replica, LocalHost local, VmInventory inventory, Lease lease) {
+            AgentContext context, RecordClient replica, HostView local, InventoryView inventory, LeaseView lease) {
         return new VmClasses(
                 context, replica, local, inventory, lease, new DeclaredClasses(context, replica, inventory, lease));
     }
 
     public VmClasses copy(
-            AgentContext context, RecordReplica replica, LocalHost local, VmInventory inventory, Lease lease) {
+            AgentContext context, RecordClient replica, HostView local, InventoryView inventory, LeaseView lease) {
         VmClasses twin = new VmClasses(
                 context, replica, local, inventory, lease, declared.copy(context, replica, inventory, lease));
         twin.hearing.addAll(hearing);

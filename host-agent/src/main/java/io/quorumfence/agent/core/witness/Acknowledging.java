@@ -2,10 +2,10 @@ package io.quorumfence.agent.core.witness;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
-import io.quorumfence.agent.core.host.LocalHost;
-import io.quorumfence.agent.core.lease.Lease;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.lease.LeaseView;
 import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostPhase;
@@ -17,13 +17,13 @@ import io.quorumfence.record.CellRecord;
 public final class Acknowledging {
     private final AgentContext context;
     private final Peers peers;
-    private final RecordReplica replica;
-    private final LocalHost local;
-    private final Lease lease;
+    private final RecordView replica;
+    private final HostView local;
+    private final LeaseView lease;
     private final Witness witness;
 
     public Acknowledging(
-            AgentContext context, Peers peers, RecordReplica replica, LocalHost local, Lease lease, Witness witness) {
+            AgentContext context, Peers peers, RecordView replica, HostView local, LeaseView lease, Witness witness) {
         this.context = context;
         this.peers = peers;
         this.replica = replica;

@@ -4,14 +4,14 @@ import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.detection.FailureDetector;
+import io.quorumfence.agent.core.detection.DetectorView;
 import io.quorumfence.agent.core.detection.Fitness;
-import io.quorumfence.agent.core.host.LocalHost;
+import io.quorumfence.agent.core.host.HostView;
+import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.network.PeerView;
-import io.quorumfence.agent.core.network.Peers;
-import io.quorumfence.agent.core.replica.RecordReplica;
+import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.agent.core.storage.Lane;
-import io.quorumfence.agent.core.storage.StorageLanes;
+import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Claim;
@@ -48,11 +48,11 @@ public final class Witness {
     private final CellConfig config;
     private final StartupFacts facts;
     private final AgentContext context;
-    private final StorageLanes lanes;
-    private final Peers peers;
-    private final RecordReplica replica;
-    private final LocalHost local;
-    private final FailureDetector detector;
+    private final StorageView lanes;
+    private final NetworkView peers;
+    private final RecordClient replica;
+    private final HostView local;
+    private final DetectorView detector;
     private final Fitness fitness;
 
     private final Map<FenceToken, Promise> bound = new LinkedHashMap<>();
@@ -66,11 +66,11 @@ public final class Witness {
 
     private Witness(
             AgentContext context,
-            StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            FailureDetector detector,
+            StorageView lanes,
+            NetworkView peers,
+            RecordClient replica,
+            HostView local,
+            DetectorView detector,
             Fitness fitness) {
         config = context.config();
         facts = context.facts();
@@ -85,11 +85,11 @@ public final class Witness {
 
     public static Witness start(
             AgentContext context,
-            StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            FailureDetector detector,
+            StorageView lanes,
+            NetworkView peers,
+            RecordClient replica,
+            HostView local,
+            DetectorView detector,
             Fitness fitness) {
         Witness started = new Witness(context, lanes, peers, replica, local, detector, fitness);
         started.resume();
@@ -98,11 +98,11 @@ public final class Witness {
 
     public Witness copy(
             AgentContext context,
-            StorageLanes lanes,
-            Peers peers,
-            RecordReplica replica,
-            LocalHost local,
-            FailureDetector detector,
+            StorageView lanes,
+            NetworkView peers,
+            RecordClient replica,
+            HostView local,
+            DetectorView detector,
             Fitness fitness) {
         Witness twin = new Witness(context, lanes, peers, replica, local, detector, fitness);
         twin.bound.putAll(bound);

@@ -1,0 +1,29 @@
+package io.quorumfence.agent.core.host;
+
+import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.Incarnation;
+import org.jspecify.annotations.Nullable;
+
+/** Read access to this host's incarnation and its phase. */
+public interface HostView {
+    HostPhase phase();
+
+    /** The present incarnation, joined or not; null before one has begun. */
+    @Nullable
+    Incarnation life();
+
+    /** The present incarnation; throws before one has begun. */
+    Incarnation requireLife();
+
+    /** Whether this life has joined and was not latched. */
+    boolean isJoined();
+
+    /** An unjoined life's number may be taken again by the next boot, which would look old (decision 0010). */
+    boolean isShown();
+
+    /** Whether the host is being shut down, and no VM can start behind the agent's back. */
+    boolean goesDown();
+
+    /** Since when this process has taken its steps without a pause. */
+    long awakeSinceNs();
+}

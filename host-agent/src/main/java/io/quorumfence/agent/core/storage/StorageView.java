@@ -1,0 +1,35 @@
+package io.quorumfence.agent.core.storage;
+
+import io.quorumfence.model.Beat;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.StorageId;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Read access to the storage lanes. */
+public interface StorageView {
+    /** In the order of the configuration. */
+    List<Lane> all();
+
+    int size();
+
+    /** Null for a storage that is not configured. */
+    @Nullable
+    Lane get(StorageId id);
+
+    /** The newest beat of a host on any lane. */
+    Optional<Beat> newestBeat(HostId host);
+
+    /** The round time of the slowest open storage, which any majority may need; 0 when all are fast. */
+    long slowRoundNs();
+
+    /** Extra time for another host's next beat to be seen here. */
+    long sightingDelayNs();
+
+    /** Extra time for one change of the record. */
+    long decisionDelayNs();
+
+    /** Extra time from the start of one own beat to the end of the next. */
+    long beatGapNs();
+}
