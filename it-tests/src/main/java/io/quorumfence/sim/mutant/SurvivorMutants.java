@@ -24,6 +24,8 @@ final class SurvivorMutants {
                         .shownBy("ALONELAST"),
                 Mutant.of("a-word-waits-for-old-counts", "15")
                         .core("TimeProof.java", "boolean said = !strict && ", "boolean said = strict && ")
+                        .coveredBecause("after a death confirmation, other silent hosts need not promise")
+                        .core("TimeProof.java", "OperatorWord.waives(s, work.suspect, other)", "false")
                         .shownBy("PAIRLAST"),
                 Mutant.of("ended-lives-are-to-be-reached", "0196")
                         .core("Fitness.java", "&& !EndedLives.isEnded(record, peer.host());", ";")
