@@ -36,12 +36,7 @@ public final class VmClasses {
     private final Set<Long> hearing = new HashSet<>();
 
     private VmClasses(
-            AgentContext context,
-            RecordClient replica,
-            HostView local,
-            InventoryView inventory,
-            LeaseView lease,
-            DeclaredClasses declared) {
+            AgentContext context, RecordClient replica, HostView local, LeaseView lease, DeclaredClasses declared) {
         this.context = context;
         this.replica = replica;
         this.local = local;
@@ -51,14 +46,13 @@ public final class VmClasses {
 
     public static VmClasses start(
             AgentContext context, RecordClient replica, HostView local, InventoryView inventory, LeaseView lease) {
-        return new VmClasses(
-                context, replica, local, inventory, lease, new DeclaredClasses(context, replica, inventory, lease));
+        return new VmClasses(context, replica, local, lease, new DeclaredClasses(context, replica, inventory, lease));
     }
 
     public VmClasses copy(
             AgentContext context, RecordClient replica, HostView local, InventoryView inventory, LeaseView lease) {
-        VmClasses twin = new VmClasses(
-                context, replica, local, inventory, lease, declared.copy(context, replica, inventory, lease));
+        VmClasses twin =
+                new VmClasses(context, replica, local, lease, declared.copy(context, replica, inventory, lease));
         twin.hearing.addAll(hearing);
         return twin;
     }
