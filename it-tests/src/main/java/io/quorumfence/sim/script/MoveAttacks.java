@@ -355,6 +355,8 @@ final class MoveAttacks {
         stage.isolate(2, 1);
         boolean proven = stage.await(60_000, () -> stage.isProven(1) && stage.isProven(2));
         stage.must(proven, "I7", "not both are proven");
+        // The hook would take over a leftover reservation too, so the start below does not show that it ended.
+        stage.must(open(stage) == 0, "I7", "the reservation outlives its host");
         ReplyCommand next = stage.ask(
                 3,
                 id -> new RequestObservation.StartAsked(
