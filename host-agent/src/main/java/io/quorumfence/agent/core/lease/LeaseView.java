@@ -1,6 +1,5 @@
 package io.quorumfence.agent.core.lease;
 
-
 /** Read access to this host's lease and to what it has promised about its end. */
 public interface LeaseView {
     /** Whether this host has joined and its lease is not over. */

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.core.permit;
 
-
 /** Read access to the starts that may be under way on this host. */
 public interface PermitsView {
     /** Whether this incarnation redeemed a permit whose VM was never seen. */
