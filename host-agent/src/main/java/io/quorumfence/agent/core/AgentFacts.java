@@ -1,9 +1,11 @@
 package io.quorumfence.agent.core;
 
+import io.quorumfence.agent.core.lease.LeaseStatus;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.record.CellRecord;
@@ -119,6 +121,17 @@ public final class AgentFacts {
         return state.local.isJoined() && state.lease.status().storageNs() != Timing.NEVER
                 ? OptionalLong.of(state.lease.status().storageNs())
                 : OptionalLong.empty();
+    }
+
+    /** Start of the newest round that renewed in either way; far in the past unless the host is joined. */
+    public static long renewedNs(AgentState state) {
+        LeaseStatus lease = state.lease.status();
+        return state.local.isJoined() ? Math.max(lease.storageNs(), lease.networkNs()) : Timing.NEVER;
+    }
+
+    /** Whether the host has rebooted or verified its VMs gone, and has not joined since. */
+    public static boolean isBetweenIncarnations(AgentState state) {
+        return state.local.phase() == HostPhase.JOINING || state.latch.isCleared();
     }
 
     public static long recordVersion(AgentState state) {
