@@ -318,6 +318,20 @@ power:
               # The parameter that takes the secret. Default: password.
               passwordName: password
 
+# Puts a fenced host on Ceph's blocklist before its VMs start elsewhere (docs/ceph.md). Needs the command `ceph`. The
+# same on every host. Default: off.
+# cephBlocklist: # on, if this section is there
+#   # Every member, with every address from which it reaches Ceph.
+#   hosts:
+#     - {host: kvm1, addresses: [10.0.2.1]}
+#   # Defaults: as shown, and Ceph's search path for the keyring.
+#   cephConf: /etc/ceph/ceph.conf
+#   user: quorumfence
+#   keyring: /etc/ceph/ceph.client.quorumfence.keyring
+#   # For one read of the cell record and one Ceph command together, 2s to 2m. Too low: slow monitors or storages block
+#   # failovers. Too high: a fenced host that has rejoined waits that long before it starts VMs. Default: 10s.
+#   timeout: 10s
+
 # When a rung is climbed, counted from *execute*. Rungs whose time has come are raced. The others (host-says, reborn,
 # poison pill, time) only wait, cost nothing, and have no place here.
 ladder:

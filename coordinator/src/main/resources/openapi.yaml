@@ -1187,6 +1187,7 @@ components:
             - still-alive
             - ambiguous
             - agent-too-old
+            - blocklist-unconfirmed
             - no-record
             - no-agents
             - storm-guard

@@ -49,6 +49,10 @@ public enum Reason {
             "agent-too-old",
             "an agent does not know this question",
             "that host's agent is upgraded; agents are upgraded before coordinators"),
+    BLOCKLIST_UNCONFIRMED(
+            "blocklist-unconfirmed",
+            "a fenced host is not confirmed to be on Ceph's blocklist",
+            "an agent can reach Ceph's monitors and change the blocklist"),
     NO_RECORD(
             "no-record",
             "no agent could read or write the cell record",

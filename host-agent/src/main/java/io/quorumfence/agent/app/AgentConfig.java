@@ -4,6 +4,7 @@ import io.quorumfence.agent.effect.alert.AlertTarget;
 import io.quorumfence.agent.effect.power.PowerDevice;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ public record AgentConfig(
         SelfFence selfFence,
         Alerting alerting,
         Power power,
+        Optional<Blocklisting> blocklisting,
         Path hookFile,
         List<String> notices) {
     public AgentConfig {
@@ -116,6 +118,23 @@ public record AgentConfig(
             Map<HostId, List<List<PowerDevice>>> levels) {
         public Power {
             levels = Map.copyOf(levels);
+        }
+    }
+
+    /**
+     * Ceph's blocklist as a guard against a fenced host's late writes.
+     *
+     * @param timeout of one call of Ceph
+     * @param hosts every address from which each host reaches Ceph
+     */
+    public record Blocklisting(
+            Path cephConf,
+            String user,
+            Optional<Path> keyring,
+            Duration timeout,
+            Map<HostId, List<InetAddress>> hosts) {
+        public Blocklisting {
+            hosts = Map.copyOf(hosts);
         }
     }
 

@@ -156,6 +156,7 @@ public final class AgentConfigFile {
                 fence.deeds(),
                 top.in("alerts", SelfFenceSection::alerting),
                 power.power(),
+                BlocklistSection.read(top, cell.members()),
                 hook.file,
                 Stream.concat(
                                 Notices.of(cell, budget, profile, loopback).stream(),

@@ -41,11 +41,15 @@ final class StorageKinds {
     private static RemoteStorage rados(YamlSection s, StorageId id) {
         return new RemoteStorage.Rados(
                 s.absolute("cephConf", Path.of("/etc/ceph/ceph.conf")).toString(),
-                name(s, "user", s.text("user", "quorumfence").replaceFirst("^client\\.", "")),
+                cephUser(s),
                 file(s, "keyring"),
                 name(s, "pool", s.needText("pool")),
                 name(s, "object", s.text("object", "quorumfence-" + id)),
                 timeout(s));
+    }
+
+    static String cephUser(YamlSection s) {
+        return name(s, "user", s.text("user", "quorumfence").replaceFirst("^client\\.", ""));
     }
 
     private static RemoteStorage etcd(YamlSection s, StorageId id) {

@@ -2,6 +2,7 @@ package io.quorumfence.agent.doctor;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.config.SshTarget;

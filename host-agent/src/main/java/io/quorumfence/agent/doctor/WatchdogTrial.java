@@ -3,6 +3,7 @@ package io.quorumfence.agent.doctor;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.effect.local.KeeperWords;
+import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.agent.effect.local.RunDirectory;
 import io.quorumfence.agent.probe.clock.KernelBoot;
 import io.quorumfence.config.DurationText;

@@ -8,6 +8,7 @@ import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.blocklist.BlocklistGuard;
 import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.core.AgentFacts;
@@ -43,7 +44,7 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.PeerCommand;
-import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.MacKeys;
@@ -57,8 +58,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,18 +77,6 @@ public final class AgentProcess {
 
     /** A fraction of the second after which the fence helper takes an agent for paused. */
     private static final long PULSE_MS = 200;
-
-    /** What a beat may take to land. */
-    private static final long LAST_WORD_MS = 500;
-    /** Less than systemd waits for an end (TimeoutStopSec). */
-    private static final long LEAVE_MS = 4_500;
-
-    private static final long LOOK_MS = 50;
-
-    /** In the run directory: whoever shuts the host down makes it before he ends the agent (qf-down). */
-    private static final String GOING_DOWN = "going-down";
-    /** Less than qf-down is waited for. */
-    private static final long GO_DOWN_MS = 10_000;
 
     private final WithheldActions withheld = new WithheldActions();
     private final AgentConfig config;
@@ -141,9 +131,7 @@ public final class AgentProcess {
         TlsFiles tls = tls(config.security());
         PeerCalls calls = new PeerCalls(PeerSettings.of(cell, config.ports().http(), tls), inbox);
         LocalEffects local = effects(keeper, tmpfs, memory, inbox);
-        HookServer hook = new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, clock::nowNs);
-        RecoveryAgent recovery = RecoveryWiring.of(config, boot.bootId(), tls, inbox, this::requireLoop, local);
-        AgentApi api = new AgentApi(apiSettings(tls), recovery.extend(apiSources(hook, local)), inbox, this::latencyMs);
+        Callers callers = callers(boot.bootId(), tls, inbox, local);
         JournalLog journal =
                 new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))), withheld);
         journal.started(new JournalStart(held, facts), processStartNs);
@@ -157,23 +145,45 @@ public final class AgentProcess {
                         lanes::execute,
                         latencies.before(command -> toPeers(command, datagrams, calls)),
                         local::execute,
-                        hook.before(recovery.before(api::accept))),
+                        callers.replies()),
                 () -> crash(journal));
         loop = agent;
         local.watch(); // the first step may ask for a list
         observe(keeper, agent);
         watchHook(inbox);
+        callers.guard().start(); // before the lanes, so that it sees the join
         lanes.start();
         vertx.deployVerticle(datagrams);
         startTimers(keeper, agent);
         vertx.deployVerticle(calls);
-        vertx.deployVerticle(api);
+        vertx.deployVerticle(callers.api());
         local.start();
-        hook.start();
-        recovery.start();
+        callers.start();
         CertificateWatch.start(config.security(), cell.host(), inbox);
-        LastLines.after(() -> leave(agent));
+        LastLines.after(() -> OrderlyEnd.leave(config, agent));
         tellStart(local);
+    }
+
+    /** Everything that puts requests to the core, behind the blocklist's guard. */
+    private record Callers(AgentApi api, HookServer hook, RecoveryAgent recovery, BlocklistGuard guard) {
+        Consumer<ReplyCommand> replies() {
+            return guard.before(hook.before(recovery.before(api::accept)));
+        }
+
+        void start() {
+            hook.start();
+            recovery.start();
+        }
+    }
+
+    private Callers callers(UUID bootId, TlsFiles tls, Consumer<Observation> core, LocalEffects local) {
+        BlocklistGuard guard =
+                new BlocklistGuard(config, () -> requireLoop().state(), core, clock::nowNs, local::execute);
+        Consumer<Observation> inbox = guard::request;
+        HookServer hook = new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, clock::nowNs);
+        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, inbox, this::requireLoop, local);
+        ApiSources sources = recovery.extend(apiSources(hook, local, guard));
+        return new Callers(new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard);
     }
 
     private void observe(KeeperPort keeper, AgentLoop agent) {
@@ -213,46 +223,6 @@ public final class AgentProcess {
 
     private static TlsFiles tls(AgentConfig.Security security) {
         return new TlsFiles(security.tlsCa(), security.tlsCertificate(), security.tlsKey());
-    }
-
-    /**
-     * The host is being shut down: its siblings learn that it has ended, and neither claim it nor count on it. False
-     * where there is nothing of the kind to say, or no time left for it.
-     */
-    private boolean goDown(AgentLoop agent) throws InterruptedException {
-        if (!config.run().resolve(GOING_DOWN).toFile().delete()) {
-            return false;
-        }
-        agent.offer(new LocalObservation.GoingDown());
-        return await(() -> AgentFacts.isDown(agent.state()), GO_DOWN_MS);
-    }
-
-    private static boolean await(BooleanSupplier so, long mostMs) throws InterruptedException {
-        for (long ms = 0; ms < mostMs && !so.getAsBoolean(); ms += LOOK_MS) {
-            Thread.sleep(LOOK_MS);
-        }
-        return so.getAsBoolean();
-    }
-
-    /**
-     * An orderly end, mostly for an upgrade: the successor's JVM may take longer than a suspicion time, even than a
-     * lease, and siblings that nobody told would count on the end of its VMs. The agent runs on meanwhile; a beat and a
-     * request go out within the first wait, and where a storage is slow it waits for one more.
-     */
-    private void leave(AgentLoop agent) {
-        long beatMs = cell.deadlines().beat().toMillis();
-        long leastMs = Math.min(LEAVE_MS, beatMs + LAST_WORD_MS);
-        long mostMs = Math.min(LEAVE_MS, leastMs + beatMs);
-        try {
-            if (goDown(agent)) {
-                return;
-            }
-            agent.offer(new LocalObservation.Leaving());
-            Thread.sleep(leastMs);
-            await(() -> AgentFacts.mayLeave(agent.state()), mostMs - leastMs);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** What a reload has to fit. */
@@ -346,12 +316,14 @@ public final class AgentProcess {
         }
     }
 
-    private ApiSources apiSources(HookServer hook, LocalEffects local) {
+    private ApiSources apiSources(HookServer hook, LocalEffects local, BlocklistGuard guard) {
         HookPlace place = hookPlace();
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
-                () -> withConfigAlert(new JsonObject(Messages.toMap(
-                        StatusReport.message(requireLoop().state(), local.clusterStatus(), clock.nowNs())))),
+                () -> withAlerts(
+                        guard,
+                        new JsonObject(Messages.toMap(
+                                StatusReport.message(requireLoop().state(), local.clusterStatus(), clock.nowNs())))),
                 meters::scrape,
                 Map.of(
                         "/v1/hook",
@@ -362,10 +334,14 @@ public final class AgentProcess {
                         () -> HostPages.power(local.powerLooks(), clock.nowNs())));
     }
 
-    private JsonObject withConfigAlert(JsonObject status) {
-        configAlert.ifPresent(alert -> status.put(
-                "alerts",
-                status.getJsonArray("alerts").copy().add(JsonObject.of("code", alert.code(), "text", alert.text()))));
+    /** Adds the alerts that the core does not know. */
+    private JsonObject withAlerts(BlocklistGuard guard, JsonObject status) {
+        Stream.concat(configAlert.stream(), guard.alert().stream())
+                .forEach(alert -> status.put(
+                        "alerts",
+                        status.getJsonArray("alerts")
+                                .copy()
+                                .add(JsonObject.of("code", alert.code(), "text", alert.text()))));
         return status;
     }
 

@@ -1,7 +1,7 @@
 package io.quorumfence.agent.setup;
 
 import io.quorumfence.agent.app.StartException;
-import io.quorumfence.agent.doctor.ProgramRun;
+import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.yaml.TextFile;
 import java.time.Duration;
 import java.util.Base64;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.doctor.Finding;
 import io.quorumfence.agent.doctor.HostReport;
-import io.quorumfence.agent.doctor.ProgramRun;
+import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.config.HookMode;
 import io.vertx.core.json.Json;
 import java.io.IOException;

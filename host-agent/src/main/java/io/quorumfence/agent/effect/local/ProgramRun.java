@@ -1,4 +1,4 @@
-package io.quorumfence.agent.doctor;
+package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.config.DurationText;
 import java.io.IOException;

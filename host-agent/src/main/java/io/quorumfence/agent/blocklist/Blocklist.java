@@ -1,0 +1,27 @@
+package io.quorumfence.agent.blocklist;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * The addresses whose clients a storage service rejects. Calls block for at most their limit and are not retried. After
+ * an {@link IOException} a change may or may not have been made.
+ */
+interface Blocklist {
+    /** How an address is listed. */
+    enum Entry {
+        /** Set by an agent; it does not expire. */
+        LASTING,
+        /** Set by somebody else. It protects nothing for long, and no agent removes it. */
+        EXPIRING
+    }
+
+    Map<InetAddress, Entry> list(Duration limit) throws IOException;
+
+    /** Makes a lasting entry, also in place of an expiring one. */
+    void add(InetAddress address, Duration limit) throws IOException;
+
+    void remove(InetAddress address, Duration limit) throws IOException;
+}

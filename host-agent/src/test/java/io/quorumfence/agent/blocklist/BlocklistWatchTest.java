@@ -1,0 +1,206 @@
+package io.quorumfence.agent.blocklist;
+
+import static io.quorumfence.agent.blocklist.BlocklistRig.H1;
+import static io.quorumfence.agent.blocklist.BlocklistRig.H2;
+import static io.quorumfence.agent.blocklist.BlocklistRig.OWN;
+import static io.quorumfence.agent.blocklist.BlocklistRig.PEER;
+import static io.quorumfence.agent.blocklist.BlocklistRig.PEER_SECOND;
+import static io.quorumfence.agent.blocklist.BlocklistRig.proven;
+import static io.quorumfence.agent.blocklist.BlocklistRig.record;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.blocklist.Blocklist.Entry;
+import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.record.CellRecord;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** When entries are added and removed, and what is refused meanwhile. */
+class BlocklistWatchTest {
+    private static final String UNCONFIRMED = "blocklist-unconfirmed";
+    private static final Map<?, ?> H2_LISTED = Map.of(PEER, Entry.LASTING, PEER_SECOND, Entry.LASTING);
+
+    private final BlocklistRig rig = new BlocklistRig();
+
+    @Test
+    void refusesFromTheProofUntilEveryAddressIsListed() {
+        rig.run(1);
+        assertThat(rig.refusal()).isEmpty();
+        rig.fenceH2();
+        assertThat(rig.refusal()).isEqualTo(UNCONFIRMED);
+        rig.watch.tick();
+        assertThat(rig.entries).isEqualTo(H2_LISTED);
+        assertThat(rig.refusal()).isEmpty();
+    }
+
+    @Test
+    void namesAFailedAddAndAlertsUntilItSucceeds() {
+        rig.addFails = true;
+        rig.fenceH2();
+        rig.run(30);
+        assertThat(rig.watch.ofPermit().orElseThrow().detail()).contains("h2", "access denied");
+        assertThat(rig.alerts).extracting(DeliverAlert::raised).containsExactly(true);
+        rig.addFails = false;
+        rig.run(3);
+        assertThat(rig.refusal()).isEmpty();
+        assertThat(rig.alerts).extracting(DeliverAlert::raised).containsExactly(true, false);
+    }
+
+    @Test
+    void refusesOnceTheBlocklistCannotBeRead() {
+        rig.fenceH2();
+        rig.run(1);
+        rig.listFails = true;
+        rig.run(61);
+        assertThat(rig.watch.ofPermit().orElseThrow().detail()).contains("no monitor answers");
+    }
+
+    @Test
+    void listsOnceAMinuteAtRest() {
+        rig.run(150);
+        assertThat(rig.listings).isEqualTo(3);
+    }
+
+    @Test
+    void replacesAnEntryThatWouldExpire() {
+        rig.entries.put(PEER, Entry.EXPIRING);
+        rig.fenceH2();
+        rig.run(1);
+        assertThat(rig.entries).isEqualTo(H2_LISTED);
+    }
+
+    @Test
+    void putsARemovedEntryBackAfterTheHostHadTimeToJoin() {
+        rig.fenceH2();
+        rig.run(59);
+        rig.entries.clear();
+        rig.run(55);
+        assertThat(rig.entries).isEmpty();
+        assertThat(rig.refusal()).isEmpty();
+        rig.run(10);
+        assertThat(rig.entries).isEqualTo(H2_LISTED);
+    }
+
+    @Test
+    void aSecondFenceOfTheSameHostNeedsItsOwnEntries() {
+        rig.fenceH2();
+        rig.run(1);
+        rig.entries.clear();
+        rig.known = record(1, proven(2, H2, H1));
+        assertThat(rig.refusal()).isEqualTo(UNCONFIRMED);
+        rig.watch.tick();
+        assertThat(rig.entries).isEqualTo(H2_LISTED);
+    }
+
+    @Test
+    void doesNotListAHostThatHasRejoinedUnnoticed() {
+        rig.fenceH2();
+        rig.decided = record(2, proven(1, H2, H1));
+        rig.run(5);
+        assertThat(rig.entries).isEmpty();
+        assertThat(rig.refusal()).isEmpty();
+    }
+
+    @Test
+    void doesNotAddOnAReadThatIsOlderThanTheTimeout() {
+        rig.fenceH2();
+        rig.readTime = Duration.ofSeconds(10);
+        rig.run(1);
+        assertThat(rig.entries).isEmpty();
+        assertThat(rig.refusal()).isEqualTo(UNCONFIRMED);
+    }
+
+    @Test
+    void onlyAProofByAPeerCountsAsFenced() {
+        Set<HostId> both = Set.of(H1, H2);
+        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H2)), H1, both))
+                .isEmpty();
+        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H1).at(ClaimStage.CLAIMED)), H1, both))
+                .isEmpty();
+        assertThat(BlocklistRules.fenced(record(1, proven(1, H1, H2)), H1, both))
+                .isEmpty();
+    }
+
+    @Test
+    void aRemovedHostCountsWhileItsAddressesAreConfigured() {
+        CellRecord removed = record(1, Set.of(H2), proven(1, H2, H1));
+        assertThat(BlocklistRules.fenced(removed, H1, Set.of(H1, H2))).hasSize(1);
+        assertThat(BlocklistRules.fenced(removed, H1, Set.of(H1))).isEmpty();
+        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H1)), H1, Set.of(H1)))
+                .hasSize(1);
+    }
+
+    @Test
+    void aFencedIncarnationKeepsItsEntryThoughItBelievesItselfJoined() {
+        rig.entries.put(OWN, Entry.LASTING);
+        rig.renews = false;
+        rig.run(60);
+        assertThat(rig.entries).containsKey(OWN);
+        assertThat(rig.refusal()).isEqualTo("host-blocklisted");
+    }
+
+    @Test
+    void aRebootedHostRemovesItsEntryBeforeItJoins() {
+        rig.entries.put(OWN, Entry.LASTING);
+        rig.joined = 0;
+        rig.between = true;
+        rig.run(1);
+        assertThat(rig.entries).isEmpty();
+    }
+
+    @Test
+    void keepsItsEntryWhileTheKernelSendsForAnEndedProcess() {
+        rig.entries.put(OWN, Entry.LASTING);
+        rig.orphanSends = true;
+        rig.run(30);
+        assertThat(rig.entries).containsKey(OWN);
+        rig.orphanSends = false;
+        rig.run(3);
+        assertThat(rig.entries).isEmpty();
+    }
+
+    @Test
+    void leavesSomebodyElsesEntryAlone() {
+        rig.entries.put(OWN, Entry.EXPIRING);
+        rig.run(30);
+        assertThat(rig.entries).containsKey(OWN);
+        assertThat(rig.watch.alert().orElseThrow().text()).contains("192.0.2.1", "no agent made the entry");
+    }
+
+    @Test
+    void startsNothingAfterItsReturnWhileAPeerMayStillAddIt() {
+        rig.joined = 0;
+        rig.between = true;
+        rig.known = record(1, proven(1, H1, H2));
+        rig.run(1);
+        rig.joined = 2;
+        rig.between = false;
+        rig.run(9);
+        assertThat(rig.refusal()).isEqualTo(UNCONFIRMED);
+        rig.entries.put(OWN, Entry.LASTING);
+        rig.run(8);
+        assertThat(rig.entries).isEmpty();
+        assertThat(rig.refusal()).isEmpty();
+    }
+
+    @Test
+    void anAgentRestartDoesNotWaitForPeers() {
+        rig.joined = 2;
+        rig.known = record(1, proven(1, H1, H2));
+        rig.watch.tick();
+        assertThat(rig.refusal()).isEmpty();
+    }
+
+    @Test
+    void tellsOrphanedSocketsWithUnsentDataFromOthers() {
+        String line = "   7: 010200C0:D2F4 FA0200C0:1A90 04 %s:00000000 01:00000014 00000003     0        0 %s 2 0";
+        assertThat(AgentHost.isSendingOrphan(line.formatted("00001001", "0"))).isTrue();
+        assertThat(AgentHost.isSendingOrphan(line.formatted("00000001", "0"))).isFalse();
+        assertThat(AgentHost.isSendingOrphan(line.formatted("00001001", "4711")))
+                .isFalse();
+    }
+}

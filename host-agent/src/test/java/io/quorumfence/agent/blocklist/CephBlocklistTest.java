@@ -1,0 +1,123 @@
+package io.quorumfence.agent.blocklist;
+
+import static io.quorumfence.agent.blocklist.BlocklistRig.PEER;
+import static io.quorumfence.agent.blocklist.BlocklistRig.PEER_SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.blocklist.Blocklist.Entry;
+import io.quorumfence.agent.effect.local.ProgramRun;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Against a real monitor on loopback, with cephx. */
+@EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(300)
+class CephBlocklistTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final InetAddress LOOPBACK = BlocklistRig.address("127.0.0.1");
+
+    private Path home;
+    private @Nullable Process cluster;
+
+    @BeforeAll
+    @Timeout(300)
+    void startCeph(@TempDir Path directory) throws Exception {
+        home = directory;
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/ceph-osd")), "skipped: ceph-osd is not installed");
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
+            port = free.getLocalPort();
+        }
+        Path log = home.resolve("start.log");
+        cluster = new ProcessBuilder(
+                        "bash", "../it-tests/src/main/lab/ceph.sh", home.toString(), "127.0.0.1", "" + port)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        while (!Files.exists(home.resolve("ready"))) {
+            assertThat(cluster.waitFor(100, TimeUnit.MILLISECONDS))
+                    .as(Files.readString(log))
+                    .isFalse();
+        }
+    }
+
+    @AfterAll
+    void stopCeph() throws InterruptedException {
+        if (cluster != null) {
+            cluster.descendants().forEach(ProcessHandle::destroyForcibly);
+            cluster.waitFor();
+        }
+    }
+
+    private Blocklist blocklist(String user, InetAddress own) {
+        Optional<Path> keyring = Optional.of(home.resolve(user.equals("quorumfence") ? "client.keyring" : user));
+        return new CephBlocklist(
+                new AgentConfig.Blocklisting(home.resolve("client.conf"), user, keyring, LIMIT, Map.of()),
+                List.of(own));
+    }
+
+    private void admin(String... words) {
+        List<String> command = new ArrayList<>(
+                List.of("ceph", "--conf", home.resolve("ceph.conf").toString()));
+        command.addAll(List.of(words));
+        ProgramRun run = ProgramRun.of(command, "", LIMIT);
+        assertThat(run.code()).as(run.complaint()).isZero();
+    }
+
+    @Test
+    void addsListsAndRemovesWholeAddresses() throws IOException {
+        Blocklist blocklist = blocklist("quorumfence", LOOPBACK);
+        admin("osd", "blocklist", "add", "192.0.2.2:0/0", "157784760");
+        admin("osd", "blocklist", "add", "192.0.2.3:0/4711");
+        assertThat(blocklist.list(LIMIT)).isEqualTo(Map.of(PEER, Entry.EXPIRING));
+        blocklist.add(PEER, LIMIT);
+        blocklist.add(PEER_SECOND, LIMIT);
+        assertThat(blocklist.list(LIMIT)).isEqualTo(Map.of(PEER, Entry.LASTING, PEER_SECOND, Entry.LASTING));
+        blocklist.remove(PEER, LIMIT);
+        blocklist.remove(PEER_SECOND, LIMIT);
+        assertThat(blocklist.list(LIMIT)).isEmpty();
+    }
+
+    @Test
+    void theSetupCheckLeavesTheHostsOwnEntry() throws IOException {
+        admin("osd", "blocklist", "add", "127.0.0.1:0/0");
+        try {
+            assertThat(blocklist("quorumfence", LOOPBACK).list(LIMIT)).containsKey(LOOPBACK);
+        } finally {
+            admin("osd", "blocklist", "rm", "127.0.0.1:0/0");
+        }
+    }
+
+    @Test
+    void namesAnOwnAddressThatIsNotConfigured() {
+        assertThatThrownBy(() -> blocklist("quorumfence", PEER).list(LIMIT))
+                .hasMessageContaining("reaches Ceph from 127.0.0.1");
+    }
+
+    @Test
+    void noticesAMissingCapabilityBeforeAnyFailover() {
+        admin("auth", "get-or-create", "client.reader", "mon", "allow r", "-o", home + "/reader");
+        assertThatThrownBy(() -> blocklist("reader", LOOPBACK).list(LIMIT)).hasMessageContaining("access denied");
+    }
+}
