@@ -128,8 +128,14 @@ start_services() {
     [ -e /run/qf-lab/no-sshd ] || /usr/sbin/sshd -f /etc/ssh/sshd_config -E /var/log/qf/sshd.log
     [ ! -e /etc/quorumfence/etcd.yaml ] ||
         env -i /usr/bin/etcd --config-file /etc/quorumfence/etcd.yaml >>/var/log/qf/etcd.log 2>&1 &
-    /usr/sbin/libvirtd -d --listen -f /etc/libvirt/libvirtd.conf
-    (until virsh -q -c qemu:///system version >/dev/null 2>&1; do sleep 0.1; done; echo yes >/run/qf-lab/libvirt-up) &
+    local uri=qemu:///system
+    if [ -e /qf-guest/nfs-initrd ]; then
+        uri=qemu+tcp://127.0.0.1/system
+        bash "$SCRIPTS/nfs-machine.sh" >>/var/log/qf/machine.log 2>&1 &
+    else
+        /usr/sbin/libvirtd -d --listen -f /etc/libvirt/libvirtd.conf
+    fi
+    (until virsh -q -c "$uri" version >/dev/null 2>&1; do sleep 0.1; done; echo yes >/run/qf-lab/libvirt-up) &
 }
 
 # The supervisor that a real host has in systemd: restarts the agent unless an operator keeps it down.

@@ -13,17 +13,6 @@ die() { echo "guest image: $*" >&2; exit 1; }
 # shellcheck source=/dev/null
 . "$(dirname "$0")/kernel.sh"
 
-# Prints the modules in the order in which they must be loaded.
-in_order() { # DIR MODULE...
-    local dir=$1 module
-    shift
-    for module in "$@"; do
-        # shellcheck disable=SC2046
-        in_order "$dir" $(modinfo -F depends "$dir/$module.ko" | tr , ' ')
-        echo "$module"
-    done
-}
-
 mkdir -p "$OUT"
 kernel=$(debian_kernel guest linux-image-cloud-amd64 '*/modules/*/kernel/drivers/virtio/*' '*/virtio_blk.ko*')
 tree=$(mktemp -d)

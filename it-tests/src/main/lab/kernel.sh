@@ -35,3 +35,25 @@ fetch_kernel() { # PACKAGE DIR PATH...
     mv -T "$work/kernel" "$dir" 2>/dev/null || true # somebody else may have been faster
     rm -rf "$work"
 }
+
+# Prints the modules in the order in which they must be loaded.
+in_order() { # DIR MODULE...
+    local dir=$1 module
+    shift
+    for module in "$@"; do
+        # shellcheck disable=SC2046
+        in_order "$dir" $(modinfo -F depends "$dir/$module.ko" | tr , ' ')
+        echo "$module"
+    done
+}
+
+little_endian() { od -An -t u4 -j "$2" -N 4 "$1" | tr -d ' '; }
+
+# The kernel proper out of its self-extracting file: an emulated processor takes ten seconds and more to unpack it.
+unpack_kernel() { # VMLINUZ VMLINUX
+    local sectors
+    sectors=$(od -An -t u1 -j 497 -N 1 "$1" | tr -d ' ')
+    dd if="$1" bs=1M iflag=skip_bytes,count_bytes skip=$(((sectors + 1) * 512 + $(little_endian "$1" 584))) \
+        count=$(($(little_endian "$1" 588) - 4)) status=none | xz -dc >"$2.new" || die "cannot unpack $1"
+    mv "$2.new" "$2"
+}

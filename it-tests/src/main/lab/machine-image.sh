@@ -12,17 +12,6 @@ die() { echo "machine image: $*" >&2; exit 1; }
 # shellcheck source=/dev/null
 . "$HERE/kernel.sh"
 
-little_endian() { od -An -t u4 -j "$2" -N 4 "$1" | tr -d ' '; }
-
-# The kernel proper out of its self-extracting file: an emulated processor takes ten seconds and more to unpack it.
-unpack_kernel() { # VMLINUZ VMLINUX
-    local sectors
-    sectors=$(od -An -t u1 -j 497 -N 1 "$1" | tr -d ' ')
-    dd if="$1" bs=1M iflag=skip_bytes,count_bytes skip=$(((sectors + 1) * 512 + $(little_endian "$1" 584))) \
-        count=$(($(little_endian "$1" 588) - 4)) status=none | xz -dc >"$2.new" || die "cannot unpack $1"
-    mv "$2.new" "$2"
-}
-
 kernel=$(debian_kernel machine linux-image-amd64 '*/kernel/drivers/watchdog/*')
 [ -e "$kernel/vmlinux" ] || unpack_kernel "$kernel/vmlinuz" "$kernel/vmlinux"
 

@@ -46,7 +46,7 @@ public final class AgentFiles {
         file.put("ports", Map.of("http", 7443, "datagram", 7444, "cluster", 5701));
         file.put("security", security(ETC + "tls/ca.pem", ETC + "tls/host.pem", ETC + "tls/host.key"));
         file.put("ssh", Map.of("keyFile", ETC + "ssh.key"));
-        file.put("libvirt", Map.of("uri", "qemu:///system"));
+        file.put("libvirt", Map.of("uri", plan.libvirtUri()));
         Map<String, Object> merged = merge(file, plan.settings());
         return text(merge(merged, plan.hostSettings().getOrDefault(host, Map.of())));
     }

@@ -13,12 +13,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Where the built product and the lab's own programs are. The lab is a command of the repository, not of a package. */
-public record Checkout(Path home) {
+public record Checkout(Path home, boolean released) {
     private static final List<String> SMALL_JVM =
             List.of("-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto");
     private static final String CLASS_PATH = "qf.classpath";
     private static final Pattern HAZELCAST_FLAGS =
             Pattern.compile("<hazelcast\\.jvm\\.args>([^<]*)</hazelcast\\.jvm\\.args>");
+
+    public Checkout(Path home) {
+        this(home, false);
+    }
 
     /** The directory named by the launcher, else the one above the working directory that holds the lab's scripts. */
     public static Checkout find() {
@@ -34,6 +38,22 @@ public record Checkout(Path home) {
         throw new LabException("not inside a checkout of Quorumfence; start the lab with its ./qf");
     }
 
+    /** The build that a lab of this plan begins on. */
+    Checkout firstBuildOf(LabPlan plan) {
+        return plan.has(LabPlan.Option.RELEASED) ? release() : this;
+    }
+
+    private Checkout release() {
+        return new Checkout(home.resolve("target/released"), true);
+    }
+
+    /** Builds the released version, unless an earlier run has. */
+    void buildRelease() {
+        Command.of("bash", scripts().resolve("released.sh"), home, release().home())
+                .within(Duration.ofMinutes(20))
+                .check("cannot build the released version");
+    }
+
     public Path scripts() {
         return home.resolve("it-tests/src/main/lab");
     }
@@ -46,7 +66,9 @@ public record Checkout(Path home) {
     /** The product's programs: qf-lane, qf-keeper, qf-fence-helper. */
     public Path hostPrograms() {
         String named = System.getenv("QF_NATIVE");
-        return named != null && !named.isBlank() ? Path.of(named) : home.resolve("host-agent/target/native");
+        return named != null && !named.isBlank() && !released
+                ? Path.of(named)
+                : home.resolve("host-agent/target/native");
     }
 
     private String java() {
@@ -128,7 +150,7 @@ public record Checkout(Path home) {
     /** The class path of a module as the build left it; a test names its own, which has no jars yet. */
     private String classPath(String module) {
         String named = System.getProperty(CLASS_PATH);
-        if (named != null) {
+        if (named != null && !released) {
             return named;
         }
         Path target = home.resolve(module).resolve("target");

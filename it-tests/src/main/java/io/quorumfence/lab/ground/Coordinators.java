@@ -24,13 +24,13 @@ public final class Coordinators {
     /** Its machine, its process, and the port by which the lab asks it. */
     void boot(int number) {
         lab.script("attach", name(number), "10.77.1." + (249 + number)).check("cannot attach " + name(number));
-        start(number);
+        spawn(number, lab.firstBuild(), List.of());
         lab.relay(home(number).resolve("relay.port"), machine(number), "127.0.0.1:8080");
     }
 
-    /** Starts it, on the history that an earlier process of it left. */
+    /** Starts this build of it, on the history that an earlier process of it left. */
     public void start(int number) {
-        spawn(number, List.of());
+        spawn(number, checkout, List.of());
     }
 
     /**
@@ -41,6 +41,7 @@ public final class Coordinators {
     public Trap startTrapped(int number, DeathPoint point) {
         spawn(
                 number,
+                checkout,
                 List.of(
                         "env",
                         "JAVA_TOOL_OPTIONS=-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,quiet=y,address="
@@ -52,10 +53,10 @@ public final class Coordinators {
         return Trap.set(Lab.port(port), point);
     }
 
-    private void spawn(int number, List<String> before) {
+    private void spawn(int number, Checkout build, List<String> before) {
         List<String> words = new ArrayList<>(before);
         words.addAll(Namespaces.network(machine(number)));
-        words.addAll(checkout.coordinatorCommand(home(number).resolve("coordinator.yaml")));
+        words.addAll(build.coordinatorCommand(home(number).resolve("coordinator.yaml")));
         String pid = lab.script("spawn", name(number), home(number).resolve("coordinator.log"))
                 .with(words.toArray())
                 .check("cannot start " + name(number));

@@ -83,6 +83,24 @@ public final class Lab implements Ground {
         return new Coordinators(this, checkout);
     }
 
+    public Ceph ceph() {
+        return new Ceph(this, checkout);
+    }
+
+    /** The build that hosts and coordinators begin on. */
+    Checkout firstBuild() {
+        return checkout.firstBuildOf(plan);
+    }
+
+    /** Returns when agent and keeper are of the next version. After the released one, that is this build. */
+    public void upgradeAgent(String host) {
+        if (plan.has(LabPlan.Option.RELEASED)) {
+            HostInstall.upgrade(box(host), firstBuild(), checkout);
+        } else {
+            box(host).upgradeAgent();
+        }
+    }
+
     public ManagementServer managementServer() {
         return new ManagementServer(this, checkout);
     }
@@ -143,10 +161,12 @@ public final class Lab implements Ground {
     /** A VM's description for a host, as libvirt takes it. */
     String describe(String vm, String host) {
         String uuid = plan.uuidOf(vm);
-        if (isIdle(vm)) {
-            return VmFiles.idle(vm, uuid);
+        if (plan.has(LabPlan.Option.NFS_DISKS)) {
+            return VmFiles.locking(vm, uuid);
         }
-        return !plan.recovery().isEmpty() ? VmFiles.portable(vm, uuid) : VmFiles.domain(vm, uuid, host);
+        String guest = !plan.recovery().isEmpty() ? VmFiles.portable(vm, uuid) : VmFiles.domain(vm, uuid, host);
+        String domain = isIdle(vm) ? VmFiles.idle(vm, uuid) : guest;
+        return plan.has(LabPlan.Option.RBD_DISKS) ? VmFiles.onRbd(domain, vm) : domain;
     }
 
     /**
@@ -189,8 +209,8 @@ public final class Lab implements Ground {
         return box(host).powerOff();
     }
 
-    private static Command virsh(Box box, String... words) {
-        Command base = box.inside("virsh", "-q", "-c", "qemu:///system").within(VIRSH);
+    private Command virsh(Box box, String... words) {
+        Command base = box.inside("virsh", "-q", "-c", plan.libvirtUri()).within(VIRSH);
         return base.with((Object[]) words);
     }
 

@@ -3,14 +3,12 @@ package io.quorumfence.lab.ground;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Brings a lab up: files, switch, boxes, storages, agents, coordinators. What can be done at once is. */
 public final class LabBoot {
@@ -34,6 +32,9 @@ public final class LabBoot {
     /** Everything up to agents that were started; whether they joined is for the caller to see. */
     public Lab up() {
         checkout.requireLab(plan.agents());
+        if (plan.has(LabPlan.Option.RELEASED)) {
+            checkout.buildRelease();
+        }
         LabFiles files = new LabFiles(plan, checkout, dir, cgroup);
         files.writeIdentity();
         Path boxScript = checkout.scripts().resolve("box.sh");
@@ -110,7 +111,8 @@ public final class LabBoot {
 
     private void formatStorages(Lab lab) {
         Box box = lab.boxes().get(0);
-        box.inside(checkout.agentCommand("storage-init", "--config", "/etc/quorumfence/agent.yaml")
+        box.inside(lab.firstBuild()
+                        .agentCommand("storage-init", "--config", "/etc/quorumfence/agent.yaml")
                         .toArray())
                 .within(Duration.ofSeconds(40))
                 .check("storage-init on " + box.name());
@@ -118,27 +120,18 @@ public final class LabBoot {
     }
 
     private void awaitLibvirt(Lab lab) {
+        Duration limit = Duration.ofMinutes(plan.has(LabPlan.Option.NFS_DISKS) ? 4 : 1);
         for (Box box : lab.boxes()) {
-            until(box::libvirtAnswers, Duration.ofSeconds(60), box.name() + "'s libvirtd does not answer");
+            until(box::libvirtAnswers, limit, box.name() + "'s libvirtd does not answer");
         }
         progress.accept("libvirtd answers on every host");
     }
 
     private void startAgents(Lab lab) {
-        String words = checkout.agentCommand("--config", "/etc/quorumfence/agent.yaml").stream()
-                .map(word -> "'" + word + "'")
-                .collect(Collectors.joining(" "));
         for (Box box : lab.boxes()) {
             Path relay = box.dir().resolve("relay.port");
             lab.relay(relay, box.control().resolve("pid"), AgentFiles.address(box.name(), 1) + ":7443");
-            Path fresh = box.control().resolve("agent-command.new");
-            write(fresh, "#!/bin/sh\nexport QF_NATIVE='" + checkout.hostPrograms() + "'\nexec " + words + "\n");
-            try {
-                Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
-                Files.move(fresh, box.control().resolve("agent-command"));
-            } catch (IOException e) {
-                throw new LabException("cannot start the agent of " + box.name() + ": " + e.getMessage(), e);
-            }
+            HostInstall.agent(box, lab.firstBuild());
         }
         progress.accept("agents are starting");
     }

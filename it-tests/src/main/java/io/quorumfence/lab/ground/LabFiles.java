@@ -149,7 +149,8 @@ final class LabFiles {
         // As the package installs it: it lets everything pass until an agent asks for more.
         Path hooks = Files.createDirectories(etc.resolve("hooks"));
         Files.createSymbolicLink(
-                hooks.resolve("qemu"), checkout.hostPrograms().toAbsolutePath().resolve("qf-hook"));
+                hooks.resolve("qemu"),
+                checkout.firstBuildOf(plan).hostPrograms().toAbsolutePath().resolve("qf-hook"));
     }
 
     /** Siblings may run one program here, the fence helper, and nothing else. */
@@ -167,7 +168,7 @@ final class LabFiles {
                 LogLevel VERBOSE
                 PidFile /run/sshd.pid
                 """);
-        Path helper = checkout.hostPrograms().resolve("qf-fence-helper");
+        Path helper = checkout.firstBuildOf(plan).hostPrograms().resolve("qf-fence-helper");
         CellKeys.secret(etc.resolve("authorized_keys"), "command=\"" + helper + "\",restrict " + siblingsKey + "\n");
     }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,19 @@ public record LabPlan(
         Duration bootDelay,
         boolean agents,
         int newcomers,
-        Map<String, Object> recovery) {
+        Map<String, Object> recovery,
+        Set<Option> options) {
     public static final Map<String, Object> RESTART = Map.of("mode", "restart");
+
+    /** Departures from the ordinary lab. */
+    public enum Option {
+        /** VM disks are RBD images, which qemu opens with librbd. */
+        RBD_DISKS,
+        /** VM disks are on an NFS server, with qemu's image lock. libvirt and VMs run in a machine inside each host. */
+        NFS_DISKS,
+        /** Hosts and coordinators begin on the released version, which also formats the storages. */
+        RELEASED
+    }
 
     /** Without automatic recovery. */
     public LabPlan(
@@ -62,7 +74,8 @@ public record LabPlan(
                 bootDelay,
                 agents,
                 newcomers,
-                Map.of());
+                Map.of(),
+                Set.of());
     }
 
     /** Every host is in the cell from the start. */
@@ -143,7 +156,20 @@ public record LabPlan(
                 .toList();
     }
 
+    public boolean has(Option option) {
+        return options.contains(option);
+    }
+
+    /** Where a host finds its libvirt daemon. */
+    String libvirtUri() {
+        return has(Option.NFS_DISKS) ? "qemu+tcp://127.0.0.1/system" : "qemu:///system";
+    }
+
     public LabPlan recovering(Map<String, Object> section) {
+        return with(section, options);
+    }
+
+    public LabPlan with(Map<String, Object> section, Set<Option> chosen) {
         return new LabPlan(
                 id,
                 hostCount,
@@ -157,7 +183,8 @@ public record LabPlan(
                 bootDelay,
                 agents,
                 newcomers,
-                Map.copyOf(section));
+                Map.copyOf(section),
+                Set.copyOf(chosen));
     }
 
     /** The cell's entry in coordinator.yaml. The lab's libvirt daemons use plain TCP, and its disks FUSE. */

@@ -1,19 +1,16 @@
 package io.quorumfence.lab.ground;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The services behind storages of kind rados and etcd, both on the storage plane. Ceph has a machine of its own. etcd
- * has a member on each of the first three hosts, and the first one leads when the lab is up.
+ * The services behind quorum storages and VM disks, all on the storage plane. Ceph and NFS have machines of their own.
+ * etcd has a member on each of the first three hosts, and the first one leads when the lab is up.
  */
 record StorageServices(Lab lab, Checkout checkout) {
-    private static final String CEPH_ADDRESS = "10.77.2.250";
-    private static final int CEPH_PORT = 3300;
+    private static final String NFS_ADDRESS = "10.77.2.251";
     private static final int ETCD_MEMBERS = 3;
     private static final Duration START = Duration.ofMinutes(3);
 
@@ -53,8 +50,11 @@ record StorageServices(Lab lab, Checkout checkout) {
 
     /** Before the hosts are powered on. */
     void prepare() {
-        if (has(LabPlan.Storage.Kind.RADOS)) {
-            startCeph();
+        if (has(LabPlan.Storage.Kind.RADOS) || lab.plan().has(LabPlan.Option.RBD_DISKS)) {
+            lab.ceph().start();
+        }
+        if (lab.plan().has(LabPlan.Option.NFS_DISKS)) {
+            startNfs();
         }
         if (has(LabPlan.Storage.Kind.ETCD)) {
             Command.of("which", "etcd", "etcdctl").check("kind: etcd needs the packages etcd-server and etcd-client");
@@ -62,19 +62,25 @@ record StorageServices(Lab lab, Checkout checkout) {
         }
     }
 
-    private void startCeph() {
-        Command.of("which", "ceph-mon", "ceph-osd").check("kind: rados needs the packages ceph-mon and ceph-osd");
-        Path home = lab.dir().resolve("ceph");
-        lab.script("attach", "ceph", CEPH_ADDRESS, "storage").check("cannot attach Ceph's machine");
-        lab.script("spawn", "ceph", lab.dir().resolve("ceph.log"))
-                .with(Namespaces.network(lab.dir().resolve("ceph.pid")).toArray())
-                .with("bash", checkout.scripts().resolve("ceph.sh"), home, CEPH_ADDRESS, CEPH_PORT)
-                .check("cannot start Ceph");
-        LabBoot.until(() -> Files.exists(home.resolve("ready")), START, "Ceph does not come up");
-        for (Box box : lab.boxes()) {
-            Command.of("cp", home.resolve("client.conf"), home.resolve("client.keyring"), box.disk("etc-quorumfence"))
-                    .check("cannot give " + box.name() + " its Ceph files");
-        }
+    /** A host that finds the machine's boot image starts the machine in place of libvirtd. */
+    private void startNfs() {
+        Command.of("which", "ganesha.nfsd").check("vm-disks: nfs needs the package nfs-ganesha-vfs");
+        Command.of(
+                        "bash",
+                        checkout.scripts().resolve("nfs-machine-image.sh"),
+                        lab.dir().resolve("guest"))
+                .within(START)
+                .check("cannot make the NFS client's boot image");
+        lab.script("attach", "nfs", NFS_ADDRESS, "storage").check("cannot attach the NFS server's machine");
+        lab.script("spawn", "nfs", lab.dir().resolve("nfs.log"))
+                .with(Namespaces.network(lab.dir().resolve("nfs.pid")).toArray())
+                .with(
+                        "bash",
+                        checkout.scripts().resolve("nfs-server.sh"),
+                        lab.dir().resolve("nfs"),
+                        NFS_ADDRESS)
+                .with(lab.dir().resolve("storage/vm"))
+                .check("cannot start the NFS server");
     }
 
     /** A host that has this file starts its member at each boot. */

@@ -60,6 +60,21 @@ public final class VmFiles {
                 </devices>""");
     }
 
+    /** A VM without a guest, whose qemu takes its image lock. */
+    static String locking(String vm, String uuid) {
+        return idle(vm, uuid).replace("<shareable/>", "");
+    }
+
+    /** The same domain with its disk in the lab's Ceph. */
+    static String onRbd(String domain, String vm) {
+        return domain.replace(
+                        "<disk type='file' device='disk'>\n      <driver", "<disk type='network' device='disk'><driver")
+                .replace(
+                        "<source file='/qf/vm/" + vm + ".raw'/>",
+                        "<source protocol='rbd' name='rbd/" + vm
+                                + "'><config file='/etc/quorumfence/vm.conf'/></source>");
+    }
+
     /** The least that is a VM to libvirt and to a fence: a QEMU that holds its disk. It never runs: no kernel. */
     static String idle(String vm, String uuid) {
         return """

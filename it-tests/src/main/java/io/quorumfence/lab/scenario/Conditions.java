@@ -47,6 +47,7 @@ final class Conditions {
         all.put("agent-answers", (value, cast) -> ofHost(value, cast, "%s's agent answers", Conditions::answers));
         all.put("agent-silent", (value, cast) -> ofHost(value, cast, "%s's agent is silent", not(Conditions::answers)));
         all.put("armed", (value, cast) -> ofHost(value, cast, "%s's watchdog is armed", Conditions::isArmed));
+        CephVerbs.addConditions(all);
         all.put("phase", Conditions::phase);
         all.put("suspects", (value, cast) -> sight(value, cast, "suspects", Sight::suspected));
         all.put("sees", (value, cast) -> sight(value, cast, "sees", sight -> !sight.suspected()));

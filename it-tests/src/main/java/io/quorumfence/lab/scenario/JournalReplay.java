@@ -22,9 +22,10 @@ final class JournalReplay {
 
     /**
      * @param logs the collected folders, one a host
+     * @param sameCore false if another version wrote part of the journals: they must then only be readable
      * @throws LabException when a journal cannot be read
      */
-    static Outcome of(Path logs) {
+    static Outcome of(Path logs, boolean sameCore) {
         int processes = 0;
         long steps = 0;
         long decisions = 0;
@@ -37,6 +38,7 @@ final class JournalReplay {
                 steps += report.steps();
                 decisions += report.decisions();
                 report.difference()
+                        .filter(difference -> sameCore)
                         .ifPresent(difference -> differences.add(
                                 "the journal of " + host + " decides otherwise when it is replayed: " + difference));
             } catch (IOException | IllegalArgumentException e) {

@@ -7,6 +7,7 @@ import io.quorumfence.lab.ground.Labs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -72,7 +73,7 @@ final class ScenarioReader {
                 keys.duration("boot-delay", Duration.ofSeconds(1)),
                 keys.flag("agents", true),
                 keys.number("newcomers", 0));
-        Map<String, Object> recovery = recovery(keys);
+        LabPlan whole = plan.with(recovery(keys), options(keys));
         List<Step> steps = keys.need("steps").items().stream()
                 .map(item -> step(item, cast))
                 .toList();
@@ -85,7 +86,7 @@ final class ScenarioReader {
                 folder.toAbsolutePath().normalize().getFileName().toString(),
                 folder,
                 tier,
-                plan.recovering(recovery),
+                whole,
                 vms,
                 idle,
                 steps,
@@ -98,6 +99,18 @@ final class ScenarioReader {
     private static Map<String, Object> recovery(Keys scenario) {
         String mode = scenario.oneOf("recovery", List.of("off", "manual", "restart"), "off");
         return mode.equals("off") ? Map.of() : Map.of("mode", mode);
+    }
+
+    private static Set<LabPlan.Option> options(Keys scenario) {
+        Set<LabPlan.Option> options = EnumSet.noneOf(LabPlan.Option.class);
+        String disks = scenario.oneOf("vm-disks", List.of("file", "rbd", "nfs"), "file");
+        if (!disks.equals("file")) {
+            options.add(disks.equals("rbd") ? LabPlan.Option.RBD_DISKS : LabPlan.Option.NFS_DISKS);
+        }
+        if (scenario.oneOf("version", List.of("current", "released"), "current").equals("released")) {
+            options.add(LabPlan.Option.RELEASED);
+        }
+        return options;
     }
 
     private static List<Storage> storages(Yaml value) {

@@ -26,7 +26,7 @@ final class StrainVerbs {
             for (String host : hosts) {
                 Box box = stage.cell().lab().box(host);
                 box.delayNextAgent(after);
-                box.upgradeAgent();
+                stage.cell().lab().upgradeAgent(host);
             }
             return at;
         };

@@ -34,6 +34,7 @@ final class Verbs {
         CallerVerbs.addTo(verbs);
         RecoveryVerbs.addTo(verbs);
         verbs.put("checkpoint", Checkpoint::read);
+        CephVerbs.addTo(verbs);
         verbs.put("ask", AskVerb::read);
         verbs.put("ask-all", CrowdVerb::read);
         return Map.copyOf(verbs);

@@ -1,0 +1,62 @@
+package io.quorumfence.lab.ground;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.stream.Collectors;
+
+/** Puts a build of the product on a lab host, as its package would. It stays across reboots. */
+final class HostInstall {
+    private static final Duration HAND_OVER = Duration.ofSeconds(90);
+
+    private HostInstall() {}
+
+    /** The host's supervisor runs this build from its next start of the agent on. */
+    static void agent(Box box, Checkout build) {
+        String words = build.agentCommand("--config", "/etc/quorumfence/agent.yaml").stream()
+                .map(word -> "'" + word + "'")
+                .collect(Collectors.joining(" "));
+        Path fresh = box.control().resolve("agent-command.new");
+        LabBoot.write(fresh, "#!/bin/sh\nexport QF_NATIVE='" + build.hostPrograms() + "'\nexec " + words + "\n");
+        try {
+            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
+            Files.move(fresh, box.control().resolve("agent-command"), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new LabException("cannot start the agent of " + box.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Follows the install guide: new programs, a check, a restart. Returns when only the new keeper runs. */
+    static void upgrade(Box box, Checkout from, Checkout to) {
+        Path keys = box.disk("etc-ssh").resolve("authorized_keys");
+        try {
+            String old = Files.readString(keys);
+            Files.writeString(
+                    keys,
+                    old.replace(
+                            from.hostPrograms().toString(), to.hostPrograms().toString()));
+        } catch (IOException e) {
+            throw new LabException("cannot replace the fence helper of " + box.name() + ": " + e.getMessage(), e);
+        }
+        // The package keeps the link's age, by which the agent tells whether libvirt has started since.
+        Command.of("sh", "-c", "ln -s \"$0\" \"$1.new\" && touch -h -r \"$1\" \"$1.new\" && mv -T \"$1.new\" \"$1\"")
+                .with(
+                        to.hostPrograms().resolve("qf-hook"),
+                        box.disk("etc-libvirt").resolve("hooks/qemu"))
+                .check("cannot replace the hook of " + box.name());
+        agent(box, to);
+        box.inside(to.agentCommand("--check", "--config", "/etc/quorumfence/agent.yaml")
+                        .toArray())
+                .within(HAND_OVER)
+                .check("the new agent refuses the configuration of " + box.name());
+        box.signalAgent("TERM");
+        Command keepers =
+                box.inside("sh", "-c", "sleep 0.5; for pid in $(pgrep -x qf-keeper); do readlink /proc/$pid/exe; done");
+        String wanted = to.hostPrograms().resolve("qf-keeper").toString();
+        LabBoot.until(
+                () -> keepers.run().out().strip().equals(wanted), HAND_OVER, box.name() + " keeps its old keeper");
+    }
+}

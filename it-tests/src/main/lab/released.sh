@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Builds the released version from this repository's history, once.
+#
+#   released.sh CHECKOUT OUT    leaves a built source tree in OUT
+set -euo pipefail
+RELEASE=dbade882
+checkout=$1 out=$2
+mkdir -p "$(dirname "$out")"
+exec 9>"$out.lock"
+flock 9
+[ "$(cat "$out/built" 2>/dev/null)" != "$RELEASE" ] || exit 0
+git -C "$checkout" cat-file -e "$RELEASE^{commit}" 2>/dev/null || {
+    echo "commit $RELEASE is not in this checkout; fetch the whole history (git fetch --unshallow)" >&2
+    exit 1
+}
+rm -rf "$out"
+mkdir "$out"
+git -C "$checkout" archive "$RELEASE" | tar -x -C "$out"
+(cd "$out" && mvn -B -q -ntp -Dquick -Dmaven.test.skip=true -pl host-agent,coordinator -am package 9>&-) >&2
+echo "$RELEASE" >"$out/built"
