@@ -20,7 +20,7 @@ interface Blocklist {
 
     Map<InetAddress, Entry> list(Duration limit) throws IOException;
 
-    /** Makes a lasting entry, also in place of an expiring one. */
+    /** Makes a lasting entry, unless the address has an entry already. */
     void add(InetAddress address, Duration limit) throws IOException;
 
     void remove(InetAddress address, Duration limit) throws IOException;

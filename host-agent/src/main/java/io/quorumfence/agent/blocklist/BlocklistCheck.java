@@ -99,8 +99,16 @@ final class BlocklistCheck {
         if (all == null) {
             throw new IOException("cephBlocklist.hosts does not list host " + claim.suspect());
         }
+        for (InetAddress address : all) {
+            // Ceph keeps the expiry of an entry that is added again. If agents removed it first, one of them could do
+            // so after another has given a permit.
+            if (entries.get(address) == Entry.EXPIRING) {
+                throw new IOException("the entry for " + address.getHostAddress()
+                        + " expires; remove it with ceph osd blocklist rm, and the agents add a lasting one");
+            }
+        }
         List<InetAddress> missing =
-                all.stream().filter(it -> entries.get(it) != Entry.LASTING).toList();
+                all.stream().filter(it -> !entries.containsKey(it)).toList();
         if (!missing.isEmpty() && isRejoining(claim.token())) {
             return;
         }

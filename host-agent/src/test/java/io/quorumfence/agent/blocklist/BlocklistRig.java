@@ -133,7 +133,7 @@ final class BlocklistRig implements Blocklist, LocalHost {
         if (addFails && address.equals(PEER_SECOND)) {
             throw new IOException("access denied");
         }
-        entries.put(address, Entry.LASTING);
+        entries.putIfAbsent(address, Entry.LASTING);
     }
 
     @Override

@@ -66,10 +66,13 @@ class BlocklistWatchTest {
     }
 
     @Test
-    void replacesAnEntryThatWouldExpire() {
+    void doesNotRelyOnAnEntryThatExpires() {
         rig.entries.put(PEER, Entry.EXPIRING);
         rig.fenceH2();
         rig.run(1);
+        assertThat(rig.watch.ofPermit().orElseThrow().detail()).contains("192.0.2.2 expires");
+        rig.entries.clear();
+        rig.run(3);
         assertThat(rig.entries).isEqualTo(H2_LISTED);
     }
 

@@ -91,6 +91,7 @@ class CephBlocklistTest {
         admin("osd", "blocklist", "add", "192.0.2.2:0/0", "157784760");
         admin("osd", "blocklist", "add", "192.0.2.3:0/4711");
         assertThat(blocklist.list(LIMIT)).isEqualTo(Map.of(PEER, Entry.EXPIRING));
+        blocklist.remove(PEER, LIMIT);
         blocklist.add(PEER, LIMIT);
         blocklist.add(PEER_SECOND, LIMIT);
         assertThat(blocklist.list(LIMIT)).isEqualTo(Map.of(PEER, Entry.LASTING, PEER_SECOND, Entry.LASTING));
