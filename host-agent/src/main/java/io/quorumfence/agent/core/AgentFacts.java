@@ -1,7 +1,7 @@
 package io.quorumfence.agent.core;
 
-import io.quorumfence.agent.core.lease.LeaseStatus;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.lease.LeaseStatus;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;

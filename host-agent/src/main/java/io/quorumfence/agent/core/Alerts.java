@@ -61,6 +61,9 @@ public final class Alerts {
             alerts.add(new StandingAlert(
                     "vm-list-incomplete", "the VMs of host " + s.context.self() + " could not be listed in full"));
         }
+        if (!s.context.hookTrouble().isEmpty()) {
+            alerts.add(new StandingAlert("hook-not-in-force", s.context.hookTrouble()));
+        }
         if (!s.policy.trouble().isEmpty()) {
             alerts.add(new StandingAlert(
                     "self-fence-memory",

@@ -20,6 +20,8 @@ final class LocalDesk {
             s.permits.vmReleased(released, out);
         } else if (observation instanceof LocalObservation.GlassBroken broken) {
             s.permits.startForced(broken, nowNs, out);
+        } else if (observation instanceof LocalObservation.HookChecked checked) {
+            s.context.hookChecked(checked.trouble());
         } else if (observation instanceof LocalObservation.KeeperSeen seen) {
             s.watchdog.keeperSeen(seen);
             s.latch.keeperSeen(seen, nowNs, out);

@@ -5,13 +5,14 @@ import io.quorumfence.config.HookMode;
 import io.quorumfence.model.HostId;
 import java.util.List;
 
-/** What is fixed for the lifetime of the process, and the source of operation ids. */
+/** The settings of the process, whether its hook is in force, and the source of operation ids. */
 public final class AgentContext {
     private final CellConfig config;
     private final Timing timing;
     private final StartupFacts facts;
     private final List<HostId> hosts;
     private long ids;
+    private String hookTrouble = "";
 
     public AgentContext(CellConfig config, StartupFacts facts) {
         this.config = config;
@@ -26,6 +27,7 @@ public final class AgentContext {
         timing = from.timing;
         hosts = from.hosts;
         ids = from.ids;
+        hookTrouble = from.hookTrouble;
     }
 
     public AgentContext copy() {
@@ -60,7 +62,16 @@ public final class AgentContext {
 
     /** Whether the hook refuses every start that this agent has not allowed. */
     public boolean asksForEachStart() {
-        return config.hook().mode() == HookMode.ENFORCE;
+        return config.hook().mode() == HookMode.ENFORCE && hookTrouble.isEmpty();
+    }
+
+    /** Why libvirt may start VMs without calling the hook; empty when it calls it. */
+    public String hookTrouble() {
+        return hookTrouble;
+    }
+
+    public void hookChecked(String trouble) {
+        hookTrouble = trouble;
     }
 
     /** A number that this process has not used before, to match a result with its command. */
