@@ -161,7 +161,7 @@ journal: /var/lib/quorumfence/journal
 planes: [management, storage]
 
 # Every host of the cell, in the same order everywhere: the position is the host's index on the storages, so new hosts
-# go to the end. At most as many as the storages were formatted for (storage-init --capacity, default 16). No default.
+# go to the end. At most as many as the storages were formatted for (storage-init --capacity, default 64). No default.
 # Adding and removing one while the cell runs: docs/operations/members.md.
 members:
   - host: kvm1

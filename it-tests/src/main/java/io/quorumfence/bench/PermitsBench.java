@@ -48,10 +48,7 @@ final class PermitsBench implements Callable<Integer> {
     @Option(names = "--vms", defaultValue = "500", description = "Default ${DEFAULT-VALUE}")
     private int vms;
 
-    @Option(
-            names = "--ballot-block",
-            defaultValue = "64",
-            description = "KiB; default ${DEFAULT-VALUE}. The shipped 32 hold about 327 open permits")
+    @Option(names = "--ballot-block", defaultValue = "16", description = "KiB; default ${DEFAULT-VALUE}")
     private int ballotBlock;
 
     @Option(names = "--storages", defaultValue = "3", description = "Quorum storages; default ${DEFAULT-VALUE}")

@@ -14,6 +14,10 @@ import java.util.function.ToIntFunction;
 public record BlockRoom(ToIntFunction<BallotBlock> bytesOf, int bytes) {
     /** Left for ballots, which grow a little, and for the claims that come when permits have taken their half. */
     static final int RESERVE = 1024;
+    /** What the successor of a large record may spell anew: hosts, fence claims and the ended permits that are kept. */
+    private static final int SUCCESSOR = 56 * 1024;
+    /** The most that is kept for failovers: a permit for every VM of a full host. */
+    private static final int FAILOVERS = 64 * 1024;
 
     /** For a register that has not opened a storage yet, and so decides nothing. */
     public static BlockRoom unknown(ToIntFunction<BallotBlock> bytesOf) {
@@ -25,10 +29,9 @@ public record BlockRoom(ToIntFunction<BallotBlock> bytesOf, int bytes) {
     }
 
     /**
-     * Permits are granted only while two whole records fit, for one proof may end every permit of its host and so spell
-     * the whole record again. Joins, claims, proofs and the ends of permits may use all the room there is. A claim that
-     * a host takes for itself, or the entry of a VM that is ignored, leaves a quarter of the permits' room for those
-     * that follow a host's death.
+     * Permits are granted only while a successor fits beside the record, for a proof must always find room. Joins, claims,
+     * proofs and the ends of permits may use all the room there is. A claim that a host takes for itself, or the entry of a
+     * VM that is ignored, leaves a quarter of the permits' room, or {@link #FAILOVERS}, for those that follow a host's death.
      */
     boolean takes(CellRecord base, CellRecord next) {
         boolean grants = false;
@@ -43,15 +46,27 @@ public record BlockRoom(ToIntFunction<BallotBlock> bytesOf, int bytes) {
         // One that takes an own permit's place leaves as much room as there was.
         claims = claims && open(next) > open(base);
         claims |= exempts;
-        if (grants) {
-            long permitted = 2L * bytesOf.applyAsInt(BallotBlock.of(next));
-            long limit = bytes - RESERVE;
-            if (permitted > (claims ? limit / 4 * 3 : limit)) {
-                return false;
-            }
+        if (grants && needed(next) > (claims ? claimLimit() : bytes - RESERVE)) {
+            return false;
         }
         Ballot any = Ballot.ZERO.next(0);
         return bytesOf.applyAsInt(new BallotBlock(base, any, any, Optional.of(next))) <= bytes - RESERVE / 4;
+    }
+
+    /** How much of the room for hosts' own claims a record takes, in percent. */
+    public int percentUsed(CellRecord record) {
+        return (int) (100 * needed(record) / claimLimit());
+    }
+
+    /** A record and its successor. That names a permit by its place, in an eighth of the bytes or fewer. */
+    private long needed(CellRecord record) {
+        long whole = bytesOf.applyAsInt(BallotBlock.of(record));
+        return whole + Math.min(whole, SUCCESSOR + whole / 8);
+    }
+
+    private long claimLimit() {
+        long limit = bytes - RESERVE;
+        return Math.max(limit / 4 * 3, limit - FAILOVERS);
     }
 
     private static long open(CellRecord record) {

@@ -1,9 +1,11 @@
 package io.quorumfence.wire;
 
+import io.quorumfence.model.Permit;
 import io.quorumfence.record.Ballot;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** A ballot block: the decided record whole, the candidate by what differs from it. */
 final class BallotCodec implements PayloadCodec<BallotBlock> {
@@ -25,7 +27,11 @@ final class BallotCodec implements PayloadCodec<BallotBlock> {
 
     @Override
     public BallotBlock read(Payload.Reader from) {
-        RecordReader records = new RecordReader(from);
+        return read(from, UnaryOperator.identity());
+    }
+
+    BallotBlock read(Payload.Reader from, UnaryOperator<Permit> shared) {
+        RecordReader records = new RecordReader(from, shared);
         CellRecord decided = records.read(Optional.empty());
         Ballot promised = readBallot(from);
         Ballot accepted = readBallot(from);

@@ -10,12 +10,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A beat; its VM list is cut to {@link #VMS_MAX} ids and then says that it is not complete (rule 13). The obeyed claim
+ * A beat; its VM list is cut to what its block holds and then says that it is not complete (rule 13). The obeyed claim
  * stands at the end, and only where there is one: every other beat is as it always was, and an older version, which
  * takes a payload as a whole or not at all, does not know such a host's beat.
  */
 final class BeatCodec implements PayloadCodec<Beat> {
+    /** In format 1. */
     static final int VMS_MAX = 200;
+    /** The most that a beat takes besides the ids of its VMs, rounded up. */
+    static final int HEAD = 256;
+
+    private final int most;
+
+    BeatCodec() {
+        this(VMS_MAX);
+    }
+
+    BeatCodec(int most) {
+        this.most = most;
+    }
 
     @Override
     public void write(Payload.Writer to, Beat beat) {
@@ -28,9 +41,9 @@ final class BeatCodec implements PayloadCodec<Beat> {
         to.number(beat.epoch());
         TermsCodec.write(to, beat.terms());
         List<VmId> vms = beat.vms().vms();
-        boolean fits = vms.size() <= VMS_MAX;
+        boolean fits = vms.size() <= most;
         to.flag(beat.vms().complete() && fits);
-        List<VmId> kept = fits ? vms : vms.subList(0, VMS_MAX);
+        List<VmId> kept = fits ? vms : vms.subList(0, most);
         to.number(kept.size());
         kept.forEach(vm -> to.uuid(vm.value()));
         beat.obeyed().ifPresent(token -> to.number(token.value()));

@@ -1,10 +1,13 @@
 package io.quorumfence.wire;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.record.BallotBlock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * Judges every copy of every block of a storage for itself, where an agent is content when one of two speaks. Names
@@ -46,8 +49,9 @@ public final class BlockAudit {
     /** The beats of the first hosts, as one range. */
     public List<Fault> beats(ByteBuffer range) {
         List<Fault> faults = new ArrayList<>();
-        for (int host = 0; host < range.remaining() / Layout.PAIR; host++) {
-            ByteBuffer pair = range.slice(host * Layout.PAIR, Layout.PAIR);
+        int size = blocks.layout().beatPair();
+        for (int host = 0; host < range.remaining() / size; host++) {
+            ByteBuffer pair = range.slice(host * size, size);
             Entry<?> entry = blocks.openBeat(host, members.apply(host), pair);
             judge(
                     "beat of " + members.apply(host),
@@ -76,15 +80,32 @@ public final class BlockAudit {
 
     /** The ballot blocks of the first hosts, as one range. */
     public List<Fault> ballots(ByteBuffer range) {
+        return ballots(range, new Ballots(blocks).openAll(range, any -> Optional.empty()));
+    }
+
+    /** The same, with what {@link Ballots#openAll} made of them. */
+    public List<Fault> ballots(ByteBuffer range, List<Entry<BallotBlock>> entries) {
         List<Fault> faults = new ArrayList<>();
         int size = blocks.layout().ballotPair();
         for (int host = 0; host < range.remaining() / size; host++) {
             ByteBuffer pair = range.slice(host * size, size);
-            Entry<?> entry = blocks.openBallot(host, pair);
+            Entry<?> entry = entries.get(host);
             Layout.Range place = blocks.layout().ballot(host);
             judge("ballot block of " + members.apply(host), BlockKind.BALLOT, place, pair, entry, faults);
         }
         return faults;
+    }
+
+    /** The checkpoint slots of a host that do not hold what their copy of its ballot block needs. */
+    public List<Fault> checkpoints(int host, Entry<BallotBlock> entry, List<Optional<Ballots.Whole>> copies) {
+        return IntStream.range(0, Layout.COPIES)
+                .filter(copy ->
+                        entry.copies().get(copy).isPresent() && copies.get(copy).isEmpty())
+                .mapToObj(copy -> new Fault(
+                        "checkpoint of " + members.apply(host) + ", copy " + copy,
+                        blocks.layout().checkpoint(host, copy).offset(),
+                        "is torn or corrupt (hash)"))
+                .toList();
     }
 
     private void judge(
@@ -93,11 +114,7 @@ public final class BlockAudit {
         int size = place.length() / Layout.COPIES;
         for (int copy = 0; copy < Layout.COPIES; copy++) {
             long offset = place.offset() + (long) copy * size;
-            BlockFrame.Place at = new BlockFrame.Place(
-                    MacKey.Hashes.ofName("cell", header.cell().value()),
-                    MacKey.Hashes.ofName("storage", header.storage().value()),
-                    header.initEpoch(),
-                    offset / Layout.BLOCK);
+            BlockFrame.Place at = BlockFrame.Place.of(header).at(offset / Layout.BLOCK);
             note(faults, name + ", copy " + copy, offset, frame.open(pair.slice(copy * size, size), kind, at));
         }
         // Both copies pass, and still nobody can take the entry: two contents of one write, or not to be understood.

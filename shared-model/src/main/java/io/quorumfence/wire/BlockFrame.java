@@ -11,14 +11,19 @@ import java.util.function.Function;
  * valid anywhere but where it was written to.
  *
  * <pre>
- *  0 u32 magic "QFBK"   4 u16 format   6 u8 kind   7 u8 zero   8 u64 cell   16 u64 storage   24 u64 init epoch
+ *  0 u32 magic "QFBK"   4 u16 format   6 u8 kind   7 u8 writer 8 u64 cell   16 u64 storage   24 u64 init epoch
  * 32 u64 block number  40 u64 write sequence  48 u32 payload length  52 payload  .. u32 key id  .. 16 bytes MAC  zeros
  * </pre>
  *
  * Confined to one thread (the MAC instance).
  */
 final class BlockFrame {
-    static final int FORMAT = 1;
+    /** The newest format; this agent speaks all up to it. */
+    static final int FORMAT = 2;
+
+    /** Where an agent's beat names the newest format that the agent speaks. The first release left 0, and never looks. */
+    static final int WRITER_AT = 7;
+
     static final int HEAD = 52;
     static final int OVERHEAD = HEAD + 4 + MacKey.TAG_BYTES;
 
@@ -37,19 +42,38 @@ final class BlockFrame {
     }
 
     /** The frame's own words about where it belongs. */
-    record Place(long cell, long storage, long initEpoch, long number) {}
+    record Place(int format, long cell, long storage, long initEpoch, long number) {
+        /** Block 0 of a storage. */
+        static Place of(StorageHeader header) {
+            return new Place(
+                    header.layout().format(),
+                    MacKey.Hashes.ofName("cell", header.cell().value()),
+                    MacKey.Hashes.ofName("storage", header.storage().value()),
+                    header.initEpoch(),
+                    0);
+        }
+
+        Place at(long block) {
+            return new Place(format, cell, storage, initEpoch, block);
+        }
+    }
 
     /** A block whose MAC is right, wherever it came from. */
     private record Verified(int kind, Place place, BlockRead.Valid content) {}
 
     BlockWrite seal(BlockKind kind, Place place, int size, long writeSequence, byte[] payload) {
+        return seal(kind, place, size, writeSequence, payload, 0);
+    }
+
+    /** @param writer see {@link #WRITER_AT} */
+    BlockWrite seal(BlockKind kind, Place place, int size, long writeSequence, byte[] payload, int writer) {
         if (payload.length > size - OVERHEAD) {
             throw new CeilingException("the " + kind.name().toLowerCase(Locale.ROOT) + " block needs " + payload.length
                     + " bytes, a block of this storage holds " + (size - OVERHEAD));
         }
         byte[] block = new byte[size];
         ByteBuffer to = Payload.littleEndian(block);
-        to.putInt(MAGIC).putShort((short) FORMAT).put((byte) kind.code()).put((byte) 0);
+        to.putInt(MAGIC).putShort((short) place.format).put((byte) kind.code()).put((byte) writer);
         to.putLong(place.cell).putLong(place.storage).putLong(place.initEpoch).putLong(place.number);
         to.putLong(writeSequence).putInt(payload.length).put(payload).putInt(seals.keyId());
         byte[] tag = seals.tag(block, to.position());
@@ -97,7 +121,7 @@ final class BlockFrame {
             return isZero(bytes, 0) ? BlockRead.Invalid.BLANK : BlockRead.Invalid.ALIEN;
         }
         int format = block.getShort(4) & 0xffff;
-        if (format != FORMAT) {
+        if (format < 1 || format > FORMAT) {
             return new BlockRead.OtherFormat(format);
         }
         int length = block.getInt(48);
@@ -117,10 +141,13 @@ final class BlockFrame {
     }
 
     private static Verified verified(ByteBuffer block, int length, long mac, int keyId) {
-        Place place = new Place(block.getLong(8), block.getLong(16), block.getLong(24), block.getLong(32));
+        Place place =
+                new Place(block.getShort(4), block.getLong(8), block.getLong(16), block.getLong(24), block.getLong(32));
         ByteBuffer payload = block.slice(HEAD, length);
         return new Verified(
-                block.get(6), place, new BlockRead.Valid(new Entry.Stamp(block.getLong(40), mac, keyId), payload));
+                block.get(6),
+                place,
+                new BlockRead.Valid(place.format, new Entry.Stamp(block.getLong(40), mac, keyId), payload));
     }
 
     private static boolean isZero(byte[] bytes, int from) {

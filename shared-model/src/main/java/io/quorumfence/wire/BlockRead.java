@@ -10,9 +10,15 @@ sealed interface BlockRead {
      *
      * @param payload empty for a block that was formatted and never written
      */
-    record Valid(Entry.Stamp stamp, ByteBuffer payload) implements BlockRead {
+    record Valid(int format, Entry.Stamp stamp, ByteBuffer payload) implements BlockRead {
         long writeSequence() {
             return stamp.writeSequence();
+        }
+
+        byte[] bytes() {
+            byte[] bytes = new byte[payload.remaining()];
+            payload.get(payload.position(), bytes);
+            return bytes;
         }
 
         boolean isEmpty() {

@@ -23,7 +23,15 @@ public record Entry<T>(Slot<T> slot, List<Optional<Stamp>> copies, String detail
      * @param mac the first half of the block's MAC: tells two writers of one number apart
      * @param keyId the key it was written with
      */
-    public record Stamp(long writeSequence, long mac, int keyId) {}
+    public record Stamp(long writeSequence, long mac, int keyId) {
+        /** Of bytes that are not one sealed block. */
+        public static final Stamp NONE = new Stamp(0, 0, 0);
+    }
+
+    /** The same copies, of which nothing can be said. */
+    <U> Entry<U> unknown(String why) {
+        return new Entry<>(Slot.unreadable(), copies, why);
+    }
 
     /** The newest valid write, if there is one. */
     public Optional<Stamp> newest() {

@@ -5,6 +5,7 @@ import io.quorumfence.model.StorageId;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Writes and reads the header of a storage. Confined to one thread. */
 public final class HeaderCodec {
@@ -26,20 +27,23 @@ public final class HeaderCodec {
         to.number(header.created().toEpochMilli());
         to.number(header.firstNumber());
         to.flag(header.ready());
+        if (header.layout().format() > 1) {
+            to.number(header.layout().beatBlock());
+            to.number(header.layout().checkpoint());
+            to.number(header.layout().origin());
+            to.flag(header.migration().isPresent());
+            header.migration().ifPresent(migration -> {
+                to.number(migration.from().capacity());
+                to.number(migration.from().ballotBlock());
+                to.number(migration.attempt());
+            });
+        }
         byte[] payload = to.toBytes();
         return List.of(seal(header, 0, payload), seal(header, 1, payload));
     }
 
     private BlockWrite seal(StorageHeader header, int copy, byte[] payload) {
-        return frame.seal(BlockKind.HEADER, place(header, copy), Layout.BLOCK, 1, payload);
-    }
-
-    private static BlockFrame.Place place(StorageHeader header, int copy) {
-        return new BlockFrame.Place(
-                MacKey.Hashes.ofName("cell", header.cell().value()),
-                MacKey.Hashes.ofName("storage", header.storage().value()),
-                header.initEpoch(),
-                copy);
+        return frame.seal(BlockKind.HEADER, BlockFrame.Place.of(header).at(copy), Layout.BLOCK, 1, payload);
     }
 
     /**
@@ -51,7 +55,11 @@ public final class HeaderCodec {
         if (first.equals(second)) {
             return first;
         }
-        if (first instanceof HeaderRead.Found && second instanceof HeaderRead.Found) {
+        if (first instanceof HeaderRead.Found a && second instanceof HeaderRead.Found b) {
+            // A migration replaces the copies in turn, and has begun until both say that it has ended.
+            if (a.header().migration().isPresent() || b.header().migration().isPresent()) {
+                return a.header().migration().isPresent() ? a : b;
+            }
             return new HeaderRead.Broken("torn header: its two copies differ; storage-init was interrupted");
         }
         return telling(first) >= telling(second) ? first : second;
@@ -69,7 +77,8 @@ public final class HeaderCodec {
         return read instanceof HeaderRead.Alien ? 1 : 0;
     }
 
-    private HeaderRead openCopy(ByteBuffer pair, int copy) {
+    /** What one copy says by itself. */
+    public HeaderRead openCopy(ByteBuffer pair, int copy) {
         ByteBuffer block = pair.slice(copy * Layout.BLOCK, Layout.BLOCK);
         BlockRead read = frame.openHeader(block, copy);
         if (read instanceof BlockRead.OtherFormat other) {
@@ -79,7 +88,7 @@ public final class HeaderCodec {
             return openInvalid(invalid);
         }
         try {
-            return new HeaderRead.Found(decode(((BlockRead.Valid) read).payload()));
+            return new HeaderRead.Found(decode((BlockRead.Valid) read));
         } catch (MalformedException | IllegalArgumentException e) {
             return new HeaderRead.Broken("header cannot be understood: " + e.getMessage());
         }
@@ -92,17 +101,25 @@ public final class HeaderCodec {
         return invalid.isAlien() ? new HeaderRead.Alien() : new HeaderRead.Broken("header " + invalid.detail());
     }
 
-    private static StorageHeader decode(ByteBuffer payload) {
-        Payload.Reader from = new Payload.Reader(payload);
+    private static StorageHeader decode(BlockRead.Valid block) {
+        Payload.Reader from = new Payload.Reader(block.payload());
         CellId cell = new CellId(from.text());
         StorageId storage = new StorageId(from.text());
         long initEpoch = from.number();
         long cellEpoch = from.number();
         Layout layout = new Layout(from.small(), from.small());
         Instant created = Instant.ofEpochMilli(from.number());
-        StorageHeader header =
-                new StorageHeader(cell, storage, initEpoch, cellEpoch, layout, created, from.number(), from.flag());
+        long firstNumber = from.number();
+        boolean ready = from.flag();
+        Optional<StorageHeader.Migration> migration = Optional.empty();
+        if (block.format() > 1) {
+            layout = new Layout(layout.capacity(), layout.ballotBlock(), from.small(), from.small(), from.number());
+            if (from.flag()) {
+                Layout before = new Layout(from.small(), from.small());
+                migration = Optional.of(new StorageHeader.Migration(before, from.number()));
+            }
+        }
         from.end();
-        return header;
+        return new StorageHeader(cell, storage, initEpoch, cellEpoch, layout, created, firstNumber, ready, migration);
     }
 }

@@ -49,7 +49,12 @@ public final class KeyChange {
 
     /** Looks at the beats of the whole capacity, as one range. */
     public Found beats(ByteBuffer range) {
-        return entries(BlockKind.BEAT, header.layout().beats(header.layout().capacity()), Layout.PAIR, 0, range);
+        return entries(
+                BlockKind.BEAT,
+                header.layout().beats(header.layout().capacity()),
+                header.layout().beatPair(),
+                0,
+                range);
     }
 
     /** Looks at one suspect's mail of the whole capacity, as one range. */
@@ -90,16 +95,10 @@ public final class KeyChange {
     }
 
     private BlockFrame.Place place(long number) {
-        return new BlockFrame.Place(
-                MacKey.Hashes.ofName("cell", header.cell().value()),
-                MacKey.Hashes.ofName("storage", header.storage().value()),
-                header.initEpoch(),
-                number);
+        return BlockFrame.Place.of(header).at(number);
     }
 
     private BlockWrite again(BlockKind kind, long number, int size, BlockRead.Valid read) {
-        byte[] payload = new byte[read.payload().remaining()];
-        read.payload().get(read.payload().position(), payload);
-        return frame.seal(kind, place(number), size, read.writeSequence(), payload);
+        return frame.seal(kind, place(number), size, read.writeSequence(), read.bytes());
     }
 }

@@ -50,12 +50,19 @@ final class Payload {
             bytes[length++] = (byte) rest;
         }
 
+        int length() {
+            return length;
+        }
+
+        void bytes(byte[] value) {
+            number(value.length);
+            need(value.length);
+            System.arraycopy(value, 0, bytes, length, value.length);
+            length += value.length;
+        }
+
         void text(String value) {
-            byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
-            number(utf8.length);
-            need(utf8.length);
-            System.arraycopy(utf8, 0, bytes, length, utf8.length);
-            length += utf8.length;
+            bytes(value.getBytes(StandardCharsets.UTF_8));
         }
 
         void uuid(UUID value) {
@@ -137,10 +144,14 @@ final class Payload {
             return value;
         }
 
+        byte[] bytes() {
+            byte[] value = new byte[count()];
+            from.get(value);
+            return value;
+        }
+
         String text() {
-            byte[] utf8 = new byte[count()];
-            from.get(utf8);
-            return new String(utf8, StandardCharsets.UTF_8);
+            return new String(bytes(), StandardCharsets.UTF_8);
         }
 
         UUID uuid() {

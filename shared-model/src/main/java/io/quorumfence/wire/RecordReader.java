@@ -24,14 +24,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Reads what {@link RecordWriter} wrote; one object for the records of one block. */
 final class RecordReader {
     private final Payload.Reader from;
     private final List<Object> known = new ArrayList<>();
 
+    private final UnaryOperator<Permit> shared;
+
     RecordReader(Payload.Reader from) {
+        this(from, UnaryOperator.identity());
+    }
+
+    /** @param shared may give an equal permit that is already in memory */
+    RecordReader(Payload.Reader from, UnaryOperator<Permit> shared) {
         this.from = from;
+        this.shared = shared;
     }
 
     CellRecord read(Optional<CellRecord> base) {
@@ -56,7 +65,7 @@ final class RecordReader {
                 list(this::goneSet),
                 hosts(),
                 listOver(base.map(CellRecord::claims).orElse(List.of()), this::claim),
-                listOver(base.map(CellRecord::permits).orElse(List.of()), this::permit),
+                listOver(base.map(CellRecord::permits).orElse(List.of()), () -> shared.apply(permit())),
                 from.number(),
                 exempting ? listOver(base.map(CellRecord::exemptions).orElse(List.of()), this::exemption) : List.of(),
                 retiring ? Set.copyOf(list(this::host)) : Set.of());

@@ -5,6 +5,7 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
+import io.quorumfence.model.Permit;
 import io.quorumfence.model.Slot;
 import io.quorumfence.record.BallotBlock;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The blocks of one formatted storage: seals what is to be written and opens what was read. Confined to one thread.
@@ -20,22 +22,21 @@ import java.util.function.Predicate;
  * of another format, make the entry unknown.
  */
 public final class StorageBlocks {
-    private static final BeatCodec BEATS = new BeatCodec();
     private static final MailCodec MAILS = new MailCodec();
     private static final BallotCodec BALLOTS = new BallotCodec();
 
     private final BlockFrame frame;
     private final StorageHeader header;
     private final Layout layout;
-    private final long cell;
-    private final long storage;
+    private final BeatCodec beats;
+    private final BlockFrame.Place start;
 
     public StorageBlocks(MacKeys keys, StorageHeader header) {
         frame = new BlockFrame(keys);
         this.header = header;
         layout = header.layout();
-        cell = MacKey.Hashes.ofName("cell", header.cell().value());
-        storage = MacKey.Hashes.ofName("storage", header.storage().value());
+        beats = new BeatCodec(layout.beatVms());
+        start = BlockFrame.Place.of(header);
     }
 
     public Layout layout() {
@@ -44,7 +45,20 @@ public final class StorageBlocks {
 
     /** One copy of a host's beat; a list of too many VMs is cut and says so. */
     public BlockWrite sealBeat(int host, int copy, long writeSequence, Beat beat) {
-        return seal(BlockKind.BEAT, layout.beat(host), copy, writeSequence, bytes(BEATS, beat));
+        return seal(BlockKind.BEAT, layout.beat(host), copy, writeSequence, bytes(beats, beat));
+    }
+
+    /** The same from the host's own agent, which also says what formats it speaks. */
+    public BlockWrite sealOwnBeat(int host, int copy, long writeSequence, Beat beat) {
+        BlockFrame.Place place = place(layout.beat(host), copy);
+        return frame.seal(
+                BlockKind.BEAT, place, layout.beatBlock(), writeSequence, bytes(beats, beat), BlockFrame.FORMAT);
+    }
+
+    /** Whether the newest copy of a beat was written by an agent that speaks format 2. */
+    public boolean speaksFormat2(Entry<Beat> beat, ByteBuffer pair) {
+        int copy = beat.copies().indexOf(beat.newest());
+        return beat.newest().isPresent() && pair.get(copy * layout.beatBlock() + BlockFrame.WRITER_AT) >= 2;
     }
 
     public BlockWrite sealMail(int suspect, int claimer, int copy, long writeSequence, MailEntry mail) {
@@ -70,8 +84,25 @@ public final class StorageBlocks {
         return bytes(BALLOTS, block).length;
     }
 
-    /** @throws CeilingException when the two records do not fit; the message names both sizes and what to do */
+    /**
+     * A ballot block that needs no checkpoint; {@link Ballots#pack} takes any.
+     *
+     * @throws CeilingException when the two records do not fit; the message names both sizes and what to do
+     */
     public BlockWrite sealBallot(int host, int copy, long writeSequence, BallotBlock block) {
+        PackedBallot packed = new Ballots(this).pack(block);
+        if (packed.checkpoint().isPresent()) {
+            throw new CeilingException("cell record version " + block.decided().version() + " needs a checkpoint");
+        }
+        return sealBallot(host, copy, writeSequence, packed);
+    }
+
+    public BlockWrite sealBallot(int host, int copy, long writeSequence, PackedBallot block) {
+        return seal(BlockKind.BALLOT, layout.ballot(host), copy, writeSequence, block.payload());
+    }
+
+    /** The two records and the ballots: all of a format 1 payload. */
+    byte[] ballotPayload(BallotBlock block) {
         byte[] payload = bytes(BALLOTS, block);
         int room = layout.ballotRoom();
         if (payload.length > room) {
@@ -80,7 +111,7 @@ public final class StorageBlocks {
                     + " bytes with its predecessor, a ballot block of storage " + header.storage() + " holds " + room
                     + ": end permits, or initialise the cell with larger ballot blocks");
         }
-        return seal(BlockKind.BALLOT, layout.ballot(host), copy, writeSequence, payload);
+        return payload;
     }
 
     /** Whether a copy of an entry that can be read lies there under another key than the one that is written with. */
@@ -112,17 +143,17 @@ public final class StorageBlocks {
         return sealMailAgain(suspect, claimer, copy, 0, Slot.empty());
     }
 
-    private BlockWrite seal(BlockKind kind, Layout.Range pair, int copy, long writeSequence, byte[] payload) {
+    BlockWrite seal(BlockKind kind, Layout.Range pair, int copy, long writeSequence, byte[] payload) {
         int size = pair.length() / Layout.COPIES;
         return frame.seal(kind, place(pair, copy), size, writeSequence, payload);
     }
 
     private BlockFrame.Place place(Layout.Range pair, int copy) {
         long offset = pair.offset() + (long) copy * (pair.length() / Layout.COPIES);
-        return new BlockFrame.Place(cell, storage, header.initEpoch(), offset / Layout.BLOCK);
+        return start.at(offset / Layout.BLOCK);
     }
 
-    private static <T> byte[] bytes(PayloadCodec<T> codec, T value) {
+    static <T> byte[] bytes(PayloadCodec<T> codec, T value) {
         Payload.Writer to = new Payload.Writer();
         codec.write(to, value);
         return to.toBytes();
@@ -134,7 +165,7 @@ public final class StorageBlocks {
                 BlockKind.BEAT,
                 layout.beat(host),
                 pair,
-                BEATS,
+                beats,
                 beat -> beat.host().equals(member));
     }
 
@@ -148,7 +179,11 @@ public final class StorageBlocks {
                 mail -> mail.suspect().equals(suspectMember) && mail.claimer().equals(claimerMember));
     }
 
+    /** A block that needs a checkpoint is unknown here; {@link Ballots#open} reads any. */
     public Entry<BallotBlock> openBallot(int host, ByteBuffer pair) {
+        if (layout.format() > 1) {
+            return new Ballots(this).open(host, pair, any -> Optional.empty());
+        }
         return open(
                 BlockKind.BALLOT,
                 layout.ballot(host),
@@ -157,11 +192,37 @@ public final class StorageBlocks {
                 block -> block.decided().cell().equals(header.cell()));
     }
 
+    Entry<BallotPatch> openPatch(int host, ByteBuffer pair) {
+        return open(BlockKind.BALLOT, layout.ballot(host), pair, BallotPatch.CODEC, any -> true);
+    }
+
+    /** As if the other copy were torn. */
+    Entry<BallotPatch> openPatch(int host, int copy, ByteBuffer pair) {
+        int at = copy * layout.ballotBlock();
+        return openPatch(host, ByteBuffer.allocate(layout.ballotPair()).put(at, pair, at, layout.ballotBlock()));
+    }
+
+    /** @throws MalformedException or IllegalArgumentException when the patch gives no ballot block of this cell */
+    BallotBlock ballotOf(BallotPatch patch, Checkpoint base, UnaryOperator<Permit> shared) {
+        Payload.Reader from =
+                new Payload.Reader(ByteBuffer.wrap(base.patched(patch.steps().array(), layout.ballotRoom())));
+        BallotBlock block = BALLOTS.read(from, shared);
+        from.end();
+        if (!block.decided().cell().equals(header.cell()) || block.decided().version() != patch.version()) {
+            throw new MalformedException("its record is of another cell or version");
+        }
+        return block;
+    }
+
+    BlockRead openCopy(BlockKind kind, Layout.Range range, int copy, ByteBuffer pair) {
+        int size = range.length() / Layout.COPIES;
+        return frame.open(pair.slice(copy * size, size), kind, place(range, copy));
+    }
+
     private <T> Entry<T> open(
             BlockKind kind, Layout.Range range, ByteBuffer pair, PayloadCodec<T> codec, Predicate<T> belongs) {
-        int size = range.length() / Layout.COPIES;
-        BlockRead first = frame.open(pair.slice(0, size), kind, place(range, 0));
-        BlockRead second = frame.open(pair.slice(size, size), kind, place(range, 1));
+        BlockRead first = openCopy(kind, range, 0, pair);
+        BlockRead second = openCopy(kind, range, 1, pair);
         List<Optional<Entry.Stamp>> copies = List.of(stamp(first), stamp(second));
         Function<String, Entry<T>> unknown = detail -> new Entry<>(Slot.unreadable(), copies, detail);
         for (BlockRead read : List.of(first, second)) {

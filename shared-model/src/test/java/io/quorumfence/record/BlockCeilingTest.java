@@ -150,7 +150,7 @@ class BlockCeilingTest {
         assertThat(StorageBlocks.bytesOf(bench.mine)).isLessThan(SMALL);
     }
 
-    /** Every row of the table in docs/record.md. */
+    /** Open permits that blocks of format 1 hold. */
     @ParameterizedTest
     @CsvSource({
         "  3,   32,  327", //

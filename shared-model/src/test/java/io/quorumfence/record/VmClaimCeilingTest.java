@@ -3,15 +3,18 @@ package io.quorumfence.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.StorageBlocks;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class VmClaimCeilingTest {
 
     @ParameterizedTest(name = "{0} hosts, {1} KiB: {2} claims")
-    @CsvSource({"3, 32, 208", "16, 32, 201", "16, 128, 848", "16, 320, 2142"})
+    @CsvSource({"3, 32, 208", "16, 32, 201", "16, 128, 848"})
     void holdsSoManyClaimsAndLeavesRoomForPermits(int hosts, int kib, int claims) {
         List<HostId> members = IntStream.range(0, hosts)
                 .mapToObj(i -> new HostId("kvm-%03d".formatted(i)))
@@ -39,6 +42,51 @@ class VmClaimCeilingTest {
         }
         assertThat(room.takes(before, record)).isTrue();
         assertThat(room.takes(record, after(record, claim(members, claims)))).isFalse();
+    }
+
+    /** The default of format 2: full for hosts' own claims, and still with room for the failover of a full host. */
+    @Test
+    void holdsTheDefaultCellWithRoomForAFailover() {
+        List<HostId> members = IntStream.range(0, 64)
+                .mapToObj(i -> new HostId("kvm-%03d".formatted(i)))
+                .toList();
+        CellRecord record = CellRecord.first(new CellId("cell"), members, List.of(new StorageId("s1")));
+        for (int i = 0; i < members.size(); i++) {
+            record = after(record, new RecordChange.Join(members.get(i), new Incarnation(1, new UUID(3, i))));
+        }
+        Layout layout = Layout.checkpointed(64);
+        BlockRoom room = new BlockRoom(StorageBlocks::bytesOf, layout.ballotRoom());
+        assertThat(room.percentUsed(withClaims(record, 5000))).isLessThan(70);
+        assertThat(room.takes(withClaims(record, 7999), withClaims(record, 8000)))
+                .isTrue();
+        assertThat(room.takes(withClaims(record, 8999), withClaims(record, 9000)))
+                .isFalse();
+
+        CellRecord.Draft failover = withClaims(record, 8000).draft();
+        for (int i = 0; i < layout.beatVms(); i++) {
+            failover.add(new Permit(
+                    failover.takeNumber(),
+                    new UUID(5, i).toString(),
+                    new VmId(new UUID(6, i)),
+                    members.get(1),
+                    members.get(0),
+                    new Incarnation(1, new UUID(3, 0)),
+                    PermitStage.GRANTED,
+                    Rung.TIME,
+                    Optional.of(new FenceToken(9000)),
+                    60_000));
+        }
+        assertThat(room.takes(withClaims(record, 8000), failover.next())).isTrue();
+    }
+
+    private static CellRecord withClaims(CellRecord record, int count) {
+        CellRecord.Draft draft = record.draft();
+        for (int i = 0; i < count; i++) {
+            RecordChange.TakeClaim wish = (RecordChange.TakeClaim) claim(record.members(), i);
+            draft.add(VmClaimRules.claim(
+                    draft.takeNumber(), wish.claim(), wish.vm(), wish.host(), wish.host(), wish.life()));
+        }
+        return draft.next();
     }
 
     /** A host restarts a VM that it holds by a gate's permit, where permits took the reserve after a death. */

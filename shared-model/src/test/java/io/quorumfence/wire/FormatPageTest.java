@@ -69,11 +69,41 @@ class FormatPageTest {
             agreeOnDatagram("request", samples.request(), seed);
             agreeOnDatagram("answer", samples.ack(), seed);
         }
-        ByteBuffer header = Payload.littleEndian(
-                new HeaderCodec(Samples.KEY).seal(Samples.header()).get(0).bytes());
-        byte[] payload = new byte[header.getInt(48)];
-        header.get(BlockFrame.HEAD, payload);
-        assertThat(new PageReader(page, payload).read("header")).isEqualTo(Plain.of(Samples.header()));
+    }
+
+    @Test
+    void thePageGivesTheHeadersOfBothFormats() {
+        StorageHeader first = Samples.header();
+        Map<Object, Object> fields = new LinkedHashMap<>((Map<?, ?>) Plain.of(first));
+        fields.remove("migration");
+        fields.put("layout", Map.of("capacity", 4L, "ballot block", 8192L));
+        fields.put("sizes", List.of());
+        assertThat(header(first)).isEqualTo(fields);
+
+        Map<String, Object> migration = Map.of("from", Map.of("capacity", 4L, "ballot block", 8192L), "attempt", 77L);
+        fields.put("ready", false);
+        fields.put("layout", Map.of("capacity", 9L, "ballot block", 16_384L));
+        fields.put(
+                "sizes",
+                List.of(Map.of(
+                        "beat block",
+                        12_288L,
+                        "checkpoint",
+                        655_360L,
+                        "origin",
+                        40_960L,
+                        "migration",
+                        List.of(migration))));
+        assertThat(header(first.migratingTo(Layout.checkpointed(9).from(40_960), 77)))
+                .isEqualTo(fields);
+    }
+
+    private Object header(StorageHeader header) {
+        ByteBuffer block = Payload.littleEndian(
+                new HeaderCodec(Samples.KEY).seal(header).get(0).bytes());
+        byte[] payload = new byte[block.getInt(48)];
+        block.get(BlockFrame.HEAD, payload);
+        return new PageReader(page, payload).read("header");
     }
 
     private <T> void agree(String structure, PayloadCodec<T> codec, T value) {

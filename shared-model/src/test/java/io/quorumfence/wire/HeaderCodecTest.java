@@ -46,9 +46,9 @@ class HeaderCodecTest {
     @Test
     void anotherFormatIsNamed() {
         byte[] future = sealed.clone();
-        future[4] = 2;
-        assertThat(open(future)).isEqualTo(new HeaderRead.OtherFormat(2));
-        assertThat(((HeaderRead.OtherFormat) open(future)).detail()).isEqualTo("speaks format 2, this agent 1");
+        future[4] = 3;
+        assertThat(open(future)).isEqualTo(new HeaderRead.OtherFormat(3));
+        assertThat(((HeaderRead.OtherFormat) open(future)).detail()).isEqualTo("speaks format 3, this agent 2");
     }
 
     @Test

@@ -11,13 +11,29 @@ import org.junit.jupiter.api.Test;
 class LayoutTest {
 
     @Test
+    void theDefaultOfFormat2HoldsWhatTheManualSays() {
+        Layout layout = Layout.checkpointed(Layout.CAPACITY_DEFAULT);
+        assertThat(layout.capacity()).isEqualTo(64);
+        assertThat(layout.beatVms()).isEqualTo(747);
+        assertThat(layout.size()).isEqualTo(121_118_720);
+        long radosObject = 128 << 20;
+        assertThat(Layout.checkpointed(69).size()).isLessThan(radosObject);
+        assertThat(Layout.checkpointed(70).size()).isGreaterThan(radosObject);
+    }
+
+    @Test
     void entriesTileTheStorageWithoutGapOrOverlap() {
-        for (Layout layout : List.of(new Layout(1, 8192), new Layout(3, 12_288), Layout.standard())) {
+        for (Layout layout :
+                List.of(new Layout(1, 8192), new Layout(3, 12_288), Layout.standard(), Layout.checkpointed(5))) {
             List<Layout.Range> ranges = new ArrayList<>();
             ranges.add(Layout.header());
             for (int host = 0; host < layout.capacity(); host++) {
                 ranges.add(layout.beat(host));
                 ranges.add(layout.ballot(host));
+                if (layout.format() > 1) {
+                    ranges.add(layout.checkpoint(host, 0));
+                    ranges.add(layout.checkpoint(host, 1));
+                }
                 for (int claimer = 0; claimer < layout.capacity(); claimer++) {
                     ranges.add(layout.mail(host, claimer));
                 }

@@ -56,10 +56,10 @@ class StorageBlocksTest {
     @Test
     void anotherFormatIsNamedAndNeverHiddenBehindAnOlderSibling() {
         byte[] future = seal(1, 6, samples.beat(H1, 1));
-        future[4] = 2;
+        future[4] = 3;
         Entry<Beat> entry = open(seal(0, 5, samples.beat(H1, 1)), future);
         assertThat(entry.slot()).isEqualTo(Slot.unreadable());
-        assertThat(entry.detail()).isEqualTo("speaks format 2, this agent 1");
+        assertThat(entry.detail()).isEqualTo("speaks format 3, this agent 2");
     }
 
     @Test

@@ -2,26 +2,33 @@ package io.quorumfence.agent.cli;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.cli.record.SizeOptions;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.effect.storage.InitPlan;
 import io.quorumfence.agent.effect.storage.StorageFormatter;
 import io.quorumfence.agent.effect.storage.StorageInitException;
+import io.quorumfence.agent.effect.storage.StorageReader;
+import io.quorumfence.agent.effect.storage.StorageReading;
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.MacKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -32,7 +39,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(name = "storage-init", mixinStandardHelpOptions = true, description = "Formats the quorum storages of a cell.")
 public final class StorageInit implements Callable<Integer> {
-    private static final int KIBIBYTE = 1024;
+    private static final Duration READ_LIMIT = Duration.ofSeconds(20);
 
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -44,17 +51,15 @@ public final class StorageInit implements Callable<Integer> {
     @Option(names = "--storage", paramLabel = "ID", description = "only this one; may be given again (default: all)")
     private List<String> only = new ArrayList<>();
 
-    @Option(
-            names = "--capacity",
-            paramLabel = "HOSTS",
-            description = "room for this many hosts (default: ${DEFAULT-VALUE})")
-    private int capacity = Layout.CAPACITY_DEFAULT;
+    @Mixin
+    private SizeOptions sizes = new SizeOptions();
 
     @Option(
-            names = "--ballot-block",
-            paramLabel = "KIB",
-            description = "size of a ballot block, which bounds the cell record (default: ${DEFAULT-VALUE})")
-    private int ballotBlockKib = Layout.BALLOT_BLOCK_DEFAULT / KIBIBYTE;
+            names = "--format",
+            paramLabel = "1|2",
+            description = "1 for a cell with agents that do not know format 2 (default: 2). A storage that joins others"
+                    + " takes their format and sizes by default")
+    private @Nullable Integer format;
 
     @Option(
             names = "--force-erase",
@@ -83,13 +88,10 @@ public final class StorageInit implements Callable<Integer> {
     }
 
     private void format(AgentConfig all) throws StorageInitException, InterruptedException {
-        InitPlan plan = new InitPlan(
-                all.cell(),
-                chosen(all.cell()),
-                new Layout(capacity, ballotBlockKib * KIBIBYTE),
-                forceErase,
-                System.currentTimeMillis());
         MacKeys keys = Secrets.macKeys(all.security());
+        Set<StorageId> chosen = chosen(all.cell());
+        Layout layout = sizes.over(defaults(all.cell(), chosen, keys));
+        InitPlan plan = new InitPlan(all.cell(), chosen, layout, forceErase, System.currentTimeMillis());
         new StorageFormatter(
                         plan,
                         keys,
@@ -97,6 +99,23 @@ public final class StorageInit implements Callable<Integer> {
                         made(all.run()),
                         spec.commandLine().getOut()::println)
                 .format();
+    }
+
+    private Layout defaults(CellConfig cell, Set<StorageId> chosen, MacKeys keys) throws InterruptedException {
+        if (format != null && format != 1 && format != 2) {
+            throw new IllegalArgumentException("--format is 1 or 2, not " + format);
+        }
+        StorageReader reader = new StorageReader(keys, Natives.directory(), READ_LIMIT);
+        List<StorageReading> others = new ArrayList<>();
+        for (StorageSpec storage : cell.storages()) {
+            if (!chosen.contains(storage.id())) {
+                others.add(reader.read(storage, StorageReader.Depth.RECORD));
+            }
+        }
+        int hosts = Math.max(Layout.CAPACITY_DEFAULT, cell.members().size());
+        return StorageReading.roomiest(others)
+                .filter(theirs -> format == null || format == theirs.format())
+                .orElse(Objects.equals(format, 1) ? Layout.standard() : Layout.checkpointed(hosts));
     }
 
     private Set<StorageId> chosen(CellConfig cell) {

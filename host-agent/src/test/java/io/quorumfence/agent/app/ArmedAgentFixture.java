@@ -109,7 +109,7 @@ abstract class ArmedAgentFixture {
     }
 
     void initialise(String config, String... more) {
-        List<String> words = new ArrayList<>(List.of("storage-init", "--config"));
+        List<String> words = new ArrayList<>(List.of("storage-init", "--capacity", "4", "--config"));
         words.add(directory.resolve(config).toString());
         words.addAll(List.of(more));
         assertThat(AgentMain.commandLine().execute(words.toArray(String[]::new)))

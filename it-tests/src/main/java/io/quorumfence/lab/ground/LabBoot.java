@@ -111,8 +111,10 @@ public final class LabBoot {
 
     private void formatStorages(Lab lab) {
         Box box = lab.boxes().get(0);
+        // Formatting the default room for 64 hosts would add seconds to every scenario.
+        String capacity = Integer.toString(plan.hosts().size() + 4);
         box.inside(lab.firstBuild()
-                        .agentCommand("storage-init", "--config", "/etc/quorumfence/agent.yaml")
+                        .agentCommand("storage-init", "--capacity", capacity, "--config", "/etc/quorumfence/agent.yaml")
                         .toArray())
                 .within(Duration.ofSeconds(40))
                 .check("storage-init on " + box.name());

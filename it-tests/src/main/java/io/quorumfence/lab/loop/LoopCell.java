@@ -75,8 +75,12 @@ public final class LoopCell implements Ground {
         files.write();
         progress.accept("keys and configuration are written");
         relay = Optional.of(new PlaneRelay(addresses, plan.hosts()));
-        List<String> init = new ArrayList<>(
-                List.of("storage-init", "--config", config(plan.hosts().get(0))));
+        List<String> init = new ArrayList<>(List.of(
+                "storage-init",
+                "--capacity",
+                Integer.toString(plan.hosts().size()),
+                "--config",
+                config(plan.hosts().get(0))));
         init.addAll(initOptions);
         Command.of(checkout.agentCommand(init.toArray(String[]::new)))
                 .within(FORMAT)

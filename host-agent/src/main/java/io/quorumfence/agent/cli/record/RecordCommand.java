@@ -16,8 +16,15 @@ import picocli.CommandLine.Spec;
         name = "record",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = RecordCommand.USAGE,
-        subcommands = {RecordCommand.Show.class, RecordCommand.Verify.class, RecordRepair.class, RecordRekey.class},
-        description = "Reads the cell record from its storages, verifies them, repairs one, changes the key.",
+        subcommands = {
+            RecordCommand.Show.class,
+            RecordCommand.Verify.class,
+            RecordRepair.class,
+            RecordRekey.class,
+            RecordMigrate.class
+        },
+        description =
+                "Reads the cell record from its storages, verifies them, repairs one, changes the key or the format.",
         footer = {"", "Exit codes: 0 fine; 1 findings; 64 the command line is wrong; 69 too little could be read."})
 public final class RecordCommand implements Runnable {
     public static final int FINE = 0;
@@ -32,7 +39,7 @@ public final class RecordCommand implements Runnable {
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(), "a command is missing: show, verify, repair or rekey");
+                spec.commandLine(), "a command is missing: show, verify, repair, rekey or migrate");
     }
 
     /** Runs a command; what was configured wrongly is a wrong command line, in one line. */

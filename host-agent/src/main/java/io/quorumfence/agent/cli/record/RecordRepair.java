@@ -163,7 +163,7 @@ final class RecordRepair implements Callable<Integer> {
 
     private int format(AgentConfig all, MacKeys keys, StorageSpec chosen, CellPicture picture, boolean force)
             throws InterruptedException, IOException {
-        Layout layout = picture.readings().get(0).found().orElseThrow().layout();
+        Layout layout = StorageReading.roomiest(picture.readings()).orElseThrow();
         InitPlan plan = new InitPlan(all.cell(), Set.of(chosen.id()), layout, force, System.currentTimeMillis());
         PrintWriter out = spec.commandLine().getOut();
         try {

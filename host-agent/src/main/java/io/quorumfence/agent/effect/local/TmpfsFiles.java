@@ -21,7 +21,7 @@ final class TmpfsFiles {
     private static final int TMPFS_MAGIC = 0x01021994;
     private static final int RAMFS_MAGIC = 0x858458f6;
     private static final int STATFS_ROOM = 512;
-    private static final long SIZE_MAX = 1 << 20;
+    private static final long SIZE_MAX = 2 << 20;
 
     static {
         Native.register(TmpfsFiles.class, "c");

@@ -5,14 +5,12 @@ import io.quorumfence.config.StorageSpec;
 import io.quorumfence.record.Ballot;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.BlockWrite;
-import io.quorumfence.wire.Entry;
-import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StorageBlocks;
 import io.quorumfence.wire.StorageHeader;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -61,24 +59,28 @@ final class BallotFence {
         StorageBlocks blocks = new StorageBlocks(keys, header);
         ByteBuffer pair =
                 run(storage, lane, LaneOp.read(header.layout().ballot(self))).get(0);
-        long number = blocks.openBallot(self, pair)
-                        .newest()
-                        .map(Entry.Stamp::writeSequence)
-                        .orElse(0L)
-                + OwnSlot.STRIDE;
-        List<BlockWrite> writes = new ArrayList<>();
-        for (int copy = 0; copy < Layout.COPIES; copy++) {
-            writes.add(blocks.sealBallot(self, copy, number, block));
+        Ballots ballots = new Ballots(blocks);
+        OwnSlot slot = new OwnSlot(ballots.open(self, pair, lane::read), 0);
+        List<BlockWrite> writes = new BallotWriter(blocks, ballots, self, slot, ballots.usesCheckpoint(self, pair))
+                .writes(block, lane::read).stream()
+                        .flatMap(write -> write.steps().stream())
+                        .toList();
+        if (writes.isEmpty()) {
+            throw failed(storage, "its checkpoints cannot be read");
         }
         run(storage, lane, new LaneOp(writes, List.of()));
+    }
+
+    private static StorageInitException failed(StorageSpec storage, String why) {
+        return new StorageInitException("storage " + storage.id() + ": the ballot fence could not be written: " + why
+                + "; the chosen storages are not initialised, run it again");
     }
 
     private static List<ByteBuffer> run(StorageSpec storage, StorageLink lane, LaneOp op)
             throws LaneGoneException, StorageInitException {
         LaneReply reply = lane.run(op);
         if (!reply.ok()) {
-            throw new StorageInitException("storage " + storage.id() + ": the ballot fence could not be written: "
-                    + reply.text() + "; the chosen storages are not initialised, run it again");
+            throw failed(storage, reply.text());
         }
         return reply.reads();
     }

@@ -5,13 +5,18 @@ import io.quorumfence.model.Beat;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.BlockWrite;
+import io.quorumfence.wire.Entry;
 import io.quorumfence.wire.Layout;
+import io.quorumfence.wire.PackedBallot;
 import io.quorumfence.wire.StorageBlocks;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * What goes into the blocks of a freshly formatted storage.
@@ -61,13 +66,12 @@ record InitContent(
     }
 
     /** Every block but the header's, in the order they lie. */
-    List<BlockWrite> blocks(StorageBlocks to) {
+    void blocks(StorageBlocks to, Consumer<BlockWrite> writes) {
         Layout layout = to.layout();
-        List<BlockWrite> writes = new ArrayList<>();
         for (int host = 0; host < layout.capacity(); host++) {
             for (int copy = 0; copy < Layout.COPIES; copy++) {
                 Beat beat = beats.get(host);
-                writes.add(beat == null ? to.sealEmptyBeat(host, copy) : to.sealBeat(host, copy, 1, beat));
+                writes.accept(beat == null ? to.sealEmptyBeat(host, copy) : to.sealBeat(host, copy, 1, beat));
             }
         }
         for (int suspect = 0; suspect < layout.capacity(); suspect++) {
@@ -75,20 +79,32 @@ record InitContent(
                 mail(to, suspect, claimer, writes);
             }
         }
+        Ballots packer = new Ballots(to);
+        List<PackedBallot> packed = IntStream.range(0, layout.capacity())
+                .mapToObj(host -> packer.pack(ballots.getOrDefault(host, BallotBlock.of(first))))
+                .toList();
         for (int host = 0; host < layout.capacity(); host++) {
-            BallotBlock block = ballots.getOrDefault(host, BallotBlock.of(first));
             for (int copy = 0; copy < Layout.COPIES; copy++) {
-                writes.add(to.sealBallot(host, copy, 1, block));
+                writes.accept(to.sealBallot(host, copy, 1, packed.get(host)));
             }
         }
-        return writes;
+        for (int host = 0; host < layout.capacity() && layout.format() > 1; host++) {
+            for (int copy = 0; copy < Layout.COPIES; copy++) {
+                Layout.Range slot = layout.checkpoint(host, copy);
+                byte[] used = packed.get(host)
+                        .checkpoint()
+                        .map(it -> it.into(slot).bytes())
+                        .orElse(new byte[0]);
+                writes.accept(new BlockWrite(slot.offset(), Arrays.copyOf(used, slot.length()), Entry.Stamp.NONE));
+            }
+        }
     }
 
-    private void mail(StorageBlocks to, int suspect, int claimer, List<BlockWrite> writes) {
+    private void mail(StorageBlocks to, int suspect, int claimer, Consumer<BlockWrite> writes) {
         Optional<MailEntry> mail = Optional.ofNullable(mails.get(new StorageSurvey.MailPlace(suspect, claimer)));
         for (int copy = 0; copy < Layout.COPIES; copy++) {
             int place = copy;
-            writes.add(mail.map(entry -> to.sealMail(suspect, claimer, place, 1, entry))
+            writes.accept(mail.map(entry -> to.sealMail(suspect, claimer, place, 1, entry))
                     .orElseGet(() -> to.sealEmptyMail(suspect, claimer, place)));
         }
     }

@@ -21,4 +21,13 @@ public record InitPlan(CellConfig config, Set<StorageId> chosen, Layout layout, 
                     + config.cell() + " has " + config.members().size());
         }
     }
+
+    /** The options of {@code storage-init} that give this layout. */
+    static String options(Layout layout) {
+        String both = "--capacity " + layout.capacity() + " --ballot-block " + layout.ballotBlock() / 1024;
+        return layout.format() == 1
+                ? both
+                : both + " --format 2 --beat-block " + layout.beatBlock() / 1024 + " --record-room "
+                        + layout.checkpoint() / 1024;
+    }
 }

@@ -54,6 +54,9 @@ final class LaneHeaders {
                     : LaneShutException.forGood(
                             why + "initialised again or restored from a copy; restart the agent to use it again");
         }
+        if (same && header.ready() && !header.layout().equals(opened.layout())) {
+            throw LaneShutException.forNow("has format " + header.layout().format() + " now; opening it again");
+        }
         return header.whyUnfit(
                 scope.cell(), scope.storage().id(), scope.members().size());
     }

@@ -6,9 +6,16 @@ import io.quorumfence.wire.Layout;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Writes own entries and reads, in one strict order, on a storage that is checked each time. Confined to the lane. */
 final class LaneIo {
+    /** Up to so many bytes between the header and the wanted beats are read along, which saves a request. */
+    private static final int GAP_MAX = 128 * 1024;
+
+    /** As the beats to read: none. */
+    static final Layout.Range NO_BEATS = new Layout.Range(Layout.PAIR, 0);
+
     private final StorageLink process;
     private final LaneHeaders headers;
     /** Both copies of the header as they were last found fit. */
@@ -20,8 +27,20 @@ final class LaneIo {
         fitHeader = headers.sealed();
     }
 
-    /** A sealed block of an own entry on its way into one of its copies. */
-    record OwnWrite(OwnSlot slot, int copy, BlockWrite block) {
+    /**
+     * A sealed block of an own entry on its way into one of its copies.
+     *
+     * @param checkpoint written just before it, as a part of the same copy
+     */
+    record OwnWrite(OwnSlot slot, int copy, BlockWrite block, Optional<BlockWrite> checkpoint) {
+        OwnWrite(OwnSlot slot, int copy, BlockWrite block) {
+            this(slot, copy, block, Optional.empty());
+        }
+
+        List<BlockWrite> steps() {
+            return checkpoint.map(first -> List.of(first, block)).orElseGet(() -> List.of(block));
+        }
+
         long number() {
             return block.stamp().writeSequence();
         }
@@ -36,10 +55,6 @@ final class LaneIo {
     record Done(IoResult io, List<ByteBuffer> reads, ByteBuffer beats) {
         static Done failed(LaneReply reply, String why) {
             return new Done(IoResult.failure(reply.startNs(), reply.endNs(), why), List.of(), ByteBuffer.allocate(0));
-        }
-
-        ByteBuffer beat(int host) {
-            return beats.slice(host * Layout.PAIR, Layout.PAIR);
         }
     }
 
@@ -59,47 +74,61 @@ final class LaneIo {
                 new OwnWrite(slot, second, seal.seal(second, number)));
     }
 
+    /** For what proves itself, or is only looked at: the header is not checked. */
+    Optional<ByteBuffer> read(Layout.Range range) throws LaneGoneException {
+        return process.read(range);
+    }
+
     /**
-     * Checks the header, writes, reads, and ends with one read of the header and the beats behind it.
+     * Checks the header, writes, reads, and ends with a read of the header and of beats.
      *
-     * @param beats how many hosts' beats to read
+     * @param beats which to read
      */
-    Done perform(List<OwnWrite> writes, List<Layout.Range> reads, int beats)
+    Done perform(List<OwnWrite> writes, List<Layout.Range> reads, Layout.Range beats)
             throws LaneGoneException, LaneShutException {
-        Layout.Range front = new Layout.Range(0, (1 + beats) * Layout.PAIR);
+        List<Layout.Range> front = beats.offset() <= Layout.PAIR + GAP_MAX
+                ? List.of(new Layout.Range(0, (int) beats.end()))
+                : List.of(Layout.header(), beats);
         if (writes.isEmpty()) {
-            return verified(process.run(new LaneOp(Optional.empty(), List.of(), reads, List.of(front))));
+            return verified(process.run(new LaneOp(Optional.empty(), List.of(), reads, front)), reads.size(), beats);
         }
         LaneReply reply = write(writes, reads, front);
         if (reply.error() == LaneReply.DIFFERS && reply.failedStep() == 0) {
             // Nothing was written. Other bytes may still be a fit header, as after a change of the MAC key.
-            Done before = perform(List.of(), List.of(), 0);
+            Done before = perform(List.of(), List.of(), NO_BEATS);
             if (!before.io().ok()) {
                 return before;
             }
             reply = write(writes, reads, front);
         }
-        Done done = verified(reply);
+        Done done = verified(reply, reads.size(), beats);
         if (done.io().ok()) {
             writes.get(0).slot().acknowledge(writes.get(0).block().stamp());
         }
         return done;
     }
 
-    private LaneReply write(List<OwnWrite> writes, List<Layout.Range> reads, Layout.Range front)
+    private LaneReply write(List<OwnWrite> writes, List<Layout.Range> reads, List<Layout.Range> front)
             throws LaneGoneException {
-        List<BlockWrite> blocks = writes.stream().map(OwnWrite::block).toList();
-        LaneOp op = readsBack(blocks.get(0), reads)
-                ? new LaneOp(Optional.of(fitHeader), blocks, List.of(reads.get(0), front), List.of())
-                : new LaneOp(Optional.of(fitHeader), blocks, reads, List.of(front));
+        List<BlockWrite> blocks =
+                writes.stream().flatMap(write -> write.steps().stream()).toList();
+        LaneOp op = readsBack(writes.get(0).block(), reads)
+                ? new LaneOp(
+                        Optional.of(fitHeader),
+                        blocks,
+                        Stream.concat(reads.stream(), front.stream()).toList(),
+                        List.of())
+                : new LaneOp(Optional.of(fitHeader), blocks, reads, front);
         writes.forEach(write -> write.slot().tried(write.copy(), write.block().stamp()));
         LaneReply reply = process.run(op);
-        int failed = reply.ok() ? writes.size() : reply.failedStep() - op.firstWrite();
-        for (int i = 0; i < writes.size(); i++) {
-            OwnWrite write = writes.get(i);
-            if (i < failed) {
+        int failed = reply.ok() ? blocks.size() : reply.failedStep() - op.firstWrite();
+        int end = 0;
+        for (OwnWrite write : writes) {
+            int begin = end;
+            end += write.steps().size();
+            if (end <= failed) {
                 write.slot().landed(write.copy(), write.block().stamp());
-            } else if (i > failed && reply.failedStep() != LaneReply.STEP_UNKNOWN) {
+            } else if (begin > failed && reply.failedStep() != LaneReply.STEP_UNKNOWN) {
                 write.slot().spared(write.copy());
             }
         }
@@ -117,21 +146,21 @@ final class LaneIo {
                 && written.offset() < reads.get(0).end();
     }
 
-    /** Judges the header at the start of the last read. */
-    private Done verified(LaneReply reply) throws LaneShutException {
+    /** Judges the header that follows the first {@code last} reads. */
+    private Done verified(LaneReply reply, int last, Layout.Range beats) throws LaneShutException {
         if (!reply.ok()) {
             return Done.failed(reply, reply.text());
         }
-        int last = reply.reads().size() - 1;
         ByteBuffer front = reply.reads().get(last);
         Optional<String> unfit = headers.whyUnfit(front.slice(0, Layout.PAIR));
         if (unfit.isPresent()) {
             return Done.failed(reply, unfit.get());
         }
         fitHeader.put(0, front, 0, Layout.PAIR);
+        ByteBuffer rest = reply.reads().get(reply.reads().size() - 1);
         return new Done(
                 IoResult.success(reply.startNs(), reply.endNs()),
                 reply.reads().subList(0, last),
-                front.slice(Layout.PAIR, front.limit() - Layout.PAIR));
+                rest.slice(rest.limit() - beats.length(), beats.length()));
     }
 }

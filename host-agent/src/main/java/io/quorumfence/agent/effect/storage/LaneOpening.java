@@ -3,6 +3,7 @@ package io.quorumfence.agent.effect.storage;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.record.BallotBlock;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.Entry;
 import io.quorumfence.wire.HeaderCodec;
 import io.quorumfence.wire.HeaderRead;
@@ -37,14 +38,16 @@ final class LaneOpening {
     }
 
     /** The entries that this host is the single writer of. */
-    private record OwnEntries(Entry<Beat> beat, Entry<BallotBlock> ballot, List<Entry<MailEntry>> mails) {}
+    private record OwnEntries(
+            Entry<Beat> beat, Entry<BallotBlock> ballot, boolean usesCheckpoint, List<Entry<MailEntry>> mails) {}
 
     LaneSession open(StorageLink process) throws LaneGoneException, LaneShutException, InterruptedException {
         StorageHeader header = readHeader(process);
         StorageBlocks blocks = new StorageBlocks(scope.keys(), header);
+        Ballots ballots = new Ballots(blocks);
         LaneMemory memory = remembered(header);
         long readFromNs = System.nanoTime();
-        OwnEntries own = readOwn(process, blocks);
+        OwnEntries own = readOwn(process, blocks, ballots);
         Duration oneRead = Duration.ofNanos(System.nanoTime() - readFromNs);
         checkNotOlder("beat", own.beat, memory.beat(), header.initEpoch());
         checkNotOlder("ballot block", own.ballot, memory.ballot(), header.initEpoch());
@@ -57,7 +60,7 @@ final class LaneOpening {
         }
         if (mayBeAlive(own.beat, memory.beat())) {
             pause.await(scope.watch(oneRead));
-            OwnEntries later = readOwn(process, blocks);
+            OwnEntries later = readOwn(process, blocks, ballots);
             if (!later.beat.copies().equals(own.beat.copies())) {
                 throw LaneShutException.forNow(secondAgent(scope, boot(later.beat)));
             }
@@ -67,16 +70,18 @@ final class LaneOpening {
             }
         }
         LaneIo io = new LaneIo(process, new LaneHeaders(headers, scope, header));
-        LaneSession session = new LaneSession(scope, io, blocks, memory, slots(own, memory));
+        LaneSession session = new LaneSession(scope, io, blocks, memory, slots(own, memory, blocks, ballots));
         session.writeAgain(own.ballot, own.mails);
         return session;
     }
 
-    private static LaneSession.OwnSlots slots(OwnEntries own, LaneMemory memory) {
+    private LaneSession.OwnSlots slots(OwnEntries own, LaneMemory memory, StorageBlocks blocks, Ballots ballots) {
+        OwnSlot ballot = new OwnSlot(own.ballot, memory.ballot().tried());
         return new LaneSession.OwnSlots(
                 new OwnSlot(own.beat, memory.beat().tried()),
-                new OwnSlot(own.ballot, memory.ballot().tried()),
-                own.mails.stream().map(entry -> new OwnSlot(entry, 0)).toList());
+                new BallotWriter(blocks, ballots, scope.selfIndex(), ballot, own.usesCheckpoint),
+                own.mails.stream().map(entry -> new OwnSlot(entry, 0)).toList(),
+                ballots);
     }
 
     StorageHeader readHeader(StorageLink process) throws LaneGoneException, LaneShutException {
@@ -113,7 +118,8 @@ final class LaneOpening {
                 .orElseGet(() -> LaneMemory.fresh(scope.memory(), header.initEpoch()));
     }
 
-    private OwnEntries readOwn(StorageLink process, StorageBlocks blocks) throws LaneGoneException, LaneShutException {
+    private OwnEntries readOwn(StorageLink process, StorageBlocks blocks, Ballots ballots)
+            throws LaneGoneException, LaneShutException {
         Layout layout = blocks.layout();
         int self = scope.selfIndex();
         List<Layout.Range> ranges = new ArrayList<>();
@@ -130,7 +136,10 @@ final class LaneOpening {
                     blocks.openMail(suspect, self, scope.members().get(suspect), scope.self(), pairs.get(2 + suspect)));
         }
         return new OwnEntries(
-                blocks.openBeat(self, scope.self(), pairs.get(0)), blocks.openBallot(self, pairs.get(1)), mails);
+                blocks.openBeat(self, scope.self(), pairs.get(0)),
+                ballots.open(self, pairs.get(1), process::read),
+                ballots.usesCheckpoint(self, pairs.get(1)),
+                mails);
     }
 
     static List<ByteBuffer> read(StorageLink process, List<Layout.Range> ranges)

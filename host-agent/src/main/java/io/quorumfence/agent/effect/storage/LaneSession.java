@@ -10,6 +10,7 @@ import io.quorumfence.model.Slot;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.StorageObservation;
 import io.quorumfence.record.BallotBlock;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.CeilingException;
 import io.quorumfence.wire.Entry;
 import io.quorumfence.wire.Layout;
@@ -31,15 +32,18 @@ import java.util.UUID;
  */
 final class LaneSession {
     private static final int DETAIL_MAX = 300;
+    private static final String NOT_INSPECTED = "the own checkpoints cannot be read";
 
     private final LaneScope scope;
     private final LaneIo io;
     private final StorageBlocks blocks;
+    private final Ballots ballots;
     private final Layout layout;
     private final LaneMemory memory;
     private final OwnSlots own;
 
     LaneSession(LaneScope scope, LaneIo io, StorageBlocks blocks, LaneMemory memory, OwnSlots own) {
+        ballots = own.ballots;
         this.scope = scope;
         this.io = io;
         this.blocks = blocks;
@@ -53,13 +57,18 @@ final class LaneSession {
         return layout.ballotRoom();
     }
 
+    /** How many VMs a beat on this storage lists. */
+    int beatVms() {
+        return layout.beatVms();
+    }
+
     /** How many hosts this storage has room for. */
     int capacity() {
         return layout.capacity();
     }
 
-    /** The entries of this host on this storage. */
-    record OwnSlots(OwnSlot beat, OwnSlot ballot, List<OwnSlot> mails) {}
+    /** The entries of this host on this storage, and the reader that has opened its ballot block. */
+    record OwnSlots(OwnSlot beat, BallotWriter ballot, List<OwnSlot> mails, Ballots ballots) {}
 
     /**
      * Carries out one command.
@@ -76,7 +85,10 @@ final class LaneSession {
             } else if (command instanceof StorageCommand.MailRound c) {
                 return mailRound(c);
             } else if (command instanceof StorageCommand.BallotRound c) {
-                return ballots(c, ballotWrites(c.block()));
+                List<OwnWrite> writes = ballotWrites(c.block());
+                return writes.isEmpty()
+                        ? StorageFailures.of(c, IoResult.failure(0, 0, NOT_INSPECTED))
+                        : ballots(c, writes);
             } else if (command instanceof StorageCommand.ReadBallot c) {
                 return ballot(c);
             }
@@ -93,12 +105,13 @@ final class LaneSession {
     void writeAgain(Entry<BallotBlock> ballot, List<Entry<MailEntry>> mails)
             throws LaneGoneException, LaneShutException {
         int self = scope.selfIndex();
-        if (blocks.isUnderOtherKey(ballot)) {
-            List<OwnWrite> writes = LaneIo.both(
-                    own.ballot, (copy, number) -> blocks.sealBallotAgain(self, copy, number, ballot.slot()));
-            memory.ballot(memory.ballot().trying(writes.get(0).number()));
+        if (blocks.isUnderOtherKey(ballot) && ballot.slot().value().isPresent()) {
+            List<OwnWrite> writes = ballotWrites(ballot.slot().value().get());
+            if (writes.isEmpty()) {
+                throw LaneShutException.forNow(NOT_INSPECTED);
+            }
             again(writes);
-            memory.ballot(memory.ballot().acknowledge(writes.get(0).number()));
+            ballotAcknowledged(writes);
         }
         for (int host = 0; host < mails.size(); host++) {
             int suspect = host;
@@ -112,7 +125,7 @@ final class LaneSession {
     }
 
     private void again(List<OwnWrite> writes) throws LaneGoneException, LaneShutException {
-        IoResult written = io.perform(writes, List.of(), 0).io();
+        IoResult written = io.perform(writes, List.of(), LaneIo.NO_BEATS).io();
         if (!written.ok()) {
             throw LaneShutException.forNow("own blocks cannot be written with the new MAC key: " + written.detail());
         }
@@ -120,11 +133,11 @@ final class LaneSession {
 
     private StorageObservation beatRound(StorageCommand.BeatRound c) throws LaneGoneException, LaneShutException {
         List<OwnWrite> write = LaneIo.alternating(
-                own.beat, (copy, number) -> blocks.sealBeat(scope.selfIndex(), copy, number, c.beat()));
+                own.beat, (copy, number) -> blocks.sealOwnBeat(scope.selfIndex(), copy, number, c.beat()));
         long number = write.get(0).number();
         memory.beat(memory.beat().trying(number));
         int hosts = scope.members().size();
-        Done done = io.perform(write, List.of(layout.mailRow(scope.selfIndex(), hosts)), hosts);
+        Done done = io.perform(write, List.of(layout.mailRow(scope.selfIndex(), hosts)), layout.beats(hosts));
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
@@ -145,7 +158,8 @@ final class LaneSession {
     }
 
     private StorageObservation scanBeats(StorageCommand.ScanBeats c) throws LaneGoneException, LaneShutException {
-        Done done = io.perform(List.of(), List.of(), scope.members().size());
+        Done done =
+                io.perform(List.of(), List.of(), layout.beats(scope.members().size()));
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
@@ -164,42 +178,49 @@ final class LaneSession {
         List<OwnWrite> writes = LaneIo.both(
                 own.mails.get(suspect),
                 (copy, number) -> blocks.sealMail(suspect, scope.selfIndex(), copy, number, c.entry()));
-        Done done = io.perform(writes, List.of(), Math.max(suspect, scope.selfIndex()) + 1);
+        Done done = io.perform(writes, List.of(), layout.beats(Math.max(suspect, scope.selfIndex()) + 1));
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
-        judgeOwnBeat(done.beat(scope.selfIndex()));
-        Entry<Beat> entry = blocks.openBeat(suspect, c.suspect(), done.beat(suspect));
+        judgeOwnBeat(beatOf(scope.selfIndex(), done.beats()));
+        Entry<Beat> entry = blocks.openBeat(suspect, c.suspect(), beatOf(suspect, done.beats()));
         List<String> notes = new ArrayList<>();
         note(notes, "beat of " + c.suspect(), entry);
         return new StorageObservation.MailRoundDone(c.storage(), c.op(), noted(done.io(), notes), entry.slot());
     }
 
-    private List<OwnWrite> ballotWrites(BallotBlock block) {
-        List<OwnWrite> writes =
-                LaneIo.both(own.ballot, (copy, number) -> blocks.sealBallot(scope.selfIndex(), copy, number, block));
-        memory.ballot(memory.ballot().trying(writes.get(0).number()));
+    /** None when they could not be prepared. */
+    private List<OwnWrite> ballotWrites(BallotBlock block) throws LaneGoneException {
+        List<OwnWrite> writes = own.ballot.writes(block, io::read);
+        if (!writes.isEmpty()) {
+            memory.ballot(memory.ballot().trying(writes.get(0).number()));
+        }
         return writes;
+    }
+
+    private void ballotAcknowledged(List<OwnWrite> writes) {
+        own.ballot.acknowledged();
+        memory.ballot(memory.ballot().acknowledge(writes.get(0).number()));
     }
 
     private StorageObservation ballots(StorageCommand c, List<OwnWrite> writes)
             throws LaneGoneException, LaneShutException {
-        Done done = io.perform(writes, List.of(layout.ballots(scope.members().size())), scope.selfIndex() + 1);
+        Done done = io.perform(writes, List.of(layout.ballots(scope.members().size())), layout.beat(scope.selfIndex()));
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
-        judgeOwnBeat(done.beat(scope.selfIndex()));
+        judgeOwnBeat(done.beats());
         if (!writes.isEmpty()) {
-            memory.ballot(memory.ballot().acknowledge(writes.get(0).number()));
+            ballotAcknowledged(writes);
         }
+        List<Entry<BallotBlock>> entries = ballots.openCurrent(done.reads().get(0), scope.selfIndex(), io::read);
         List<String> notes = new ArrayList<>();
         Map<HostId, Slot<BallotBlock>> all = new LinkedHashMap<>();
         for (int host = 0; host < scope.members().size(); host++) {
             HostId member = scope.members().get(host);
-            Entry<BallotBlock> entry =
-                    blocks.openBallot(host, done.reads().get(0).slice(host * layout.ballotPair(), layout.ballotPair()));
+            Entry<BallotBlock> entry = entries.get(host);
             if (host == scope.selfIndex()) {
-                judge("ballot block", own.ballot, entry);
+                judge("ballot block", own.ballot.slot(), entry);
             }
             note(notes, "ballot block of " + member, entry);
             all.put(member, entry.slot());
@@ -210,12 +231,12 @@ final class LaneSession {
 
     private StorageObservation ballot(StorageCommand.ReadBallot c) throws LaneGoneException, LaneShutException {
         int host = scope.members().indexOf(c.of());
-        Done done = io.perform(List.of(), List.of(layout.ballot(host)), scope.selfIndex() + 1);
+        Done done = io.perform(List.of(), List.of(layout.ballot(host)), layout.beat(scope.selfIndex()));
         if (!done.io().ok()) {
             return StorageFailures.of(c, done.io());
         }
-        judgeOwnBeat(done.beat(scope.selfIndex()));
-        Entry<BallotBlock> entry = blocks.openBallot(host, done.reads().get(0));
+        judgeOwnBeat(done.beats());
+        Entry<BallotBlock> entry = ballots.open(host, done.reads().get(0), io::read);
         List<String> notes = new ArrayList<>();
         note(notes, "ballot block of " + c.of(), entry);
         return new StorageObservation.BallotsRead(
@@ -240,7 +261,7 @@ final class LaneSession {
         Map<HostId, Slot<Beat>> beats = new LinkedHashMap<>();
         for (int host = 0; host < scope.members().size(); host++) {
             HostId member = scope.members().get(host);
-            Entry<Beat> entry = blocks.openBeat(host, member, pairs.slice(host * Layout.PAIR, Layout.PAIR));
+            Entry<Beat> entry = blocks.openBeat(host, member, beatOf(host, pairs));
             if (host == scope.selfIndex()) {
                 judge("beat", own.beat, entry);
             }
@@ -248,6 +269,10 @@ final class LaneSession {
             beats.put(member, entry.slot());
         }
         return Collections.unmodifiableMap(beats);
+    }
+
+    private ByteBuffer beatOf(int host, ByteBuffer pairs) {
+        return pairs.slice(host * layout.beatPair(), layout.beatPair());
     }
 
     /** Beats are written all the time, so they tell first that a storage came back old, before a vote counts there. */

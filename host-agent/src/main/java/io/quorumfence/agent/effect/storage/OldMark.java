@@ -89,7 +89,7 @@ final class OldMark {
                                     new OwnSlot(word, 0),
                                     (copy, number) -> blocks.sealOldMark(self, scope.self(), copy, number)),
                             List.of(),
-                            0);
+                            LaneIo.NO_BEATS);
         }
         return true;
     }

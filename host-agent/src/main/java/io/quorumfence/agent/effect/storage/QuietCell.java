@@ -38,7 +38,8 @@ final class QuietCell {
         Duration lease = config.deadlines().self();
         StorageBlocks open = new StorageBlocks(keys, header);
         for (int host = 0; host < hosts(header.layout()); host++) {
-            ByteBuffer pair = blocks.get(0).slice(host * Layout.PAIR, Layout.PAIR);
+            int size = header.layout().beatPair();
+            ByteBuffer pair = blocks.get(0).slice(host * size, size);
             Duration promised = open.openBeat(host, config.hosts().get(host), pair)
                     .slot()
                     .value()
@@ -63,7 +64,7 @@ final class QuietCell {
             List<ByteBuffer> after = read(place.storage, place.lane, place.layout);
             for (int host = 0; host < hosts(place.layout); host++) {
                 for (int part = 0; part < after.size(); part++) {
-                    int size = part == 0 ? Layout.PAIR : place.layout.ballotPair();
+                    int size = part == 0 ? place.layout.beatPair() : place.layout.ballotPair();
                     ByteBuffer was = place.before.get(part).slice(host * size, size);
                     if (!was.equals(after.get(part).slice(host * size, size))) {
                         HostId who = config.hosts().get(host);

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.effect.storage;
 
 import io.quorumfence.config.StorageSpec;
+import io.quorumfence.wire.Layout;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -68,8 +69,12 @@ final class StorageFile {
     }
 
     /** Asked beforehand: what a full file system says in the middle of a write is no help to anybody. */
-    void requireRoom(long size) throws StorageInitException {
-        long bytes = size - size();
+    void requireRoom(Layout layout, StorageLink link) throws StorageInitException, LaneGoneException {
+        if (size() == Long.MAX_VALUE && link.read(layout.last()).isEmpty()) {
+            throw problem("needs " + layout.size() + " bytes for " + layout.capacity() + " hosts, and is shorter or"
+                    + " cannot be read there; enlarge it or lower --capacity; nothing was changed");
+        }
+        long bytes = layout.size() - size();
         try {
             long left = bytes > 0 ? Files.getFileStore(path).getUsableSpace() : 0;
             if (bytes > 0 && left < bytes) {

@@ -11,7 +11,6 @@ import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StorageBlocks;
 import io.quorumfence.wire.StorageHeader;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,7 +31,6 @@ public final class StorageFormatter {
     static final long NUMBER_GAP = 1000;
 
     private static final long LANE_END_MS = 2_000;
-    private static final int STEP_BYTES = 1024 * 1024;
     static final String UNCHANGED = "; nothing was changed";
 
     private final InitPlan plan;
@@ -138,7 +136,7 @@ public final class StorageFormatter {
         refuseHalfACell(chosen, others, lives);
         InitNumbers numbers = numbers(chosen, others);
         for (Site site : chosen) {
-            new StorageFile(site.storage).requireRoom(plan.layout().size());
+            new StorageFile(site.storage).requireRoom(plan.layout(), site.lane);
         }
         for (Site site : chosen) {
             new StorageFile(site.storage).lengthen(plan.layout().size());
@@ -224,16 +222,12 @@ public final class StorageFormatter {
 
     /** The smallest block bounds the record: one that came back smaller would refuse what fits elsewhere. */
     private void refuseLessRoom(List<Site> others) throws StorageInitException {
-        int hosts = plan.layout().capacity();
-        int block = plan.layout().ballotBlock();
         for (Site site : others) {
             Layout there = site.found().found().orElseThrow().layout();
-            hosts = Math.max(hosts, there.capacity());
-            block = Math.max(block, there.ballotBlock());
-        }
-        if (hosts > plan.layout().capacity() || block > plan.layout().ballotBlock()) {
-            throw new StorageInitException("the other storages have more room; add --capacity " + hosts
-                    + " --ballot-block " + block / 1024 + UNCHANGED);
+            if (!plan.layout().covers(there)) {
+                throw new StorageInitException(
+                        "the other storages have more room; add " + InitPlan.options(there) + UNCHANGED);
+            }
         }
     }
 
@@ -355,8 +349,11 @@ public final class StorageFormatter {
     private void write(Site site, InitContent content, InitNumbers numbers)
             throws StorageInitException, LaneGoneException {
         StorageHeader header = header(site, numbers, true);
-        for (BlockWrite step : coalesced(content.blocks(new StorageBlocks(keys, header)))) {
-            run(site, List.of(step));
+        BulkWriter blocks = new BulkWriter(site.lane, Optional.empty());
+        content.blocks(new StorageBlocks(keys, header), blocks);
+        Optional<String> failure = blocks.finish();
+        if (failure.isPresent()) {
+            throw unwritten(site, failure.get());
         }
         String warning = run(site, headers.seal(header));
         report.accept("storage " + site.storage.id() + ": " + site.storage.path() + ": initialised for cell "
@@ -367,32 +364,17 @@ public final class StorageFormatter {
                 + (warning.isEmpty() ? "" : "; " + warning));
     }
 
-    /** Neighbouring blocks in one write: formatting is the only time that they may land together. */
-    private static List<BlockWrite> coalesced(List<BlockWrite> blocks) {
-        List<BlockWrite> steps = new ArrayList<>();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        BlockWrite first = blocks.get(0);
-        for (BlockWrite block : blocks) {
-            boolean fits = bytes.size() + block.bytes().length <= STEP_BYTES
-                    && block.offset() == first.offset() + bytes.size();
-            if (!fits) {
-                steps.add(new BlockWrite(first.offset(), bytes.toByteArray(), first.stamp()));
-                bytes.reset();
-                first = block;
-            }
-            bytes.writeBytes(block.bytes());
-        }
-        steps.add(new BlockWrite(first.offset(), bytes.toByteArray(), first.stamp()));
-        return steps;
-    }
-
     /** Returns what the lane remarks though it went well, such as a storage without direct I/O. */
     private static String run(Site site, List<BlockWrite> writes) throws StorageInitException, LaneGoneException {
         LaneReply reply = site.lane.run(new LaneOp(writes, List.of()));
         if (!reply.ok()) {
-            throw new StorageInitException("storage " + site.storage.id() + ": " + site.storage.path() + ": "
-                    + reply.text() + "; it is not initialised, run storage-init again");
+            throw unwritten(site, reply.text());
         }
         return reply.text();
+    }
+
+    private static StorageInitException unwritten(Site site, String why) {
+        return new StorageInitException("storage " + site.storage.id() + ": " + site.storage.path() + ": " + why
+                + "; it is not initialised, run storage-init again");
     }
 }

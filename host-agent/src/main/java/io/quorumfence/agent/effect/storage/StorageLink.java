@@ -2,8 +2,11 @@ package io.quorumfence.agent.effect.storage;
 
 import io.quorumfence.config.RemoteStorage;
 import io.quorumfence.config.StorageSpec;
+import io.quorumfence.wire.Layout;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -42,6 +45,12 @@ interface StorageLink extends AutoCloseable {
      * @throws LaneGoneException when the link has ended or its lock is held; whether a write landed is unknown
      */
     LaneReply run(LaneOp op) throws LaneGoneException;
+
+    /** Reads one range; empty when the storage answers with an error. */
+    default Optional<ByteBuffer> read(Layout.Range range) throws LaneGoneException {
+        LaneReply reply = run(LaneOp.read(range));
+        return reply.ok() ? Optional.of(reply.reads().get(0)) : Optional.empty();
+    }
 
     /** The process that talks to the storage. */
     long pid();

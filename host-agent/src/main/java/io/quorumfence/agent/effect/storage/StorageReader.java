@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.BlockAudit;
 import io.quorumfence.wire.Entry;
 import io.quorumfence.wire.HeaderCodec;
@@ -113,6 +114,11 @@ public final class StorageReader {
         if (!(header instanceof HeaderRead.Found found)) {
             return new StorageReading(storage, header, Map.of(), Map.of(), faults, "");
         }
+        if (found.header().migration().isPresent()) {
+            StorageHeader begun = found.header();
+            return StorageReading.failed(
+                    storage, begun.whyUnfit(begun.cell(), begun.storage(), 1).orElseThrow());
+        }
         if (size < found.header().layout().size()) {
             return StorageReading.failed(
                     storage,
@@ -129,10 +135,11 @@ public final class StorageReader {
         StorageBlocks blocks = new StorageBlocks(keys, header);
         ByteBuffer ballotRange = range(lane, layout.ballots(layout.capacity()));
         Map<Integer, BallotBlock> ballots = new HashMap<>();
+        Ballots reader = new Ballots(blocks);
+        List<Entry<BallotBlock>> entries = reader.openAll(ballotRange, lane::read);
         for (int host = 0; host < layout.capacity(); host++) {
-            ByteBuffer entry = ballotRange.slice(host * layout.ballotPair(), layout.ballotPair());
             int at = host;
-            blocks.openBallot(host, entry).slot().value().ifPresent(block -> ballots.put(at, block));
+            entries.get(host).slot().value().ifPresent(block -> ballots.put(at, block));
         }
         Optional<CellRecord> newest =
                 new StorageReading(storage, new HeaderRead.Found(header), ballots, Map.of(), List.of(), "").newest();
@@ -140,7 +147,7 @@ public final class StorageReader {
         Map<Integer, Beat> beats = new HashMap<>();
         for (int host = 0; host < layout.capacity(); host++) {
             int at = host;
-            ByteBuffer entry = beatRange.slice(host * Layout.PAIR, Layout.PAIR);
+            ByteBuffer entry = beatRange.slice(host * layout.beatPair(), layout.beatPair());
             blocks.openBeat(host, StorageReading.member(newest, host), entry)
                     .slot()
                     .value()
@@ -152,7 +159,12 @@ public final class StorageReader {
         for (int suspect = 0; depth == Depth.ALL && suspect < layout.capacity(); suspect++) {
             faults.addAll(audit.mailRow(suspect, range(lane, layout.mailRow(suspect, layout.capacity()))));
         }
-        faults.addAll(audit.ballots(ballotRange));
+        faults.addAll(audit.ballots(ballotRange, entries));
+        for (int host = 0; depth == Depth.ALL && layout.format() > 1 && host < layout.capacity(); host++) {
+            List<Optional<Ballots.Whole>> copies = reader.inspect(host, lane::read)
+                    .orElseThrow(() -> new StorageInitException("its checkpoints cannot be read"));
+            faults.addAll(audit.checkpoints(host, entries.get(host), copies));
+        }
         return new StorageReading(storage, new HeaderRead.Found(header), ballots, beats, faults, "");
     }
 

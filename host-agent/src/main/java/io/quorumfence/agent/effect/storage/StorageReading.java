@@ -7,6 +7,7 @@ import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.wire.BlockAudit;
 import io.quorumfence.wire.HeaderRead;
+import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.StorageHeader;
 import java.util.Comparator;
 import java.util.List;
@@ -46,6 +47,14 @@ public record StorageReading(
     /** Whether it holds blocks of a cell that may be used. */
     public boolean isReady() {
         return problem.isEmpty() && found().filter(StorageHeader::ready).isPresent();
+    }
+
+    /** The layout for a storage that joins these; empty when none of them is ready. */
+    public static Optional<Layout> roomiest(List<StorageReading> readings) {
+        return readings.stream()
+                .filter(StorageReading::isReady)
+                .map(reading -> reading.found().orElseThrow().layout().from(Layout.PAIR))
+                .reduce((a, b) -> a.covers(b) ? a : b);
     }
 
     /** The newest record that is known here as decided. */

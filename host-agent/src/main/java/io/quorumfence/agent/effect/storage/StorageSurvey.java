@@ -7,6 +7,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.Entry;
 import io.quorumfence.wire.HeaderCodec;
 import io.quorumfence.wire.HeaderRead;
@@ -71,23 +72,24 @@ record StorageSurvey(
     private static StorageSurvey ofOurs(
             StorageLink process, StorageSpec storage, MacKeys keys, List<HostId> members, StorageHeader header)
             throws LaneGoneException, StorageInitException {
-        StorageBlocks blocks = new StorageBlocks(keys, header);
-        Layout layout = header.layout();
+        StorageBlocks blocks = new StorageBlocks(keys, header.beforeMigration());
+        Layout layout = blocks.layout();
         int hosts = Math.min(members.size(), layout.capacity());
         int torn = 0;
         Map<Integer, Beat> beats = new HashMap<>();
         ByteBuffer last = read(process, storage, layout.beats(hosts)).get(0);
         for (int host = 0; host < hosts; host++) {
-            Entry<Beat> entry = blocks.openBeat(host, members.get(host), last.slice(host * Layout.PAIR, Layout.PAIR));
+            Entry<Beat> entry =
+                    blocks.openBeat(host, members.get(host), last.slice(host * layout.beatPair(), layout.beatPair()));
             entry.slot().value().ifPresent(put(beats, host));
             torn += entry.slot().unknown() ? 1 : 0;
         }
         Map<Integer, BallotBlock> ballots = new HashMap<>();
         Map<MailPlace, MailEntry> mails = new HashMap<>();
         ByteBuffer pairs = read(process, storage, layout.ballots(hosts)).get(0);
+        List<Entry<BallotBlock>> entries = new Ballots(blocks).openAll(pairs, process::read);
         for (int host = 0; host < hosts; host++) {
-            Entry<BallotBlock> entry =
-                    blocks.openBallot(host, pairs.slice(host * layout.ballotPair(), layout.ballotPair()));
+            Entry<BallotBlock> entry = entries.get(host);
             entry.slot().value().ifPresent(put(ballots, host));
             torn += entry.slot().unknown() ? 1 : 0;
         }
@@ -125,9 +127,11 @@ record StorageSurvey(
         return header instanceof HeaderRead.Found found ? Optional.of(found.header()) : Optional.empty();
     }
 
-    /** In use by a cell: a header that says ready. */
+    /** In use by a cell: a header that says ready, or that a migration has begun. */
     boolean isReady() {
-        return found().filter(StorageHeader::ready).isPresent();
+        return found().map(StorageHeader::beforeMigration)
+                .filter(StorageHeader::ready)
+                .isPresent();
     }
 
     /** Who found it restored from an older copy; what it lacks, its cell may have decided (rule 19). */

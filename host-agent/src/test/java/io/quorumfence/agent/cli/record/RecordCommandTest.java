@@ -97,6 +97,8 @@ class RecordCommandTest {
                                 directory.resolve("agent.yaml").toString(),
                                 "--ballot-block",
                                 "8",
+                                "--format",
+                                "1",
                                 "--capacity",
                                 "2"))
                 .isZero();
@@ -272,7 +274,7 @@ class RecordCommandTest {
     @Test
     void namesABlockOfAnotherFormatOfAnotherPlaceAndFromBeforeTheLastInitialisation() throws IOException {
         long mail = LAYOUT.mail(0, 1).offset();
-        poke("s1", mail + 4, new byte[] {2});
+        poke("s1", mail + 4, new byte[] {3});
         poke("s2", LAYOUT.mail(1, 0).offset(), peek("s2", mail, 4096));
         byte[] old = peek("s3", LAYOUT.ballot(1).offset(), 8192);
         StorageHeader s3 = header("s3");
@@ -286,7 +288,7 @@ class RecordCommandTest {
         poke("s3", LAYOUT.ballot(1).offset(), old);
         assertThat(run("verify")).isEqualTo(1);
         assertThat(out.toString())
-                .contains("storage s1, mail of h2 to h1, copy 0, offset " + mail + ": speaks format 2, this agent 1")
+                .contains("storage s1, mail of h2 to h1, copy 0, offset " + mail + ": speaks format 3, this agent 2")
                 .contains("storage s2, mail of h1 to h2, copy 0")
                 .contains("belongs to another place of this storage")
                 .contains("storage s3, ballot block of h2, copy 0, offset "

@@ -183,7 +183,7 @@ class LaneGuardsTest {
         Files.write(bench.file(S1), Arrays.copyOf(whole, Layout.PAIR));
         assertThat(agent.beat(S1).io().ok()).isFalse();
         Files.write(bench.file(S1), whole);
-        return blocks.sealBeat(
+        return blocks.sealOwnBeat(
                 0,
                 numbers[0] <= numbers[1] ? 0 : 1,
                 Math.max(numbers[0], numbers[1]) + 1,
@@ -251,8 +251,8 @@ class LaneGuardsTest {
     @Test
     void aHostOfANewerFormatIsUnknownAndNamed() throws Exception {
         StorageAgent reader = bench.agent(H1, S1).opened(S1);
-        write(LAYOUT.beat(1).offset() + 4, (byte) 2);
-        assertThat(reader.scan(S1).io().detail()).isEqualTo("beat of h2 speaks format 2, this agent 1");
+        write(LAYOUT.beat(1).offset() + 4, (byte) 3);
+        assertThat(reader.scan(S1).io().detail()).isEqualTo("beat of h2 speaks format 3, this agent 2");
     }
 
     @Test
@@ -268,8 +268,8 @@ class LaneGuardsTest {
                 new StorageHeader(
                         header.cell(), S1, 7, 7, new Layout(2, 8192), header.created(), header.firstNumber(), true),
                 "formatted for 2 hosts, the cell has 3");
-        write(4, (byte) 2);
-        assertThat(shutOnce()).isEqualTo("speaks format 2, this agent 1");
+        write(4, (byte) 3);
+        assertThat(shutOnce()).isEqualTo("speaks format 3, this agent 2");
         damage(0);
         damage(Layout.BLOCK);
         assertThat(shutOnce()).isEqualTo("holds data that is not Quorumfence's; check the storage's path");

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.StorageObservation;
+import io.quorumfence.record.BallotBlock;
 import io.quorumfence.wire.MacKeys;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -102,6 +105,22 @@ final class StorageAgent implements AutoCloseable {
         StorageObservation.BeatRoundDone done = beat(storage);
         assertThat(done.io().ok()).as(done.io().detail()).isTrue();
         return done;
+    }
+
+    /** A ballot round that must go well; gives what it read. */
+    Map<HostId, Slot<BallotBlock>> vote(StorageId storage, BallotBlock block) {
+        return ballots(new StorageCommand.BallotRound(storage, nextOp(), block));
+    }
+
+    Map<HostId, Slot<BallotBlock>> ballots(StorageId storage) {
+        return ballots(new StorageCommand.ReadBallots(storage, nextOp()));
+    }
+
+    private Map<HostId, Slot<BallotBlock>> ballots(StorageCommand command) {
+        lanes.execute(command);
+        StorageObservation.BallotsRead read = await(StorageObservation.BallotsRead.class);
+        assertThat(read.io().ok()).as(read.io().detail()).isTrue();
+        return read.blocks();
     }
 
     StorageObservation.BeatsScanned scan(StorageId storage) {

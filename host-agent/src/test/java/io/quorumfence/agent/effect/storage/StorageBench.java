@@ -45,6 +45,9 @@ final class StorageBench implements AutoCloseable {
     static final StorageId S3 = new StorageId("s3");
     static final Path NATIVES = Path.of(System.getProperty("qf.native", "target/native"));
 
+    /** Format 2 with small blocks: 200 VMs need a checkpoint. */
+    static final Layout CHECKPOINTED = new Layout(4, 8192, 12_288, 512 * 1024, Layout.PAIR);
+
     private static final Duration BEAT = Duration.ofMillis(50);
 
     private final Path directory;
@@ -114,6 +117,22 @@ final class StorageBench implements AutoCloseable {
     /** Formats all the given storages. */
     List<String> format(StorageId... storages) throws StorageInitException, InterruptedException {
         return format(plan(config(H1, storages), false, storages));
+    }
+
+    void format(Layout layout, StorageId... storages) throws StorageInitException, InterruptedException {
+        format(new InitPlan(config(H1, storages), Set.of(storages), layout, false, System.currentTimeMillis()));
+    }
+
+    /** Takes all the given storages to {@link #CHECKPOINTED}. */
+    List<String> migrate(StorageId... storages) throws StorageInitException, InterruptedException {
+        List<String> report = new ArrayList<>();
+        new CellMigration(config(H3, storages), KEY, report::add, span -> {})
+                .migrate(old -> CHECKPOINTED, NATIVES, run("migrate"));
+        return report;
+    }
+
+    StorageReading verified(StorageId storage) throws InterruptedException {
+        return new StorageReader(KEY, NATIVES, Duration.ofMinutes(1)).read(spec(storage), StorageReader.Depth.ALL);
     }
 
     List<String> format(InitPlan plan) throws StorageInitException, InterruptedException {

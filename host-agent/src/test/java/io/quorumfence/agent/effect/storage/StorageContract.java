@@ -8,12 +8,15 @@ import static io.quorumfence.agent.effect.storage.StorageBench.S2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorumfence.model.Beat;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
 import io.quorumfence.model.Slot;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.VmList;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.StorageObservation;
 import io.quorumfence.record.Ballot;
@@ -29,6 +32,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -132,6 +137,57 @@ interface StorageContract {
                 .read(bench().spec(S1), StorageReader.Depth.ALL);
         assertThat(reading.ballots()).containsEntry(0, vote);
         assertThat(reading.faults()).isEmpty();
+    }
+
+    @Test
+    default void carries5000VmsAnd500OnOneHostAcrossARestart() throws Exception {
+        bench().format(StorageBench.CHECKPOINTED, S1);
+        BusyRecord record = new BusyRecord(1, S1);
+        StorageAgent reader = bench().agent(H2, S1).opened(S1);
+        for (int starts : new int[] {4700, 300}) {
+            try (StorageAgent writer = bench().agent(H1, S1).opened(S1)) {
+                for (BallotBlock vote : List.of(record.accepted(starts, 0), record.accepted(1, 1))) {
+                    assertThat(writer.vote(S1, vote).get(H1)).isEqualTo(Slot.of(vote));
+                    assertThat(reader.ballots(S1).get(H1)).isEqualTo(Slot.of(vote));
+                }
+            }
+        }
+        VmList vms = new VmList(
+                IntStream.range(0, 500).mapToObj(i -> new VmId(new UUID(1, i))).toList(), true);
+        Beat empty = StorageBench.beat(H2, 1);
+        Beat full = new Beat(H2, empty.incarnation(), empty.phase(), 1, 1, 1, 1, empty.terms(), vms);
+        reader.lanes.execute(new StorageCommand.BeatRound(S1, 1, full));
+        reader.await(StorageObservation.BeatRoundDone.class);
+        assertThat(bench().agent(H3, S1).opened(S1).goodBeat(S1).beats()).containsEntry(H2, Slot.of(full));
+        assertThat(bench().verified(S1).faults()).isEmpty();
+    }
+
+    @Test
+    default void isMigratedBesideARunningAgentWhichStillNoticesARollback() throws Exception {
+        bench().format(S1);
+        BusyRecord record = new BusyRecord(1, S1);
+        BallotBlock vote = record.accepted(50, 0);
+        StorageAgent agent = bench().agent(H1, S1).opened(S1);
+        agent.goodBeat(S1);
+        agent.vote(S1, vote);
+        assertThat(bench().migrate(S1)).singleElement().asString().contains("migrated to format 2");
+        assertThat(agent.beat(S1).io().ok()).isFalse();
+        assertThat(agent.shutDetail(S1)).contains("has format 2 now");
+        agent.opened(S1).goodBeat(S1);
+        assertThat(agent.ballots(S1)).containsEntry(H1, Slot.of(vote));
+        agent.vote(S1, record.accepted(1000, 0));
+        StorageReading reading = bench().verified(S1);
+        assertThat(reading.faults()).isEmpty();
+
+        Layout.Range beat = reading.found().orElseThrow().layout().beat(0);
+        try (StorageLink operator = bench().link("backup")) {
+            byte[] backup = operator.read(beat).orElseThrow().array();
+            agent.goodBeat(S1);
+            agent.goodBeat(S1);
+            done(operator, new LaneOp(List.of(block(beat.offset(), backup)), List.of()));
+        }
+        assertThat(agent.beat(S1).io().ok()).isFalse();
+        assertThat(agent.shutDetail(S1)).startsWith("went back in time");
     }
 
     @Test
