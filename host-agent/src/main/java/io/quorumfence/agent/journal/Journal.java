@@ -37,6 +37,7 @@ public final class Journal implements AutoCloseable {
     private static final Entry END = new Entry(List.of(), false, new CompletableFuture<>());
 
     private final JournalWriter writer;
+    private final Repeats repeats = new Repeats();
     private final JournalAlarm alarm;
     private final BlockingQueue<Entry> queue = new LinkedBlockingQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
@@ -213,12 +214,18 @@ public final class Journal implements AutoCloseable {
     /** Once for all tries. A value that the journal cannot hold is a bug; it costs its own lines and no others. */
     private Batch encode(List<Entry> entries) {
         Batch batch = new Batch(new ArrayList<>(), new ArrayList<>());
+        if (writer.startsFile()) {
+            repeats.forget(); // a file can be read without those before it
+        }
         for (Entry entry : entries) {
             try {
                 batch.contents()
-                        .addAll(entry.lines().stream().map(Line::content).toList());
+                        .addAll(entry.lines().stream()
+                                .map(line -> Line.content(line, repeats))
+                                .toList());
                 batch.entries().add(entry);
             } catch (RuntimeException e) {
+                repeats.forget();
                 LOG.error("journal: lines that cannot be written", e);
                 lose(entry.needsFlush() ? droppedEvents : droppedObservations, entry.size());
                 entry.fail("it cannot be written: " + e.getMessage());

@@ -26,11 +26,12 @@ public final class JournalReader {
      * @throws IllegalArgumentException with the file and the line, when an event or an observation cannot be read
      */
     public static void read(Path directory, Consumer<JournalLine> into) throws IOException {
+        RecordReader values = new RecordReader();
         for (Path file : Files.isRegularFile(directory) ? List.of(directory) : JournalFiles.list(directory)) {
             forEachLine(file, (number, line, whole) -> {
                 Optional<JsonNode> tree = whole ? Line.parse(line) : Optional.empty();
                 try {
-                    tree.ifPresent(node -> into.accept(line(node, line)));
+                    tree.ifPresent(node -> into.accept(line(node, line, values)));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException(
                             file.getFileName() + " line " + number + ": " + e.getMessage(), e);
@@ -39,7 +40,7 @@ public final class JournalReader {
         }
     }
 
-    private static JournalLine line(JsonNode node, byte[] text) {
+    private static JournalLine line(JsonNode node, byte[] text, RecordReader values) {
         String kind = node.path(Line.KIND).asText();
         JsonNode data = node.path(Line.DATA);
         List<Long> ticks = new ArrayList<>();
@@ -51,15 +52,15 @@ public final class JournalReader {
                 node.path(Line.WALL).asLong(),
                 new String(text, StandardCharsets.UTF_8),
                 ticks,
-                kind.equals(Line.START) ? known(data, JournalStart.class) : Optional.empty(),
-                kind.equals(Line.EVENT) ? known(data, JournalEvent.class) : Optional.empty(),
-                kind.equals(Line.OBSERVATION) ? known(data, Observation.class) : Optional.empty());
+                kind.equals(Line.START) ? known(values, data, JournalStart.class) : Optional.empty(),
+                kind.equals(Line.EVENT) ? known(values, data, JournalEvent.class) : Optional.empty(),
+                kind.equals(Line.OBSERVATION) ? known(values, data, Observation.class) : Optional.empty());
     }
 
     /** Empty for a type that a newer version wrote. */
-    private static <T> Optional<T> known(JsonNode data, Class<T> type) {
+    private static <T> Optional<T> known(RecordReader values, JsonNode data, Class<T> type) {
         try {
-            return Optional.of(RecordReader.read(data, type));
+            return Optional.of(values.next(data, type));
         } catch (RecordReader.UnknownName e) {
             return Optional.empty();
         }

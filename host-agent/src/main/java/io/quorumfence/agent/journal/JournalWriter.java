@@ -48,7 +48,7 @@ final class JournalWriter implements AutoCloseable {
      * @param dropped what was lost since the last success, said before the lines
      */
     void write(List<byte[]> contents, Line first, Dropped dropped, boolean flush) throws IOException {
-        boolean head = file == null || file.length() > spec.rotateBytes();
+        boolean head = startsFile();
         if (head) {
             startFile();
         }
@@ -67,6 +67,11 @@ final class JournalWriter implements AutoCloseable {
             at = add(bytes, content, at);
         }
         append(bytes, at, flush);
+    }
+
+    /** Whether the next batch goes into a new file. */
+    boolean startsFile() {
+        return file == null || file.length() > spec.rotateBytes();
     }
 
     private void append(ByteArrayOutputStream bytes, Chain after, boolean flush) throws IOException {

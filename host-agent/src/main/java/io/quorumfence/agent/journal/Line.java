@@ -59,12 +59,17 @@ sealed interface Line {
      * @throws RuntimeException when the value is not of a shape that the journal can hold, which is a bug
      */
     static byte[] content(Line line) {
+        return content(line, new Repeats());
+    }
+
+    /** The same, of a line that may refer to earlier ones. */
+    static byte[] content(Line line, Repeats repeats) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         try (JsonGenerator out = Json.MAPPER.createGenerator(bytes)) {
             out.writeStartObject();
             out.writeNumberField(NOW, line.nowNs());
             out.writeNumberField(WALL, line.wallMs());
-            writeContent(line, out);
+            writeContent(line, out, repeats);
             out.writeEndObject();
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory", e);
@@ -81,24 +86,24 @@ sealed interface Line {
         return line;
     }
 
-    private static void writeContent(Line line, JsonGenerator out) throws IOException {
+    private static void writeContent(Line line, JsonGenerator out, Repeats repeats) throws IOException {
         if (line instanceof Event event) {
             out.writeStringField(KIND, EVENT);
             writeTicks(event.ticks(), out);
             out.writeFieldName(DATA);
-            new RecordWriter(out).write(event.event(), JournalEvent.class);
+            new RecordWriter(out, repeats).write(event.event(), JournalEvent.class);
         } else if (line instanceof Observed observed) {
             out.writeStringField(KIND, OBSERVATION);
             writeTicks(observed.ticks(), out);
             out.writeFieldName(DATA);
-            new RecordWriter(out).write(observed.observation(), Observation.class);
+            new RecordWriter(out, repeats).write(observed.observation(), Observation.class);
         } else if (line instanceof Ticks only) {
             out.writeStringField(KIND, "ticks");
             writeTicks(only.ticks(), out);
         } else if (line instanceof Started started) {
             out.writeStringField(KIND, START);
             out.writeFieldName(DATA);
-            new RecordWriter(out).write(started.start(), JournalStart.class);
+            new RecordWriter(out, repeats).write(started.start(), JournalStart.class);
         } else if (line instanceof Opened opened) {
             out.writeStringField(KIND, "open");
             out.writeNumberField("version", 1);

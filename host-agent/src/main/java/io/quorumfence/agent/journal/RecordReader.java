@@ -11,8 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -23,13 +25,39 @@ import java.util.concurrent.ConcurrentHashMap;
 final class RecordReader {
     private static final Map<Class<?>, Map<String, Class<?>>> MEMBERS = new ConcurrentHashMap<>();
 
-    private RecordReader() {}
+    /** The large values of earlier lines, by their number ({@link Repeats}). */
+    private final NavigableMap<Long, Object> repeated = new TreeMap<>();
 
+    /** Reads a line that stands alone. */
     static <T> T read(JsonNode node, Class<T> type) {
+        return new RecordReader().next(node, type);
+    }
+
+    /** Reads a line that may refer to those which this object has read before. */
+    <T> T next(JsonNode node, Class<T> type) {
         return type.cast(read(node, (Type) type));
     }
 
-    private static Object read(JsonNode node, Type type) {
+    private Object earlier(JsonNode number) {
+        Object value = repeated.get(number.asLong());
+        if (value == null) {
+            throw new UnknownName("value " + number + " stands in a line that was not read");
+        }
+        return value;
+    }
+
+    private Object kept(JsonNode node, Object value) {
+        if (node.has(Repeats.AS)) {
+            long number = node.get(Repeats.AS).asLong();
+            repeated.put(number, value);
+            // Numbers begin anew with each process.
+            repeated.tailMap(number, false).clear();
+            repeated.headMap(number - 2 * Repeats.REACH).clear();
+        }
+        return value;
+    }
+
+    private Object read(JsonNode node, Type type) {
         Class<?> raw = RecordWriter.rawClass(type);
         if (raw == Optional.class) {
             return node.isNull() || node.isMissingNode()
@@ -42,8 +70,11 @@ final class RecordReader {
         if (node.isMissingNode() || node.isNull()) {
             throw new IllegalArgumentException("no value for a " + raw.getSimpleName());
         }
+        if (node.has(Repeats.SAME) && raw != Map.class) {
+            return earlier(node.get(Repeats.SAME));
+        }
         if (raw == List.class) {
-            return items(node, type);
+            return kept(node, items(node, type));
         }
         if (raw == Set.class) {
             return new LinkedHashSet<>(items(node, type));
@@ -52,7 +83,7 @@ final class RecordReader {
             return map(node, type);
         }
         if (raw.isRecord()) {
-            return record(node, raw, type);
+            return kept(node, record(node, raw, type));
         }
         if (raw.isInterface()) {
             return member(node, raw);
@@ -60,15 +91,25 @@ final class RecordReader {
         return plain(node, raw);
     }
 
-    private static List<Object> items(JsonNode node, Type type) {
+    private List<Object> items(JsonNode node, Type type) {
         List<Object> items = new ArrayList<>();
-        for (JsonNode item : node) {
-            items.add(read(item, RecordWriter.argument(type, 0)));
+        List<?> base = node.has(Repeats.OF) && earlier(node.get(Repeats.OF)) instanceof List<?> list ? list : List.of();
+        for (JsonNode item : node.has(Repeats.ITEMS) ? node.get(Repeats.ITEMS) : node) {
+            if (node.has(Repeats.OF) && item.isArray()) {
+                long from = number(item.path(0));
+                long length = number(item.path(1));
+                if (from < 0 || length < 0 || length > base.size() - from) {
+                    throw new IllegalArgumentException("run " + item + " of a list of " + base.size());
+                }
+                items.addAll(base.subList((int) from, (int) (from + length)));
+            } else {
+                items.add(read(item, RecordWriter.argument(type, 0)));
+            }
         }
         return items;
     }
 
-    private static Map<Object, Object> map(JsonNode node, Type type) {
+    private Map<Object, Object> map(JsonNode node, Type type) {
         Map<Object, Object> map = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> entry : node.properties()) {
             Class<?> key = RecordWriter.rawClass(RecordWriter.argument(type, 0));
@@ -77,7 +118,7 @@ final class RecordReader {
         return map;
     }
 
-    private static Object record(JsonNode node, Class<?> raw, Type type) {
+    private Object record(JsonNode node, Class<?> raw, Type type) {
         RecordShape shape = RecordShape.of(raw);
         if (shape.isId() && !node.isObject()) {
             return ofText(node.asText(), raw);
@@ -95,7 +136,7 @@ final class RecordReader {
         return shape.make(values.toArray());
     }
 
-    private static Object member(JsonNode node, Class<?> raw) {
+    private Object member(JsonNode node, Class<?> raw) {
         String name = node.path(RecordWriter.TYPE).asText();
         Class<?> member = MEMBERS.computeIfAbsent(raw, RecordReader::membersOf).get(name);
         if (member == null) {
@@ -186,7 +227,7 @@ final class RecordReader {
         throw new IllegalArgumentException("the journal cannot hold a " + type.getName());
     }
 
-    /** A type that this version does not have. */
+    /** A type that this version does not have, or a value of a line that it has not read. */
     static final class UnknownName extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 

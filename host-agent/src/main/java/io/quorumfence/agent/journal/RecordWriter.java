@@ -6,8 +6,11 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Writes any value of the model as JSON: a record as its fields, an id as text, a value of a sealed interface with the
@@ -18,13 +21,18 @@ final class RecordWriter {
 
     private final JsonGenerator out;
 
-    RecordWriter(JsonGenerator out) {
+    private final Repeats repeats;
+
+    RecordWriter(JsonGenerator out, Repeats repeats) {
         this.out = out;
+        this.repeats = repeats;
     }
 
     /** @param declared the type as the reader will know it: it decides whether the name has to be written */
     void write(Object value, Type declared) throws IOException {
-        if (value instanceof Record record) {
+        if (Repeats.isLarge(value)) {
+            writeLarge(value, declared);
+        } else if (value instanceof Record record) {
             writeRecord(record, declared);
         } else if (value instanceof Optional<?> optional) {
             if (optional.isPresent()) {
@@ -45,6 +53,53 @@ final class RecordWriter {
         }
     }
 
+    private void writeLarge(Object value, Type declared) throws IOException {
+        OptionalLong number = repeats.numberOf(value);
+        out.writeStartObject();
+        if (number.isPresent()) {
+            out.writeNumberField(Repeats.SAME, number.getAsLong());
+        } else {
+            if (value instanceof List<?> list) {
+                writeItems(list, argument(declared, 0));
+            } else {
+                writeFields((Record) value, declared);
+            }
+            out.writeNumberField(Repeats.AS, repeats.add(value));
+        }
+        out.writeEndObject();
+    }
+
+    private void writeItems(List<?> list, Type itemType) throws IOException {
+        // An element that is written as an array could be taken for a run.
+        Optional<Repeats.Numbered> like = list.get(0) instanceof Record ? repeats.like(list) : Optional.empty();
+        List<?> base = like.isPresent() ? like.get().list() : List.of();
+        Map<Object, Integer> places = new HashMap<>();
+        for (int place = 0; place < base.size(); place++) {
+            places.put(base.get(place), place);
+        }
+        if (like.isPresent()) {
+            out.writeNumberField(Repeats.OF, like.get().number());
+        }
+        out.writeArrayFieldStart(Repeats.ITEMS);
+        int at = 0;
+        while (at < list.size()) {
+            Integer from = places.get(list.get(at));
+            int length = 1;
+            if (from == null) {
+                write(list.get(at), itemType);
+            } else {
+                while (at + length < list.size()
+                        && from + length < base.size()
+                        && list.get(at + length).equals(base.get(from + length))) {
+                    length++;
+                }
+                out.writeArray(new int[] {from, length}, 0, 2);
+            }
+            at += length;
+        }
+        out.writeEndArray();
+    }
+
     private void writeRecord(Record record, Type declared) throws IOException {
         RecordShape shape = RecordShape.of(record.getClass());
         if (shape.isId() && rawClass(declared) == record.getClass()) {
@@ -52,6 +107,12 @@ final class RecordWriter {
             return;
         }
         out.writeStartObject();
+        writeFields(record, declared);
+        out.writeEndObject();
+    }
+
+    private void writeFields(Record record, Type declared) throws IOException {
+        RecordShape shape = RecordShape.of(record.getClass());
         if (rawClass(declared) != record.getClass()) {
             out.writeStringField(TYPE, record.getClass().getSimpleName());
         }
@@ -59,7 +120,6 @@ final class RecordWriter {
             out.writeFieldName(component.getName());
             write(shape.get(record, component), RecordShape.resolved(component.getGenericType(), declared));
         }
-        out.writeEndObject();
     }
 
     private void writeMap(Map<?, ?> map, Type valueType) throws IOException {
