@@ -35,7 +35,8 @@ final class Answers {
 
     private Answers() {}
 
-    static AgentReport status(AgentAddress agent, HttpResponse<Buffer> response, long startedNs, long endedNs) {
+    static AgentReport status(
+            AgentAddress agent, HttpResponse<Buffer> response, KnownParts.Poll poll, long startedNs, long endedNs) {
         int code = response.statusCode();
         if (code == 404) {
             return new AgentReport.Unreadable("HTTP 404 on /v1/status", true, startedNs, endedNs);
@@ -50,7 +51,8 @@ final class Answers {
         try {
             JsonNode json = body(response);
             tooOld = StatusReader.version(json) < StatusMessage.VERSION;
-            return new AgentReport.Answered(StatusReader.read(json, agent.cell(), agent.host()), startedNs, endedNs);
+            return new AgentReport.Answered(
+                    StatusReader.read(json, agent.cell(), agent.host(), poll), startedNs, endedNs);
         } catch (UnreadableAnswer | InvalidMessage e) {
             return new AgentReport.Unreadable(oneLine(e.getMessage()), tooOld, startedNs, endedNs);
         }

@@ -6,10 +6,12 @@ import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.StorageRound;
+import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.wire.api.AgentRequests;
 import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusParts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -44,6 +46,7 @@ public final class HttpAgentCalls implements AgentCalls {
     private final LongSupplier clockNs;
     private final GrantBatches grants;
     private final Map<AgentAddress, StorageRound> rounds = new HashMap<>();
+    private final Map<CellId, KnownParts> parts = new HashMap<>();
     private final Map<AgentAddress, Integer> out = new HashMap<>();
 
     public HttpAgentCalls(Vertx vertx, TlsFiles tls, AgentLimits limits, LongSupplier clockNs) {
@@ -69,11 +72,17 @@ public final class HttpAgentCalls implements AgentCalls {
     @Override
     public Future<AgentReport> status(AgentAddress agent) {
         long startedNs = clockNs.getAsLong();
-        return send(agent, HttpMethod.GET, "/v1/status", limits.statusMs(), null)
+        KnownParts.Poll poll =
+                parts.computeIfAbsent(agent.cell(), cell -> new KnownParts()).poll();
+        return request(agent, HttpMethod.GET, "/v1/status", limits.statusMs())
+                .putHeader(StatusParts.HEADER, poll.header())
+                .send()
+                .timeout(limits.statusMs(), TimeUnit.MILLISECONDS)
                 .transform(result -> Future.succeededFuture(
                         result.succeeded()
                                 ? measured(
-                                        agent, Answers.status(agent, result.result(), startedNs, clockNs.getAsLong()))
+                                        agent,
+                                        Answers.status(agent, result.result(), poll, startedNs, clockNs.getAsLong()))
                                 : new AgentReport.Silent(
                                         Answers.trouble(result.cause(), limits.statusMs()),
                                         startedNs,
@@ -281,8 +290,7 @@ public final class HttpAgentCalls implements AgentCalls {
         });
     }
 
-    private Future<HttpResponse<Buffer>> send(
-            AgentAddress agent, HttpMethod method, String uri, long timeoutMs, @Nullable Record body) {
+    private HttpRequest<Buffer> request(AgentAddress agent, HttpMethod method, String uri, long timeoutMs) {
         RequestOptions options = new RequestOptions()
                 .setHost(agent.host().value())
                 .setPort(agent.port())
@@ -290,9 +298,14 @@ public final class HttpAgentCalls implements AgentCalls {
                 .setSsl(true)
                 .setTimeout(timeoutMs);
         SocketAddress server = SocketAddress.inetSocketAddress(agent.port(), agent.address());
-        HttpRequest<Buffer> request = client.request(method, server, options)
+        return client.request(method, server, options)
                 .timeout(timeoutMs)
                 .putHeader("Accept", "application/json, application/problem+json");
+    }
+
+    private Future<HttpResponse<Buffer>> send(
+            AgentAddress agent, HttpMethod method, String uri, long timeoutMs, @Nullable Record body) {
+        HttpRequest<Buffer> request = request(agent, method, uri, timeoutMs);
         Future<HttpResponse<Buffer>> sent =
                 body == null ? request.send() : request.sendJsonObject(new JsonObject(Messages.toMap(body)));
         // The request's own limit is between two signs of life; this one is for the whole call.

@@ -17,7 +17,11 @@ import java.util.List;
 final class RecordReader {
     private RecordReader() {}
 
-    static RecordView read(RecordMessage record) {
+    static List<PermitView> permits(List<RecordMessage.PermitRow> rows) {
+        return rows.stream().map(RecordReader::permit).toList();
+    }
+
+    static RecordView read(RecordMessage record, List<PermitView> permits) {
         List<RecordMessage.ExemptionRow> exemptions = requireNonNullElse(record.exemptions(), List.of());
         return new RecordView(
                 record.version(),
@@ -26,7 +30,7 @@ final class RecordReader {
                         .map(host -> new RecordHost(host.host(), host.counter(), host.bootId(), host.gone()))
                         .toList(),
                 record.claims().stream().map(RecordReader::claim).toList(),
-                record.permits().stream().map(RecordReader::permit).toList(),
+                permits,
                 exemptions.stream().map(RecordReader::exempt).toList(),
                 requireNonNullElse(record.removed(), List.of()),
                 requireNonNullElse(record.expected(), List.of()));

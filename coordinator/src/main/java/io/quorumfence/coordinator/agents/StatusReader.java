@@ -8,11 +8,13 @@ import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.OwnVms;
+import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmList;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -36,23 +38,29 @@ public final class StatusReader {
      */
     public static AgentStatus read(JsonObject json, CellId cell, HostId host) throws UnreadableAnswer {
         try {
-            return read(Messages.parse(json.toBuffer().getBytes()), cell, host);
+            return read(Messages.parse(json.toBuffer().getBytes()), cell, host, new KnownParts().poll());
         } catch (InvalidMessage e) {
             throw new UnreadableAnswer(String.valueOf(e.getMessage()));
         }
     }
 
     /** Checks the version first: the fields of another version may mean something else. */
-    static AgentStatus read(JsonNode json, CellId cell, HostId host) throws UnreadableAnswer, InvalidMessage {
+    static AgentStatus read(JsonNode json, CellId cell, HostId host, KnownParts.Poll poll)
+            throws UnreadableAnswer, InvalidMessage {
         if (version(json) != StatusMessage.VERSION) {
             throw new UnreadableAnswer(
                     "status version " + version(json) + ", this coordinator knows " + StatusMessage.VERSION);
         }
-        return read(Messages.readResponse(json, StatusMessage.class), cell, host);
+        return read(Messages.readResponse(json, StatusMessage.class), cell, host, poll.lists(json));
     }
 
     /** Reduces a status to what the gate decides by, with defaults for what an older agent leaves out. */
     public static AgentStatus read(StatusMessage status, CellId cell, HostId host) throws UnreadableAnswer {
+        return read(status, cell, host, KnownParts.Lists.NONE);
+    }
+
+    private static AgentStatus read(StatusMessage status, CellId cell, HostId host, KnownParts.Lists lists)
+            throws UnreadableAnswer {
         if (!status.cell().equals(cell.value()) || !status.host().equals(host.value())) {
             throw new UnreadableAnswer("answers as host '" + status.host() + "' of cell '" + status.cell()
                     + "', not as host '" + host + "' of cell '" + cell + "'");
@@ -60,7 +68,7 @@ public final class StatusReader {
         List<HostView> views = new ArrayList<>();
         for (StatusMessage.Host member : status.hosts()) {
             if (member instanceof StatusMessage.Peer peer) {
-                views.add(view(peer));
+                views.add(view(peer, vms(peer, lists)));
             }
         }
         StatusMessage.Lease lease = status.lease();
@@ -78,9 +86,21 @@ public final class StatusReader {
                 status.storages().stream().map(StatusReader::storage).toList(),
                 views,
                 new OwnVms(status.vms().stream().map(StatusReader::vm).toList(), status.vmsComplete()),
-                status.record() == null ? null : RecordReader.read(status.record()),
+                status.record() == null ? null : record(status.record(), lists),
                 cluster(status.cluster()),
                 status.alerts().stream().map(StatusReader::alert).toList());
+    }
+
+    private static RecordView record(RecordMessage record, KnownParts.Lists lists) {
+        return RecordReader.read(record, lists.permits().orElseGet(() -> RecordReader.permits(record.permits())));
+    }
+
+    private static VmList vms(StatusMessage.Peer peer, KnownParts.Lists lists) {
+        VmList part = lists.vms().get(peer.host());
+        if (part == null) {
+            return new VmList(peer.vms(), peer.vmsComplete());
+        }
+        return peer.vmsComplete() ? part : new VmList(part.vms(), false);
     }
 
     private static AgentPhase phase(String name) throws UnreadableAnswer {
@@ -115,7 +135,7 @@ public final class StatusReader {
     }
 
     /** The list of VMs belongs to the life of the beat; the life in the record is read from the record. */
-    private static HostView view(StatusMessage.Peer peer) throws UnreadableAnswer {
+    private static HostView view(StatusMessage.Peer peer, VmList vms) throws UnreadableAnswer {
         return new HostView(
                 peer.host(),
                 requireNonNullElse(peer.beatCounter(), peer.counter()),
@@ -130,7 +150,7 @@ public final class StatusReader {
                 terms(peer.terms()),
                 timeRung(peer.timeRung()),
                 peer.ssh(),
-                new VmList(peer.vms(), peer.vmsComplete()),
+                vms,
                 peer.suspectAfterMs(),
                 peer.work() == null ? null : work(peer.work()),
                 text(peer.lastRefusal()),

@@ -19,6 +19,7 @@ import io.quorumfence.model.Terms;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.RecordImage;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -40,8 +41,8 @@ public final class PeerJson {
     public static final String STORAGE_PATH = "/v1/peer/storage";
     /** As many as the fence helper tells of. */
     private static final int ENDED_MAX = 4096;
-    /** Characters of a record, well below what a question may be long; a larger one is left out. */
-    private static final int RECORD_MAX = 48 * 1024;
+    /** Characters of the largest record that a storage holds. */
+    static final int RECORD_MAX = Layout.BALLOT_BLOCK_MAX / 2 * 3;
 
     private PeerJson() {}
 

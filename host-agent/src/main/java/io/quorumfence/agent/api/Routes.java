@@ -4,6 +4,8 @@ import io.quorumfence.agent.api.Caller.Right;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.wire.api.ShortStatus;
+import io.quorumfence.wire.api.StatusParts;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -68,12 +70,14 @@ final class Routes {
                 "/health",
                 Right.READ,
                 request -> Replies.send(request, Answer.ok(sources.health().get())));
-        get(
-                router,
-                "/v1/status",
-                Right.READ,
-                request ->
-                        made(request, Answer.JSON, () -> sources.status().get().toBuffer()));
+        get(router, "/v1/status", Right.READ, request -> {
+            String known = request.request().getHeader(StatusParts.HEADER);
+            made(
+                    request,
+                    Answer.JSON,
+                    () -> Json.encodeToBuffer(
+                            ShortStatus.of(sources.status().get().getMap(), known)));
+        });
         get(
                 router,
                 "/metrics",
@@ -212,11 +216,12 @@ final class Routes {
     }
 
     private void post(Router router, String path, Right right, BiConsumer<RoutingContext, JsonObject> handler) {
+        long limit = BODY_MAX + (path.equals(PeerJson.PROMISE_PATH) ? PeerJson.RECORD_MAX : 0);
         router.route(HttpMethod.POST, path)
                 .consumes("application/json")
                 // Before the body is read, and of the kind that the router lets stand there.
                 .handler((PlatformHandler) request -> authorise(request, right))
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
+                .handler(BodyHandler.create(false).setBodyLimit(limit))
                 .handler(request -> body(request)
                         .ifPresentOrElse(
                                 body -> handler.accept(request, body),

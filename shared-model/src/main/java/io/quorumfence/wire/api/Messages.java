@@ -34,8 +34,12 @@ public final class Messages {
 
     /** Inspects the message types ahead of their first use. That is too slow for an event loop. */
     public static void prepare() {
-        for (Class<?> group :
-                List.of(AgentRequests.class, AgentResponses.class, StatusMessage.class, RecordMessage.class)) {
+        for (Class<?> group : List.of(
+                AgentRequests.class,
+                AgentResponses.class,
+                StatusMessage.class,
+                RecordMessage.class,
+                StatusParts.class)) {
             Arrays.stream(group.getNestMembers()).filter(Class::isRecord).forEach(type -> {
                 MAPPER.readerFor(type);
                 MAPPER.writerFor(type);

@@ -54,6 +54,7 @@ public final class PeerCalls implements Deployable {
     private final Consumer<Observation> inbox;
     private final Map<Turn, InFlight> running = new HashMap<>();
 
+    private final LargeRecords large = new LargeRecords();
     private volatile @Nullable Context context;
     private @Nullable WebClient client;
     private long warming;
@@ -132,7 +133,11 @@ public final class PeerCalls implements Deployable {
 
     private void run(Vertx vertx, Turn turn, Question question) {
         running.put(turn, new InFlight(question, null));
-        new PlaneRace(vertx, Objects.requireNonNull(client), settings, question, outcome -> ended(vertx, turn, outcome))
+        Question sent = large.toSend(question);
+        new PlaneRace(vertx, Objects.requireNonNull(client), settings, sent, outcome -> {
+                    large.ended(sent, outcome);
+                    ended(vertx, turn, outcome);
+                })
                 .start();
     }
 

@@ -1,0 +1,85 @@
+package io.quorumfence.coordinator.agents;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmList;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusParts;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The {@link StatusParts} that the agents of one cell have sent lately. Belongs to one event loop. */
+final class KnownParts {
+    /** All parts of the largest cell, and few enough for a request's header. */
+    private static final int KEPT = 448;
+
+    private static final Pattern DIGEST = Pattern.compile("[0-9a-z]{1,13}");
+
+    private final Map<String, Part> parts = new LinkedHashMap<>(2 * KEPT, 1, true);
+
+    /** One of the two is empty. */
+    private record Part(List<PermitView> permits, VmList vms) {}
+
+    /** The lists that a status has in its parts instead of in their places. */
+    record Lists(Optional<List<PermitView>> permits, Map<HostId, VmList> vms) {
+        static final Lists NONE = new Lists(Optional.empty(), Map.of());
+    }
+
+    Poll poll() {
+        return new Poll(Map.copyOf(parts));
+    }
+
+    /** One request and its answer. It keeps the parts that it named, whatever other answers push out meanwhile. */
+    final class Poll {
+        private final Map<String, Part> named;
+
+        private Poll(Map<String, Part> named) {
+            this.named = named;
+        }
+
+        String header() {
+            return named.isEmpty() ? "none" : String.join(",", named.keySet());
+        }
+
+        Lists lists(JsonNode status) throws InvalidMessage, UnreadableAnswer {
+            if (!status.has(StatusParts.FIELD)) {
+                return Lists.NONE;
+            }
+            StatusParts sent = Messages.readResponse(status.get(StatusParts.FIELD), StatusParts.class);
+            List<PermitView> permits = new ArrayList<>();
+            for (StatusParts.Permits part : sent.permits()) {
+                permits.addAll(take(
+                                part.digest(),
+                                Optional.ofNullable(part.rows())
+                                        .map(rows -> new Part(RecordReader.permits(rows), VmList.UNKNOWN)))
+                        .permits());
+            }
+            Map<HostId, VmList> vms = new HashMap<>();
+            for (StatusParts.Vms part : sent.vms()) {
+                Optional<Part> content =
+                        Optional.ofNullable(part.ids()).map(ids -> new Part(List.of(), new VmList(ids, true)));
+                vms.put(part.host(), take(part.digest(), content).vms());
+            }
+            return new Lists(sent.permits().isEmpty() ? Optional.empty() : Optional.of(permits), vms);
+        }
+
+        private Part take(String digest, Optional<Part> sent) throws UnreadableAnswer {
+            Part part = sent.orElse(named.get(digest));
+            if (part == null || !DIGEST.matcher(digest).matches()) {
+                throw new UnreadableAnswer("a part of the status is missing or has a malformed digest");
+            }
+            parts.put(digest, part);
+            if (parts.size() > KEPT) {
+                parts.remove(parts.keySet().iterator().next());
+            }
+            return part;
+        }
+    }
+}

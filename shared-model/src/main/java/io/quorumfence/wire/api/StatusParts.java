@@ -1,0 +1,30 @@
+package io.quorumfence.wire.api;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The long lists of a status, in the field {@link #FIELD}. All agents of a cell report the same permits and VM lists, and few
+ * change between two polls. A caller names the parts that it has in the header {@link #HEADER}, and gets only the others. The
+ * lists that stand here are empty in the status itself.
+ *
+ * @param permits the record's permits, in order; empty when they stand in the record
+ */
+public record StatusParts(List<Permits> permits, List<Vms> vms) {
+    /** Digests, separated by commas; a caller without any sends {@code none}. */
+    public static final String HEADER = "Qf-Known-Parts";
+
+    public static final String FIELD = "parts";
+
+    /** @param rows null when the caller has them */
+    public record Permits(String digest, @Nullable List<RecordMessage.PermitRow> rows) {}
+
+    /**
+     * The VMs in another host's beat.
+     *
+     * @param ids null when the caller has them
+     */
+    public record Vms(HostId host, String digest, @Nullable List<VmId> ids) {}
+}
