@@ -14,6 +14,17 @@ public record VmId(UUID value) implements Comparable<VmId> {
         }
     }
 
+    /** Spelled out: the agent searches lists of thousands, and its compiler leaves the generated method slow. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof VmId id && value.equals(id.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
+
     @Override
     public int compareTo(VmId other) {
         return value.compareTo(other.value);

@@ -1,5 +1,6 @@
 package io.quorumfence.model;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -17,10 +18,10 @@ public record VmList(List<VmId> vms, boolean complete) {
 
     /** Whether the VM may be there, an incomplete list included. */
     public boolean mayHold(VmId vm) {
-        return !complete || vms.contains(vm);
+        return !complete || names(vm);
     }
 
     public boolean names(VmId vm) {
-        return vms.contains(vm);
+        return Collections.binarySearch(vms, vm) >= 0;
     }
 }

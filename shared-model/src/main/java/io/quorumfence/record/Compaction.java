@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.quorum.Quorum;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,7 +71,7 @@ final class Compaction {
             return all;
         }
         List<T> kept = new ArrayList<>(all);
-        kept.removeAll(droppable.subList(0, droppable.size() - keep));
+        kept.removeAll(new HashSet<>(droppable.subList(0, droppable.size() - keep)));
         return kept;
     }
 }

@@ -119,6 +119,16 @@ public final class Register {
         room = room.atMost(bytes);
     }
 
+    /** Replaces the room, also by a larger one: the caller keeps track of the smallest storage. */
+    public void blocksHoldNow(int bytes) {
+        room = new BlockRoom(room.bytesOf(), bytes);
+    }
+
+    /** See {@link BlockRoom#percentUsed}. */
+    public int percentUsed() {
+        return decided == null ? 0 : room.percentUsed(decided);
+    }
+
     /** How long a round takes on the storage that answers next, 0 on a fast one: waits for other hosts follow it. */
     public void roundTakes(long ns) {
         pace.roundTakes(ns);

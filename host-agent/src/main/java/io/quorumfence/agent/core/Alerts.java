@@ -43,6 +43,7 @@ public final class Alerts {
                         "host " + s.context.self() + " starts no VM before an operator says `qf host release "
                                 + s.context.self() + "`: " + why)));
         s.permits.addAlerts(alerts);
+        s.replica.addCapacityAlerts(s.inventory.vms().size(), alerts);
         s.lease.addAlerts(nowNs, alerts);
         if (settled && s.local.isJoined() && !s.lease.lives(nowNs)) {
             alerts.add(new StandingAlert("no-lease", "host " + s.context.self() + " holds no live lease"));

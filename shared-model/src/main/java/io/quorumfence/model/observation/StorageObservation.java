@@ -9,6 +9,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.record.BallotBlock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Results of storage operations, one for every storage command, in the order of the lane. Lists and maps are empty when
@@ -20,9 +21,14 @@ public sealed interface StorageObservation extends Observation {
     /**
      * The lane's process holds its lock and can work.
      *
-     * @param ballotRoom bytes that a ballot block of this storage holds; fixed when the storage was initialised
+     * @param ballotRoom bytes that a ballot block of this storage holds; a migration raises it
+     * @param beatVms how many VMs a beat there lists; empty in the journals of the first release
      */
-    record LaneOpened(StorageId storage, int ballotRoom) implements StorageObservation {}
+    record LaneOpened(StorageId storage, int ballotRoom, Optional<Integer> beatVms) implements StorageObservation {
+        public LaneOpened(StorageId storage, int ballotRoom) {
+            this(storage, ballotRoom, Optional.empty());
+        }
+    }
 
     /**
      * The lane cannot work: a predecessor holds it, or its process died. The shell tries again by itself.

@@ -24,6 +24,7 @@ import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Answers libvirt's hook: may this VM start here, now? Yes only when this host is armed and the record shows a claim
@@ -152,6 +153,12 @@ final class HookDesk {
             refuse(s, wait, "boot-barrier", "a claim stands on host " + s.self(), out);
             return;
         }
+        if (own.isEmpty() && isFull(s)) {
+            String detail =
+                    "host " + s.self() + " has the " + s.replica.capacity().hostVms() + " VMs that its beats can list";
+            refuse(s, wait, "host-full", detail, out);
+            return;
+        }
         if (MoveDesk.isMove(s, wait, own)) {
             MoveDesk.decide(s, wait, own, nowNs, out);
             return;
@@ -181,6 +188,15 @@ final class HookDesk {
         } else {
             claim(s, wait, own.isEmpty(), nowNs);
         }
+    }
+
+    /** Starts that are being decided count, or a burst would pass the limit. */
+    private static boolean isFull(PermitState s) {
+        long coming = s.starts.values().stream()
+                .filter(other -> other.deciding() && other.decided().isEmpty())
+                .count();
+        return Math.max(s.replica.ownPermits().size(), s.inventory.vms().size()) + coming
+                >= s.replica.capacity().hostVms();
     }
 
     /** A redeemed permit is the right to this, not to the start: of each start its own claim tells. */
@@ -298,7 +314,7 @@ final class HookDesk {
         }
         s.sightsFrom
                 .keySet()
-                .retainAll(s.replica.permits().stream().map(Permit::id).toList());
+                .retainAll(s.replica.permits().stream().map(Permit::id).collect(Collectors.toSet()));
         if (listed.complete()) {
             s.sightsFrom.values().removeIf(question -> question <= listed.question());
         }

@@ -9,6 +9,8 @@ import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
+import java.util.HashSet;
+import java.util.Set;
 
 /** Takes a claim in the record for each VM that runs here without one. */
 final class RunningClaims {
@@ -25,6 +27,12 @@ final class RunningClaims {
         if (s.inventory.vms().isEmpty() || !s.lease.lives(nowNs) || !s.replica.isRead()) {
             return;
         }
+        Set<VmId> held = new HashSet<>();
+        for (Permit permit : s.replica.ownPermits()) {
+            if (permit.isHeldBy(s.self(), s.local.requireLife())) {
+                held.add(permit.vm());
+            }
+        }
         for (VmSeen seen : s.inventory.vms()) {
             VmId vm = seen.vm();
             if (seen.pid() == 0) {
@@ -32,7 +40,11 @@ final class RunningClaims {
             }
             PermitState.ClaimRefused before = s.refusedClaims.get(vm);
             boolean due = before == null || nowNs >= before.againNs();
-            if (s.claiming.size() < CLAIMS_AT_ONCE && due && isUnclaimed(s, vm) && s.claiming.add(vm)) {
+            if (s.claiming.size() < CLAIMS_AT_ONCE
+                    && due
+                    && !held.contains(vm)
+                    && !isStarting(s, vm)
+                    && s.claiming.add(vm)) {
                 String claim = Permit.RUN_CLAIM + s.local.requireLife().counter() + "-" + nowNs;
                 s.replica.submit(
                         new RecordChange.TakeClaim(claim, vm, s.self(), s.local.requireLife()),
@@ -45,9 +57,8 @@ final class RunningClaims {
         }
     }
 
-    private static boolean isUnclaimed(PermitState s, VmId vm) {
-        return !PermitDesk.holds(s, vm)
-                && s.starts.values().stream().noneMatch(wait -> wait.vm().equals(vm));
+    private static boolean isStarting(PermitState s, VmId vm) {
+        return s.starts.values().stream().anyMatch(wait -> wait.vm().equals(vm));
     }
 
     static void runningClaimed(PermitState s, PermitRequest.RunWanted wanted, CellRecord record, Out out) {

@@ -57,7 +57,7 @@ public final class BallotIo {
     }
 
     public void laneOpened(StorageObservation.LaneOpened opened) {
-        replica.register.blockHolds(opened.ballotRoom());
+        replica.laneOpened(opened);
     }
 
     /** Call it before the lane forgets its operation. */

@@ -2,6 +2,7 @@ package io.quorumfence.agent.core.replica;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.network.NetworkView;
@@ -14,6 +15,7 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation;
+import io.quorumfence.model.observation.StorageObservation;
 import io.quorumfence.record.BlockRoom;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
@@ -54,6 +56,7 @@ public final class RecordReplica implements RecordClient {
 
     private final Map<Long, Pending> pending = new HashMap<>();
 
+    private Capacity capacity = Capacity.UNKNOWN;
     private boolean recordRead;
 
     private long appliedVersion;
@@ -105,6 +108,7 @@ public final class RecordReplica implements RecordClient {
     public RecordReplica copy(AgentContext context, StorageView lanes, NetworkView peers) {
         RecordReplica twin = new RecordReplica(context, lanes, peers, register.copy(), tidings.copy(), sights.copy());
         twin.pending.putAll(pending);
+        twin.capacity = capacity;
         twin.recordRead = recordRead;
         twin.appliedVersion = appliedVersion;
         twin.storedVersion = storedVersion;
@@ -123,6 +127,21 @@ public final class RecordReplica implements RecordClient {
     /** Whether the record speaks of the cell as configured here. */
     private boolean isOfThisCell(CellRecord record) {
         return register.isFor(record) && record.cell().equals(config.cell());
+    }
+
+    void laneOpened(StorageObservation.LaneOpened opened) {
+        capacity = capacity.with(opened);
+        register.blocksHoldNow(capacity.ballotRoom());
+    }
+
+    @Override
+    public Capacity capacity() {
+        return capacity;
+    }
+
+    /** @param vms how many this host has */
+    public void addCapacityAlerts(int vms, List<StandingAlert> alerts) {
+        capacity.addAlerts(context.self(), vms, register.percentUsed(), alerts);
     }
 
     // --- the record

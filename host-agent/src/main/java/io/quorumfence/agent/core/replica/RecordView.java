@@ -57,6 +57,9 @@ public interface RecordView {
     /** Those of them for this host that have not ended. */
     List<Permit> ownPermits();
 
+    /** How much the storages hold. */
+    Capacity capacity();
+
     /** Those of them that were redeemed. */
     List<Permit> ownRedeemed();
 

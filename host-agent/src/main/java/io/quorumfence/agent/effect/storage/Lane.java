@@ -9,6 +9,7 @@ import io.quorumfence.wire.HeaderCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -183,7 +184,7 @@ final class Lane implements Runnable {
             why = "";
         }
         LOG.info("storage lane opened storage={} pid={}", storage, started.pid());
-        sink.accept(new StorageObservation.LaneOpened(storage, session.ballotRoom()));
+        sink.accept(new StorageObservation.LaneOpened(storage, session.ballotRoom(), Optional.of(session.beatVms())));
         return session;
     }
 
