@@ -23,6 +23,7 @@ public final class BenchMain {
                 PermitsBench.class,
                 RecordBench.class,
                 RecoveryBench.class,
+                ScaleBench.class,
                 SimBench.class
             },
             mixinStandardHelpOptions = true)

@@ -10,6 +10,7 @@ import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.StorageObservation;
 import io.quorumfence.record.BlockRoom;
+import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.Register;
 import io.quorumfence.record.RegisterOutcome;
@@ -75,6 +76,15 @@ final class Proposer implements AutoCloseable {
         lives++;
         config.hosts().forEach(host -> register.submit(++lastOp, join(host), System.nanoTime()));
         settle(config.hosts().size());
+    }
+
+    void decideAll(List<RecordChange> changes) {
+        changes.forEach(change -> register.submit(++lastOp, change, System.nanoTime()));
+        settle(changes.size());
+    }
+
+    CellRecord record() {
+        return register.known().orElseThrow();
     }
 
     private RecordChange join(HostId host) {

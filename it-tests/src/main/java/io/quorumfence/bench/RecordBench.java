@@ -120,6 +120,10 @@ final class RecordBench implements Callable<Integer> {
     }
 
     static CellConfig config(int count, int storages, Path directory) {
+        return config(count, storages, directory, 0, Profile.FAST);
+    }
+
+    static CellConfig config(int count, int storages, Path directory, int self, Profile profile) {
         List<Member> members = IntStream.range(100, 100 + count)
                 .mapToObj(i -> new Member(new HostId("kvm-" + i), Map.of(), Optional.empty()))
                 .toList();
@@ -131,11 +135,11 @@ final class RecordBench implements Callable<Integer> {
                 .toList();
         return new CellConfig(
                 new CellId("bench"),
-                members.get(0).host(),
+                members.get(self).host(),
                 members,
                 List.of(new PlaneId("management")),
                 specs,
-                Profile.FAST.deadlines(),
+                profile.deadlines(),
                 1000,
                 Duration.ofMillis(20),
                 SelfFenceAction.STOP_VMS,

@@ -65,7 +65,7 @@ final class RequestsBench implements Callable<Integer> {
             run(stallfs, "--backing", run.toString(), "--mount", mount.toString(), "--control", control);
             try {
                 CellConfig config = RecordBench.config(count, 1, mount);
-                Layout layout = new Layout(count, Layout.BALLOT_BLOCK_DEFAULT);
+                Layout layout = Layout.checkpointed(count);
                 InitPlan plan = new InitPlan(config, Set.copyOf(config.storageIds()), layout, false, 1);
                 new StorageFormatter(plan, RecordBench.KEY, checkout.hostPrograms(), run, line -> {}).format();
                 run(stallfs, "--to", control, "slow", Integer.toString(DELAY_MS));
