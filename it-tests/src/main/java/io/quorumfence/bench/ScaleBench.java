@@ -185,7 +185,9 @@ final class ScaleBench implements Callable<Integer> {
         });
     }
 
-    /** The full host loses power. One agent is asked for all permits at once, and a second later all VMs start at once. */
+    /**
+     * The full host loses power. One agent is asked for all permits at once, and a second later all VMs start at once.
+     */
     private static void failover(ScaleCell cell, Map<String, Object> figures) {
         ScaleHost dead = cell.hosts.get(0);
         ScaleHost asked = cell.hosts.get(1);

@@ -29,9 +29,10 @@ public record BlockRoom(ToIntFunction<BallotBlock> bytesOf, int bytes) {
     }
 
     /**
-     * Permits are granted only while a successor fits beside the record, for a proof must always find room. Joins, claims,
-     * proofs and the ends of permits may use all the room there is. A claim that a host takes for itself, or the entry of a
-     * VM that is ignored, leaves a quarter of the permits' room, or {@link #FAILOVERS}, for those that follow a host's death.
+     * Permits are granted only while a successor fits beside the record, for a proof must always find room. Joins,
+     * claims, proofs and the ends of permits may use all the room there is. A claim that a host takes for itself, or
+     * the entry of a VM that is ignored, leaves a quarter of the permits' room, or {@link #FAILOVERS}, for those that
+     * follow a host's death.
      */
     boolean takes(CellRecord base, CellRecord next) {
         boolean grants = false;

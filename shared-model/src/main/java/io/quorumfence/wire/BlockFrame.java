@@ -21,7 +21,9 @@ final class BlockFrame {
     /** The newest format; this agent speaks all up to it. */
     static final int FORMAT = 2;
 
-    /** Where an agent's beat names the newest format that the agent speaks. The first release left 0, and never looks. */
+    /**
+     * Where an agent's beat names the newest format that the agent speaks. The first release left 0, and never looks.
+     */
     static final int WRITER_AT = 7;
 
     static final int HEAD = 52;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An earlier ballot payload, too large for a block, that later blocks are patches of. It needs no MAC, because the block
- * that uses it names its hash. Confined to one thread.
+ * An earlier ballot payload, too large for a block, that later blocks are patches of. It needs no MAC, because the
+ * block that uses it names its hash. Confined to one thread.
  */
 public final class Checkpoint {
     /** The base of a block that holds all of its bytes. */

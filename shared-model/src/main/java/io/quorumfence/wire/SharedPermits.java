@@ -7,8 +7,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Lets the records that one reader decodes share their equal permits: many hosts' blocks may hold thousands of the same.
- * Confined to one thread.
+ * Lets the records that one reader decodes share their equal permits: many hosts' blocks may hold thousands of the
+ * same. Confined to one thread.
  */
 final class SharedPermits implements UnaryOperator<Permit> {
     /** More than a record of the largest room holds. */

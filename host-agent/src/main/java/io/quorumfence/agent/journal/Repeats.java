@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The large values that a journal file already holds. Every read of a storage shows the VM list and the record of every
- * host, and few of them have changed: a value is written once under a number, and after that as that number. Confined to
- * the journal's thread.
+ * host, and few of them have changed: a value is written once under a number, and after that as that number. Confined
+ * to the journal's thread.
  */
 final class Repeats {
     /** Names the number of a value that is written out. */

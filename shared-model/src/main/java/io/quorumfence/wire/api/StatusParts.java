@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The long lists of a status, in the field {@link #FIELD}. All agents of a cell report the same permits and VM lists, and few
- * change between two polls. A caller names the parts that it has in the header {@link #HEADER}, and gets only the others. The
- * lists that stand here are empty in the status itself.
+ * The long lists of a status, in the field {@link #FIELD}. All agents of a cell report the same permits and VM lists,
+ * and few change between two polls. A caller names the parts that it has in the header {@link #HEADER}, and gets only
+ * the others. The lists that stand here are empty in the status itself.
  *
  * @param permits the record's permits, in order; empty when they stand in the record
  */

@@ -26,8 +26,8 @@ public final class SizeOptions {
     @Option(
             names = "--record-room",
             paramLabel = "KIB",
-            description =
-                    "room for the cell record, which bounds the VMs of the cell at about 12 for each KiB (default: 640)")
+            description = "room for the cell record, which bounds the VMs of the cell at about 12 for each KiB"
+                    + " (default: 640)")
     private @Nullable Integer recordRoom;
 
     /** @throws IllegalArgumentException when a size is out of range, or does not exist in the format of the defaults */

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How much the storages hold, by what each said when its lane was last opened. The smallest counts, also while its lane is
- * shut. Immutable.
+ * How much the storages hold, by what each said when its lane was last opened. The smallest counts, also while its lane
+ * is shut. Immutable.
  */
 public record Capacity(Map<StorageId, StorageObservation.LaneOpened> storages) {
     static final Capacity UNKNOWN = new Capacity(Map.of());

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns this host's ballot block into the writes of its two copies. Each copy is preceded by its checkpoint unless its slot
- * holds that already. The copy that goes second must be readable by itself meanwhile, since any write may be the last.
- * Confined to the lane's thread.
+ * Turns this host's ballot block into the writes of its two copies. Each copy is preceded by its checkpoint unless its
+ * slot holds that already. The copy that goes second must be readable by itself meanwhile, since any write may be the
+ * last. Confined to the lane's thread.
  */
 final class BallotWriter {
     private final StorageBlocks blocks;

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Writes many blocks, neighbours together. Only for an area that no agent uses: both copies of an entry may tear at once.
- * After the first failure it writes nothing more. Blocks with the storage.
+ * Writes many blocks, neighbours together. Only for an area that no agent uses: both copies of an entry may tear at
+ * once. After the first failure it writes nothing more. Blocks with the storage.
  */
 final class BulkWriter implements Consumer<BlockWrite> {
     private static final int STEP_BYTES = 1024 * 1024;

@@ -16,9 +16,9 @@ import java.util.UUID;
 /**
  * Takes one storage from format 1 to format 2 beside running agents, to which it is a short outage.
  *
- * <p>The new blocks lie behind the old ones, which are never changed. The header first says "migrating". An agent counts a
- * write only if it reads the old header afterwards, so the copy that begins then holds every write that counted. The
- * header says "ready" last. An interrupted run is simply repeated. Blocks with the storage.
+ * <p>The new blocks lie behind the old ones, which are never changed. The header first says "migrating". An agent
+ * counts a write only if it reads the old header afterwards, so the copy that begins then holds every write that
+ * counted. The header says "ready" last. An interrupted run is simply repeated. Blocks with the storage.
  */
 final class StorageMigration {
     /** Each agent has one operation under way at most when the header changes. */

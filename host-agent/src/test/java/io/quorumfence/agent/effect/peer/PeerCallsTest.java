@@ -9,22 +9,17 @@ import io.quorumfence.agent.api.PeerJson;
 import io.quorumfence.agent.api.TestAuthority;
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.effect.peer.PeerSettings.Door;
-import io.quorumfence.model.CellId;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Opinion;
-import io.quorumfence.model.Permit;
-import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.PromiseAnswer;
 import io.quorumfence.model.ReplyId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.ShellAnswer;
 import io.quorumfence.model.StorageId;
-import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
@@ -51,7 +46,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,7 +115,7 @@ class PeerCallsTest {
     void aRecordOf5000VmsReachesAPeer() throws Exception {
         PromiseAnswer promise = new PromiseAnswer(PromiseAnswer.Kind.PROMISED, 12, Optional.empty(), 3);
         agent("h2", MANAGEMENT, asked -> new ReplyCommand.ReplyPromise(asked.reply(), promise));
-        CellRecord record = recordOf(5000);
+        CellRecord record = LargeRecord.of(5000);
         calls(PATIENT).ask(new PeerCommand.AskPromise(H2, 7, claim(41), 17, Optional.of(record)));
         assertThat(next()).isEqualTo(new PeerObservation.PromiseGiven(H2, 7, promise));
         assertThat(((RequestObservation.PromiseAsked) taken(atH2)).record().equals(Optional.of(record)))
@@ -138,39 +132,12 @@ class PeerCallsTest {
             }
         }));
         PeerCalls calls = calls(PATIENT);
-        PeerCommand.AskPromise question = new PeerCommand.AskPromise(H2, 7, claim(41), 17, Optional.of(recordOf(1000)));
+        PeerCommand.AskPromise question =
+                new PeerCommand.AskPromise(H2, 7, claim(41), 17, Optional.of(LargeRecord.of(1000)));
         calls.ask(question);
         assertThat(next()).isInstanceOf(PeerObservation.PeerCallFailed.class);
         calls.ask(question);
         assertThat(next()).isInstanceOf(PeerObservation.PromiseGiven.class);
-    }
-
-    private static CellRecord recordOf(int vms) {
-        CellRecord first = CellRecord.first(new CellId("c1"), List.of(H1, H2, H3), List.of(new StorageId("s1")));
-        List<Permit> permits = IntStream.range(0, vms)
-                .mapToObj(i -> new Permit(
-                        i,
-                        Permit.START_CLAIM + "4-123456789012345",
-                        new VmId(new UUID(1, i)),
-                        H1,
-                        H1,
-                        LIFE,
-                        PermitStage.REDEEMED,
-                        Rung.HOST_SAYS,
-                        Optional.empty(),
-                        0))
-                .toList();
-        return new CellRecord(
-                first.cell(),
-                17,
-                1,
-                first.members(),
-                first.storages(),
-                first.goneHistory(),
-                Map.of(),
-                List.of(),
-                permits,
-                vms);
     }
 
     @Test

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * One host writes large ballot blocks through its real lane session, while writes fail, tear and land late and its agent
- * restarts. At every moment, also in the middle of a write, readers with and without a cache get a block that was
+ * One host writes large ballot blocks through its real lane session, while writes fail, tear and land late and its
+ * agent restarts. At every moment, also in the middle of a write, readers with and without a cache get a block that was
  * written, and none older than the last acknowledged.
  */
 class CheckpointSchedulesTest {
