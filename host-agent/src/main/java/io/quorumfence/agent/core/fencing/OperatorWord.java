@@ -3,6 +3,7 @@ package io.quorumfence.agent.core.fencing;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.config.FenceLadder;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
@@ -155,11 +156,25 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
             drop(s, work.suspect, "still-alive", "a shell found a VM of it alive", out);
             return Optional.empty();
         }
-        boolean shellIsDue = Ladder.hasSsh(s, work.suspect) && (work.sshRunning || work.sshVerdict == null);
+        boolean shellIsDue = Ladder.hasSsh(s, work.suspect) && (work.sshRunning || awaitsSsh(s, work, nowNs));
         boolean landed = nowNs - word.get().sinceNs > s.timing.flightNs();
         boolean proves =
                 !work.wasSeen && TimeProof.mayBeBlocked(s, work, s.record().orElseThrow()) && !shellIsDue && landed;
         return proves ? Optional.of(word.get().asProof()) : Optional.empty();
+    }
+
+    /**
+     * Whether the first SSH result is still worth waiting for. None comes once the ladder has given SSH up, and in a
+     * large cell asking every sibling takes longer than a confirmation is kept.
+     */
+    private static boolean awaitsSsh(FencingState s, FenceWork work, long nowNs) {
+        FenceLadder ladder = s.config.ladder();
+        long limitNs = ladder.of(work.suspect)
+                .shell()
+                .after()
+                .plus(ladder.shellTimeout())
+                .toNanos();
+        return work.sshVerdict == null && nowNs - work.climbedNs <= limitNs + s.lanes.decisionDelayNs();
     }
 
     /** He may err about the host; that it leaves the counts and passes a power intent on is not his to say. */
