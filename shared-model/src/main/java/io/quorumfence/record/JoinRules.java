@@ -1,9 +1,11 @@
 package io.quorumfence.record;
 
+import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
@@ -62,15 +64,24 @@ final class JoinRules {
     }
 
     /**
-     * Nobody can redeem what was granted to an earlier life. What an earlier life redeemed ends with its kernel
-     * boot; in
-     * the same boot only the host's word about the VM ends it (rule 11).
+     * Nobody can redeem what was granted to an earlier incarnation. What it redeemed ends with its kernel boot, or with
+     * a proof by SSH, which has ruled out a start under way (rule 10). Else only the host's word ends it (rule 11).
      */
     static void endPermits(RecordChange.Join wish, CellRecord record, CellRecord.Draft draft) {
         record.permits().stream()
                 .filter(permit -> permit.isOpen() && permit.destination().equals(wish.host()))
                 .filter(permit -> permit.stage() == PermitStage.GRANTED
-                        || wish.life().isRebornFrom(permit.destinationIncarnation()))
+                        || wish.life().isRebornFrom(permit.destinationIncarnation())
+                        || isProvenAbsent(permit, record))
                 .forEach(permit -> draft.replace(permit.at(PermitStage.ENDED)));
+    }
+
+    private static boolean isProvenAbsent(Permit permit, CellRecord record) {
+        return record.exemption(permit.vm()).isEmpty()
+                && record.standingClaimOn(permit.destination(), permit.destinationIncarnation())
+                        .filter(claim -> claim.isProven() && record.speaksOf(claim, permit.vm()))
+                        .flatMap(Claim::proof)
+                        .filter(proof -> proof.rung() == Rung.SIBLING_SSH)
+                        .isPresent();
     }
 }
