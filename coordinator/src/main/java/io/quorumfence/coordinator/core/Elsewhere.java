@@ -59,7 +59,7 @@ final class Elsewhere {
         Optional<AgentStatus> own = view.recent(host);
         List<Evidence> found = new ArrayList<>();
         own.flatMap(status -> status.own().find(vm)).ifPresent(vmThere -> found.add(listed(host, vmThere)));
-        if (own.isEmpty() && isProvenGone(host, view, record)) {
+        if (isProvenGone(host, view, record)) {
             return found;
         }
         long sinceCounter = own.isPresent() ? own.get().counter() + 1 : newestCounter(host, view, record);
