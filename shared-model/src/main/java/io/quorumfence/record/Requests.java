@@ -110,8 +110,9 @@ final class Requests {
     }
 
     /**
-     * The next version: as many of the pass's changes as go together and fit. One that is void only because of another
-     * waits for the next pass, which judges it on what was decided. Empty when nothing fits; that is then refused.
+     * The next version: as many waiting changes as go together and fit. One that is void only because of another waits
+     * for the next pass, which judges it on what was decided. One that came during the read is folded in too, and the
+     * next pass answers it without a vote. Empty when nothing fits; that is then refused.
      */
     Optional<CellRecord> fold(CellRecord base, BlockRoom room) {
         List<RecordChange> changes = fencesFirst();
@@ -130,7 +131,7 @@ final class Requests {
         List<RecordChange> changes = new ArrayList<>();
         List<RecordChange> grants = new ArrayList<>();
         for (Waiting one : waiting.values()) {
-            if (one.isInPass() && one.change.isPresent()) {
+            if (one.change.isPresent()) {
                 RecordChange change = one.change.get();
                 boolean permits = change instanceof RecordChange.GrantPermit
                         || change instanceof RecordChange.TakeClaim

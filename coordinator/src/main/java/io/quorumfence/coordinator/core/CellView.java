@@ -101,6 +101,10 @@ public final class CellView {
                 .orElse(StorageRound.UNMEASURED);
     }
 
+    boolean isStorageSlow(HostId host) {
+        return track(host).storage().isSlow();
+    }
+
     /** Whether the agent's heartbeats currently reach a storage majority, where it also reads every other host's. */
     boolean readsStorage(AgentStatus status) {
         Long ageMs = status.lease().storageRenewalAgeMs();

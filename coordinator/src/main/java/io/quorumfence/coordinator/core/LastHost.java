@@ -17,6 +17,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -138,10 +139,20 @@ final class LastHost {
         };
     }
 
-    /** Who may have the permit decided: the destination first, then the caller's siblings, then any fit agent. */
+    /**
+     * Who may have the permit decided: the destination first, then the caller's siblings, then any fit agent. Where the
+     * destination's storage is slow, all requests go to the same agent: it decides them in one change of the record,
+     * while several agents would take one change each and overtake each other's ballots.
+     */
     static List<HostId> grantors(StartRequest request, CellView view) {
         StartQuestion question = request.question();
-        List<HostId> order = new ArrayList<>(List.of(question.destination()));
+        List<HostId> order = new ArrayList<>();
+        if (view.isStorageSlow(question.destination())) {
+            view.hosts().stream()
+                    .sorted(Comparator.comparing(view::isStorageSlow).thenComparing(host -> host))
+                    .forEach(order::add);
+        }
+        order.add(question.destination());
         order.addAll(question.siblings());
         order.addAll(view.hosts());
         return order.stream()

@@ -22,6 +22,7 @@ public record StorageRound(long ms, long seenNs) {
     private static final long MAX_MS = 30_000;
 
     private static final long PEAK_HELD_MS = 20_000;
+    private static final long SLOW_MS = 250;
 
     /** A read and two ballot phases, each behind a heartbeat, behind another change, with rounds to spare. */
     private static final int ROUNDS_PER_CHANGE = 16;
@@ -31,6 +32,11 @@ public record StorageRound(long ms, long seenNs) {
         long latestMs = Math.min(MAX_MS, majorityMs(answer.status()).orElse(0));
         boolean expired = answer.endedNs() - seenNs > MILLISECONDS.toNanos(PEAK_HELD_MS + 4 * ms);
         return latestMs >= ms || expired ? new StorageRound(latestMs, answer.endedNs()) : this;
+    }
+
+    /** Whether a change of the record takes a second or more. */
+    boolean isSlow() {
+        return ms > SLOW_MS;
     }
 
     /** The extra time to allow for one change of the cell record. */
