@@ -75,6 +75,10 @@ class CampaignTest {
         clean(sum, seeds, Schedule.Wish.NONE);
         // A campaign that starts no VM, proves nobody or grants nothing would prove nothing.
         assertThat(sum.starts()).isGreaterThan(seeds);
+        assertThat(sum.checks().get("seedsJudged")).isGreaterThan(seeds * 3 / 4);
+        assertThat(sum.checks().get("comebacks")).isGreaterThan(seeds / 4);
+        assertThat(sum.checks().get("recoveryStarts")).isPositive();
+        assertThat(sum.checks().get("vmStops")).isPositive();
         assertThat(sum.permitSeconds(1)).isPositive();
     }
 

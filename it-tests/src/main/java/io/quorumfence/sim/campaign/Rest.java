@@ -1,184 +1,221 @@
 package io.quorumfence.sim.campaign;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.config.Reaction;
-import io.quorumfence.model.Beat;
-import io.quorumfence.model.Claim;
-import io.quorumfence.model.ClaimStage;
-import io.quorumfence.model.HostEntry;
-import io.quorumfence.model.HostPhase;
-import io.quorumfence.model.Incarnation;
-import io.quorumfence.model.Rung;
-import io.quorumfence.quorum.Quorum;
+import io.quorumfence.config.Deadlines;
+import io.quorumfence.config.FenceLadder;
+import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
-import io.quorumfence.sim.schedule.Story;
+import io.quorumfence.sim.world.Limit;
+import io.quorumfence.sim.world.Obstacles;
 import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimCoordinator;
 import io.quorumfence.sim.world.SimHost;
-import java.util.Comparator;
+import io.quorumfence.sim.world.SimRecovery;
+import io.quorumfence.sim.world.SimRestarter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** What must be true once the faults have ended and the cell had its time (I7). */
+/**
+ * Checks I7. Whenever no fault has been active for the budget, every protected VM runs or has a permit, every dead host
+ * is proven and every living one holds a lease, unless a documented limit is in the way.
+ */
 final class Rest {
+    /** Recovery's own documented waits: the longest pause between two requests, and the wait for a booting host. */
+    private static final long RECOVERY_WAITS_NS = 26_000 * SimCell.MILLI;
+
+    private static final long CONFIRM_DEAD_NS = 45_000 * SimCell.MILLI;
+
+    /** A limit that only delays allows this many budgets. */
+    private static final int DELAYED_BUDGETS = 4;
+
+    /** The claim and the proof. With the permit they make three. */
+    private static final int CHANGES_OF_A_FAILOVER = 2;
+
+    /** Since when something is owed, the record at that time, and whether the last look found an obstacle. */
+    private record Wait(long sinceNs, CellRecord record, boolean isExcused) {}
+
+    /** Something that the cell has to bring about. */
+    private record Debt(String subject, long allowedNs, Supplier<Optional<Limit>> obstacle, Supplier<String> detail) {}
+
     private final SimCell cell;
+    private final SimRestarter restarter;
+    private final @Nullable SimRecovery recovery;
+    private final Map<String, Wait> waits = new HashMap<>();
+    private final Set<VmId> down = new HashSet<>();
+    private long unsettledNs;
+    private boolean isAnyExcused;
+    private int comebacks;
+    private long operatorNs;
 
-    Rest(SimCell cell) {
+    /** @param recovery null where a caller asks for the VMs */
+    Rest(SimCell cell, @Nullable SimRecovery recovery) {
         this.cell = cell;
+        this.recovery = recovery;
+        restarter = new SimRestarter(cell);
     }
 
-    /** Whether every host is up, holds its lease, and has nobody to judge and nothing to answer. */
+    /** Whether nothing has been owed for a whole lease: a host that is no longer renewed would have shown it. */
     boolean isReached() {
-        CellRecord record = cell.oracle.latest();
-        return record != null && cell.hosts().stream().allMatch(host -> isWell(host, record));
+        long leaseNs = cell.host(0).config.deadlines().self().toNanos();
+        return cell.time.nowNs() - Math.max(unsettledNs, cell.disturbedNs()) > leaseNs;
     }
 
-    private static boolean isWell(SimHost host, CellRecord record) {
-        AgentState state = host.agent.state();
-        Incarnation life = host.tmpfs.life;
-        return state != null
-                && life != null
-                && host.agent.isResponsive()
-                && !host.resetting
-                && AgentFacts.isQuiet(state, host.nowNs())
-                && record.standingClaimOn(host.id, life).isEmpty()
-                && !record.isBarred(host.id);
+    /** Whether something is still owed that a limit excuses. */
+    boolean isAnyExcused() {
+        return isAnyExcused;
     }
 
-    void judge(Story story) {
-        if (story.isHarmless() && (cell.resets > 0 || cell.oracle.fences > 0)) {
-            cell.oracle.broken("I5", "a witness saw everybody all the time, and somebody was fenced");
-        }
+    /** From now on an operator works on what was excused, and each wait includes that of {@code confirm-dead}. */
+    void operatorStepsIn() {
+        cell.trace.note(cell.time.nowNs(), "--- the operator steps in");
+        operatorNs = CONFIRM_DEAD_NS;
+        cell.disturb();
+    }
+
+    /** How often a VM that was down ran again or got its permit in time. */
+    int comebacks() {
+        return comebacks;
+    }
+
+    void look() {
         CellRecord record = cell.oracle.latest();
-        if (record == null) {
-            cell.oracle.broken("I7", "nobody has read a record");
+        long nowNs = cell.time.nowNs();
+        if (record == null || cell.disturbedNs() == nowNs) {
+            unsettledNs = nowNs;
             return;
         }
-        List<SimHost> live =
-                cell.hosts().stream().filter(host -> host.agent.isResponsive()).toList();
-        live.forEach(host -> lives(host, record));
-        long judges = live.stream()
-                .filter(host -> !host.config.reaction().shadow() && !isStranded(host, record))
-                .count();
-        if (judges >= Quorum.blocking(cell.size())) {
-            cell.hosts().stream().filter(host -> !host.powered).forEach(host -> proven(host, record));
+        List<Debt> debts = debts(record);
+        waits.keySet().retainAll(debts.stream().map(Debt::subject).toList());
+        isAnyExcused = false;
+        for (Debt debt : debts) {
+            Wait wait = waits.get(debt.subject());
+            if (wait == null || wait.sinceNs() < cell.disturbedNs()) {
+                wait = new Wait(nowNs, record, false);
+            }
+            waits.put(debt.subject(), judge(debt, wait, record));
         }
     }
 
-    /** The cost of decision 0004: no lease under a dead host's claim, and no action that would end this life. */
-    private boolean isStranded(SimHost host, CellRecord record) {
-        AgentState state = host.agent.state();
-        Incarnation life = host.tmpfs.life;
-        return state != null
-                && life != null
-                && !host.config.action().isEnforceable()
-                && !AgentFacts.leaseLives(state, host.nowNs())
-                && record.openClaimOn(host.id, life)
-                        .filter(claim -> !cell.host(claim.claimer()).powered)
+    private Wait judge(Debt debt, Wait wait, CellRecord record) {
+        long nowNs = cell.time.nowNs();
+        long waitedNs = nowNs - wait.sinceNs();
+        Optional<Limit> obstacle = debt.obstacle().get();
+        boolean overdue = waitedNs > debt.allowedNs();
+        if (overdue && obstacle.isPresent()) {
+            isAnyExcused = true;
+            cell.oracle.excuses.use(obstacle.get(), debt.subject());
+        } else {
+            unsettledNs = nowNs;
+        }
+        if (obstacle.isPresent()) {
+            return new Wait(wait.sinceNs(), wait.record(), true);
+        }
+        if (wait.isExcused()) {
+            return new Wait(nowNs, record, false);
+        }
+        if (waitedNs > debt.allowedNs() + operatorNs) {
+            delay(wait, record)
+                    .filter(limit -> waitedNs <= DELAYED_BUDGETS * debt.allowedNs() + operatorNs)
+                    .ifPresentOrElse(
+                            limit -> cell.oracle.excuses.use(limit, debt.subject()),
+                            () -> cell.oracle.broken(
+                                    "I7",
+                                    debt.subject() + " " + waitedNs / SimCell.MILLI + " ms after the last fault"
+                                            + debt.detail().get()));
+        }
+        return wait;
+    }
+
+    /** What makes the cell slower than its budget without stopping it. */
+    private Optional<Limit> delay(Wait wait, CellRecord record) {
+        long latencyNs = cell.faults.longestLatencyNs();
+        Deadlines deadlines = cell.host(0).config.deadlines();
+        if (cell.hosts().stream().filter(host -> isFailing(host, wait.record())).count() > 1) {
+            return Optional.of(Limit.OVERLAPPING_FAILURES);
+        }
+        if (latencyNs > deadlines.self().toNanos() / 10) {
+            return Optional.of(Limit.VERY_SLOW_STORAGE);
+        }
+        boolean busy = record.version() - wait.record.version() > CHANGES_OF_A_FAILOVER;
+        return busy && 16 * latencyNs > deadlines.beat().toNanos() ? Optional.of(Limit.BUSY_RECORD) : Optional.empty();
+    }
+
+    private static boolean isFailing(SimHost host, CellRecord record) {
+        return record.isBarred(host.id)
+                || record.host(host.id)
+                        .filter(entry ->
+                                record.openClaimOn(host.id, entry.incarnation()).isPresent()
+                                        || (!host.powered && !record.isOver(entry)))
                         .isPresent();
     }
 
-    private void lives(SimHost host, CellRecord record) {
-        AgentState state = host.agent.state();
-        // A host that promised no end may stay claimed by a dead one: nothing can say that its VMs are gone.
-        // One in its cooldown, or in shadow mode, has promised none.
-        boolean can =
-                host.config.action().isEnforceable() && host.config.watchdog().isCounted();
-        if (state != null && host.handled && can && !host.resetting) {
-            cell.oracle.broken("I7", host.id + " was switched on again, and promises no end");
+    private List<Debt> debts(CellRecord record) {
+        Obstacles obstacles = new Obstacles(cell, record);
+        // Simulated agents tick, and simulated coordinators poll, less often than real ones.
+        long budgetNs = cell.budgetNs() + 4 * cell.tickNs + SimCoordinator.BUSY_NS;
+        List<Debt> debts = new ArrayList<>();
+        cell.oracle.fates.lastHosts().forEach((vm, last) -> {
+            if (record.exemption(vm).isPresent() || (recovery != null && cell.oracle.fates.isStoppedByOwner(vm))) {
+                down.remove(vm);
+            } else if (runs(vm) || (recovery == null && hasPermit(vm, record))) {
+                comebacks += down.remove(vm) ? 1 : 0;
+            } else {
+                down.add(vm);
+                debts.add(debtOf(vm, last, obstacles, record, budgetNs));
+            }
+        });
+        obstacles
+                .unproven()
+                .forEach(host -> debts.add(new Debt(
+                        host.id + " is dead and not proven", budgetNs, () -> obstacles.ofDead(host), () -> "")));
+        obstacles
+                .members()
+                .filter(host -> host.powered && !obstacles.isLeaving(host) && !obstacles.isWell(host))
+                .forEach(host -> debts.add(new Debt(
+                        host.id + " is up, and is claimed or has no lease",
+                        budgetNs + fencingNs(host),
+                        () -> obstacles.ofLiving(host),
+                        () -> "")));
+        return debts;
+    }
+
+    /** A claim is withdrawn only when no SSH or power command of it can still work. */
+    private static long fencingNs(SimHost host) {
+        FenceLadder ladder = host.config.ladder();
+        return ladder.shellTimeout().plus(ladder.powerTimeout()).toNanos();
+    }
+
+    private Debt debtOf(VmId vm, SimHost last, Obstacles obstacles, CellRecord record, long budgetNs) {
+        SimRecovery automatic = recovery;
+        if (automatic == null) {
+            restarter.want(vm, last, record);
+            return new Debt(
+                    vm + " has no permit", budgetNs, () -> obstacles.ofVm(vm, last), () -> ": " + restarter.answer(vm));
         }
-        boolean plain = host.config.reaction().equals(Reaction.PLAIN) && !host.handled;
-        if (state == null || host.resetting || !plain || !cell.arms(host)) {
-            return;
-        }
-        Incarnation life = host.tmpfs.life;
-        if (life == null || !AgentFacts.isJoined(state) || !AgentFacts.leaseLives(state, host.nowNs())) {
-            cell.oracle.broken("I7", host.id + " is up, and has no live lease");
-        } else if ((record.standingClaimOn(host.id, life).isPresent() || record.isBarred(host.id))
-                && !isHeldByTheDark(host, record)) {
-            cell.oracle.broken("I7", host.id + " is up, and a claim stands on it");
-        }
+        return new Debt(
+                vm + " does not run",
+                2 * budgetNs + RECOVERY_WAITS_NS,
+                () -> obstacles.ofVm(vm, last).or(() -> automatic.obstacle(vm, obstacles.destinations())),
+                () -> ": " + automatic.outlook(vm));
     }
 
-    private void proven(SimHost dead, CellRecord record) {
-        HostEntry entry = record.host(dead.id).orElse(null);
-        if (entry == null
-                || !isEndPromised(dead, entry.incarnation())
-                || wasUnarmedToSomebody(dead)
-                || countedAlone(dead, record)) {
-            return;
-        }
-        boolean proven = record.standingClaimOn(dead.id, entry.incarnation())
-                .filter(Claim::isProven)
-                .isPresent();
-        long counted = record.claims().stream().filter(Rest::countsForStorm).count();
-        boolean waits = isHeldByTheDark(dead, record) || holdsTheDark(dead, record);
-        if (!proven && !waits && counted < cell.stormLimit(dead)) {
-            cell.oracle.broken("I7", dead.id + " is dead, had promised its end, and is not proven");
-        }
+    private boolean runs(VmId vm) {
+        return cell.hosts().stream().anyMatch(host -> host.vms.isRunning(vm));
     }
 
-    /**
-     * Rule 4: a claimer goes by the newest terms it was shown, and it may have heard nothing since the host armed, or
-     * since it got an action.
-     */
-    private boolean wasUnarmedToSomebody(SimHost dead) {
-        return cell.hosts().stream()
-                .map(host -> host.agent.state())
-                .anyMatch(state -> state != null
-                        && AgentFacts.known(state)
-                                .flatMap(record -> record.host(dead.id))
-                                .isPresent()
-                        && AgentFacts.outlook(state, dead.id).matches("(unarmed|no-watchdog|action-not-enforced).*"));
-    }
-
-    /** The last one of its cell renews with itself, so its lease has no end that time could prove (ALONELAST). */
-    private boolean countedAlone(SimHost dead, CellRecord record) {
-        long epoch = cell.storages().stream()
-                .flatMap(storage -> storage.beat(dead.id).stream())
-                .mapToLong(Beat::epoch)
-                .max()
-                .orElse(0);
-        return record.goneHistory().stream()
-                .filter(set -> set.epoch() >= epoch)
-                .anyMatch(set -> record.countedWithout(set.gone()).equals(Set.of(dead.id)));
-    }
-
-    /**
-     * Two that fell together while the one was switching the other off: the two alone may have renewed each other under
-     * an epoch in which a third was out of the counts, so neither is proven before one of them boots (decision 0060).
-     */
-    private boolean holdsTheDark(SimHost dead, CellRecord record) {
-        return record.claims().stream()
-                .anyMatch(claim -> claim.stage() == ClaimStage.POWER_INTENT
-                        && claim.claimer().equals(dead.id)
-                        && !cell.host(claim.suspect()).powered);
-    }
-
-    /** An intent whose holder has no power waits for the holder's next kernel, or for somebody to prove it gone. */
-    private boolean isHeldByTheDark(SimHost host, CellRecord record) {
-        return record.claims().stream()
-                .anyMatch(claim -> claim.suspect().equals(host.id)
-                        && claim.stage() == ClaimStage.POWER_INTENT
-                        && !cell.host(claim.claimer()).powered
-                        && !record.isPowerHolderGone(claim));
-    }
-
-    private static boolean countsForStorm(Claim claim) {
-        return claim.isOpen()
-                || claim.stage() == ClaimStage.ABANDONED
-                || claim.proof()
-                        .filter(proof -> proof.rung() != Rung.REBORN && proof.rung() != Rung.HOST_SAYS)
-                        .isPresent();
-    }
-
-    /** Whoever boots later and finds latched beats only has never been shown what it promised, and refuses. */
-    private boolean isEndPromised(SimHost host, Incarnation life) {
-        return cell.storages().stream()
-                .flatMap(storage -> storage.beat(host.id).stream())
-                .filter(beat -> beat.incarnation().equals(life) && beat.phase() == HostPhase.JOINED)
-                .max(Comparator.comparingLong(Beat::sequence))
-                .filter(beat -> beat.terms().isEndEnforced() && !cell.oracle.sightings.tookBack(host.index, beat))
-                .isPresent();
+    /** A permit is of use only once, and only while the incarnation that it names is up. */
+    private boolean hasPermit(VmId vm, CellRecord record) {
+        return record.openPermits(vm).stream().anyMatch(permit -> {
+            SimHost destination = cell.host(permit.destination());
+            return !cell.oracle.fates.isUsed(permit)
+                    && destination.holdsLease()
+                    && permit.destinationIncarnation().equals(destination.tmpfs.life);
+        });
     }
 }

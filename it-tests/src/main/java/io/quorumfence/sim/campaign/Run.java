@@ -5,29 +5,46 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.Injector;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.schedule.Story;
+import io.quorumfence.sim.world.Limit;
+import io.quorumfence.sim.world.Obstacles;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimCoordinator;
 import io.quorumfence.sim.world.SimGate;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.sim.world.SimOperators;
+import io.quorumfence.sim.world.SimPlanner;
+import io.quorumfence.sim.world.SimRecovery;
 import io.quorumfence.sim.world.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** One schedule from power on to the verdict. */
 public final class Run {
     private static final long LOOK_NS = 500 * SimCell.MILLI;
     private static final long QUIET_TICK_NS = 800 * SimCell.MILLI;
+    private static final long OPERATOR_EVERY_NS = 4_000 * SimCell.MILLI;
+
+    /** Resets and reboots start the budget again. So many budgets after the faults, they must have stopped. */
+    private static final int RESTLESS_BUDGETS = 20;
 
     private final Schedule schedule;
     public final SimCell cell;
+    private final @Nullable SimRecovery recovery;
+    private final Rest rest;
+    private boolean endsWithQuorum;
 
     /**
      * How it went.
      *
+     * @param checks what the checks of liveness and of VM stops have counted, by name
+     * @param excuses by the name of the limit
      * @param fingerprint equal for equal runs
      */
     public record Result(
@@ -39,6 +56,8 @@ public final class Run {
             int resets,
             int falseFences,
             Map<String, Integer> proofs,
+            Map<String, Integer> checks,
+            Map<String, Integer> excuses,
             List<Long> permitNs,
             List<Violation> violations,
             long fingerprint) {}
@@ -46,6 +65,8 @@ public final class Run {
     public Run(Schedule schedule, boolean tracing) {
         this.schedule = schedule;
         this.cell = new SimCell(schedule.configs(), schedule.seed(), tracing);
+        recovery = schedule.recovers() ? new SimRecovery(cell) : null;
+        rest = new Rest(cell, recovery);
     }
 
     public Result go() {
@@ -67,64 +88,119 @@ public final class Run {
                 cell.resets,
                 cell.oracle.falseFences,
                 cell.oracle.proofs(),
+                checks(),
+                cell.oracle.excuses.counts(),
                 List.copyOf(cell.permitNs),
                 List.copyOf(cell.oracle.violations),
                 cell.fingerprint * 31 + cell.time.scheduled());
     }
 
+    private Map<String, Integer> checks() {
+        Map<String, Integer> checks = new LinkedHashMap<>();
+        checks.put("seedsJudged", endsWithQuorum ? 1 : 0);
+        checks.put("vmsJudged", endsWithQuorum ? cell.oracle.fates.lastHosts().size() : 0);
+        checks.put("comebacks", rest.comebacks());
+        checks.put("seedsWithRecovery", recovery == null ? 0 : 1);
+        checks.put("recoveryStarts", recovery == null ? 0 : recovery.starts);
+        checks.put("vmStops", cell.oracle.stops.stopped);
+        checks.put("needlessVmStops", cell.oracle.stops.needless);
+        return checks;
+    }
+
     private void play() {
         cell.gated = true;
         cell.quietTickNs = QUIET_TICK_NS;
-        if (schedule.story() == Story.ANY) {
+        if (schedule.shortOutages()) {
+            cell.tickNs = Schedule.FINE_TICK_NS;
+            cell.quietTickNs = cell.tickNs;
+        } else if (schedule.story() == Story.ANY) {
             cell.tickNs *= 2; // as on a busy machine; scripts and stories tick as an agent does
         } else {
             cell.tickNs = 25 * SimCell.MILLI;
             cell.quietTickNs = cell.tickNs;
         }
         cell.lock.lies = schedule.lyingLock();
+        cell.lasts(cell.lock.lies ? 1 : 0);
+        cell.oracle.stops.turnOn();
         cell.power.misbehave();
-        cell.hosts().forEach(host -> host.sshOpen = cell.chance(0.5));
+        cell.hosts().forEach(host -> host.sshOpen = cell.chance(0.5) || schedule.shortOutages());
         cutWays();
         cell.powerOnAll();
         openGates();
+        if (recovery != null) {
+            startCoordinators(recovery);
+        }
         Injector injector = new Injector(cell);
         injector.plan(schedule.faults());
         look();
         cell.time.runUntil(schedule.faultsUntilNs());
-        if (schedule.tailNs() > 0 && cell.oracle.violations.isEmpty() && !cell.oracle.operators.excused) {
-            injector.heal();
-            Rest rest = new Rest(cell);
-            comeToRest(rest);
-            if (!cell.oracle.operators.excused) {
-                rest.judge(schedule.story());
-            }
+        if (isOver()) {
+            return;
         }
+        injector.heal();
+        cell.gatesOpen = false;
+        cell.time.runUntil(schedule.faultsUntilNs() + schedule.tailNs());
+        comeToRest(false);
+        if (!isOver()
+                && rest.isAnyExcused()
+                && obstacle()
+                        .filter(limit -> limit != Limit.MEMBER_LIST_OUTDATED)
+                        .isEmpty()) {
+            rest.operatorStepsIn();
+            comeToRest(true);
+        }
+        if (schedule.story().isHarmless() && (cell.resets > 0 || cell.oracle.fences > 0)) {
+            cell.oracle.broken("I5", "a witness saw everybody all the time, and somebody was fenced");
+        }
+        if (cell.oracle.latest() == null) {
+            cell.oracle.broken("I7", "no agent has read a record");
+        }
+        endsWithQuorum = !isOver() && obstacle().isEmpty();
     }
 
-    /**
-     * Ends early when everybody has been well for a whole lease: whoever was not renewed any more would have shown it.
-     * Callers that come back late have the whole time (decision 0170).
-     */
-    private void comeToRest(Rest rest) {
-        long leaseNs = schedule.configs().get(0).deadlines().self().toNanos();
-        long wellSince = schedule.faultsUntilNs();
-        for (long at = wellSince; at < endNs(); at += LOOK_NS) {
-            cell.time.runUntil(at);
-            if (schedule.sloppyGates() || !rest.isReached()) {
-                wellSince = at;
-            } else if (at - wellSince > leaseNs) {
+    private Optional<Limit> obstacle() {
+        return Optional.ofNullable(cell.oracle.latest()).flatMap(record -> new Obstacles(cell, record).ofCell());
+    }
+
+    private boolean isOver() {
+        return !cell.oracle.violations.isEmpty() || cell.oracle.operators.excused;
+    }
+
+    private void comeToRest(boolean withOperator) {
+        SimOperators operator = new SimOperators(cell);
+        long beganNs = cell.time.nowNs();
+        for (long spentNs = 0; !isOver() && !rest.isReached(); spentNs += LOOK_NS) {
+            if (withOperator && spentNs % OPERATOR_EVERY_NS == 0) {
+                operator.resolve();
+            }
+            cell.time.runUntil(beganNs + spentNs + LOOK_NS);
+            if (spentNs > cell.budgetNs() && obstacle().equals(Optional.of(Limit.SLOW_STORAGE_WITHOUT_PEERS))) {
+                cell.oracle.excuses.use(Limit.SLOW_STORAGE_WITHOUT_PEERS, "the cell");
                 return;
+            } else if (spentNs > RESTLESS_BUDGETS * cell.budgetNs()) {
+                cell.oracle.broken("I7", "the cell does not come to rest");
             }
         }
-        cell.time.runUntil(endNs());
     }
 
-    /** Who comes back late, from a fence say, may be needed for a proof, and has to see for itself first. */
-    private long endNs() {
-        long latest =
-                cell.hosts().stream().mapToLong(host -> host.bootedNs).max().orElse(0);
-        long from = Math.min(Math.max(latest, schedule.faultsUntilNs()), schedule.faultsUntilNs() + schedule.tailNs());
-        return from + schedule.tailNs();
+    /** One or two. In half of the seeds the first one dies, and a new process follows if it was the only one. */
+    private void startCoordinators(SimRecovery automatic) {
+        SplittableRandom aside = new SplittableRandom(schedule.seed() * 31 + 13);
+        SimPlanner first = automatic.startCoordinator();
+        boolean two = aside.nextBoolean();
+        if (two) {
+            automatic.startCoordinator();
+        }
+        if (aside.nextBoolean()) {
+            cell.time.after(aside.nextLong(schedule.faultsUntilNs()), () -> {
+                cell.trace.note(cell.time.nowNs(), "### a coordinator dies");
+                first.kill();
+                cell.disturb();
+                if (!two) {
+                    automatic.startCoordinator();
+                }
+            });
+        }
     }
 
     /** Who cannot go to whom; drawn aside, so that the rest of a schedule is as it was without it. */
@@ -161,7 +237,9 @@ public final class Run {
             gate.eager = eager;
             gate.permitTtlMs = schedule.permitTtlMs();
             cell.time.after(3_000 * SimCell.MILLI + cell.upTo(SimCell.MILLI), () -> vms.forEach(gate::attempt));
-            cell.time.after(3_500 * SimCell.MILLI, () -> gate.run(pace));
+            if (recovery == null) {
+                cell.time.after(3_500 * SimCell.MILLI, () -> gate.run(pace));
+            }
         }
     }
 
@@ -179,6 +257,7 @@ public final class Run {
     private void look() {
         cell.time.after(LOOK_NS, () -> {
             cell.oracle.look();
+            rest.look();
             look();
         });
     }

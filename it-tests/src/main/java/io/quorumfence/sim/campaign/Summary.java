@@ -29,6 +29,8 @@ public final class Summary {
     private long fingerprint;
 
     private final Map<String, Long> proofs = new TreeMap<>();
+    private final Map<String, Long> checks = new LinkedHashMap<>();
+    private final Map<String, Long> excuses = new TreeMap<>();
     private final Map<String, Long> violations = new TreeMap<>();
     private final List<Long> permitNs = new ArrayList<>();
     private final List<Run.Result> failures = new ArrayList<>();
@@ -44,6 +46,8 @@ public final class Summary {
         fingerprint += result.fingerprint() * (2 * result.seed() + 1);
         permitNs.addAll(result.permitNs());
         result.proofs().forEach((rung, number) -> proofs.merge(rung, (long) number, Long::sum));
+        result.checks().forEach((name, number) -> checks.merge(name, (long) number, Long::sum));
+        result.excuses().forEach((name, number) -> excuses.merge(name, (long) number, Long::sum));
         result.violations().stream()
                 .map(Violation::invariant)
                 .distinct()
@@ -72,6 +76,15 @@ public final class Summary {
 
     public long starts() {
         return starts;
+    }
+
+    /** What the checks of liveness and of VM stops have counted. */
+    public Map<String, Long> checks() {
+        return checks;
+    }
+
+    public Map<String, Long> excuses() {
+        return excuses;
     }
 
     public long falseFences() {
@@ -157,6 +170,8 @@ public final class Summary {
         json.put("fences", fences);
         json.put("resets", resets);
         json.put("proofs", proofs);
+        json.put("checks", checks);
+        json.put("excuses", excuses);
         json.put("violations", violations);
         json.put("falseFences", falseFences);
         json.put("fingerprint", Long.toHexString(fingerprint));

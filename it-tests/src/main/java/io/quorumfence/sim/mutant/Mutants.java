@@ -30,6 +30,7 @@ public final class Mutants {
                         StorageMutants.ofLastWrites(),
                         MemberMutants.all(),
                         FailoverMutants.all(),
+                        RecoveryMutants.all(),
                         FailoverMutants.ofIdleHosts())
                 .flatMap(List::stream)
                 .toList();

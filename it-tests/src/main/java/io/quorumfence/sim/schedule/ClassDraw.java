@@ -15,10 +15,10 @@ final class ClassDraw {
     private final SplittableRandom random;
     private final boolean drawn;
 
-    /** @param live whether the cell is asked to come to rest: an exempt VM is not asked to come back */
-    ClassDraw(long seed, Story story, boolean live) {
+    /** @param simple whether the seed leaves out this draw */
+    ClassDraw(long seed, Story story, boolean simple) {
         random = new SplittableRandom(seed ^ SALT);
-        drawn = story == Story.ANY && !live && random.nextInt(4) == 0;
+        drawn = story == Story.ANY && !simple && random.nextInt(4) == 0;
     }
 
     List<Fault> faults(List<Fault> plain, int hosts, long untilNs) {

@@ -87,7 +87,12 @@ public record Fault(Kind kind, long atNs, long forNs, int host, int other, Optio
         HOST_ADDED,
         HOST_REMOVED,
         /** An operator reboots it, or has it off for a while; mostly after its VMs have ended. */
-        HOST_SHUT_DOWN
+        HOST_SHUT_DOWN,
+        /** The first host from this one on that runs no VM loses its power. */
+        EMPTY_HOST_DIES,
+        /** Each storage request of the host takes {@code other} ms longer, also after the faults have ended. */
+        LATENCY,
+        LATENCY_FOR_ALL
     }
 
     @Override

@@ -25,16 +25,16 @@ final class HookDraw {
     private static final long DOWN_SALT = 0x400c_a5ced_0202L;
 
     private final SplittableRandom downs;
-    private final boolean live;
+    private final boolean simple;
     private final boolean drawn;
 
-    /** @param live whether the cell is asked to come to rest: then nobody starts what nobody knows of */
-    HookDraw(long seed, Story story, boolean live) {
+    /** @param simple whether the seed leaves out raw starts and migrations */
+    HookDraw(long seed, Story story, boolean simple) {
         random = new SplittableRandom(seed ^ SALT);
         moves = new SplittableRandom(seed ^ MOVES_SALT);
         downs = new SplittableRandom(seed ^ DOWN_SALT);
-        this.live = live;
-        drawn = story == Story.ANY && random.nextInt(live ? 8 : 4) == 0;
+        this.simple = simple;
+        drawn = story == Story.ANY && random.nextInt(simple ? 8 : 4) == 0;
     }
 
     List<CellConfig> configs(List<CellConfig> plain) {
@@ -51,7 +51,7 @@ final class HookDraw {
         }
         List<Fault> faults = new ArrayList<>(plain);
         shutdowns(plain, faults, hosts, untilNs);
-        if (live) {
+        if (simple) {
             return faults;
         }
         int starts = 1 + random.nextInt(8);

@@ -10,12 +10,14 @@ import io.quorumfence.sim.world.SimStorage;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /** Makes a schedule's faults happen in a cell, and ends them. */
 public final class Injector {
     private final SimCell cell;
     private final SimOperators operators;
     private boolean over;
+    private int active;
 
     public Injector(SimCell cell) {
         this.cell = cell;
@@ -40,7 +42,10 @@ public final class Injector {
         over = true;
         cell.trace.note(cell.time.nowNs(), "--- faults end");
         cell.faults.heal();
+        cell.power.behave();
+        cell.ssh.lost = 0;
         cell.journal.heal();
+        active += cell.lock.lies ? 1 : 0;
         cell.lock.lies = false;
         for (SimHost host : cell.hosts()) {
             host.vms.libvirtHangs = false;
@@ -49,6 +54,9 @@ public final class Injector {
             host.agent.spare();
             host.agent.start();
             operators.putBack(host);
+        }
+        if (active > 0) {
+            cell.lasts(-active);
         }
     }
 
@@ -59,12 +67,16 @@ public final class Injector {
         if (cell.trace.isOn()) {
             cell.trace.note(cell.time.nowNs(), "### " + fault);
         }
-        SimHost host = cell.host(fault.host());
+        strike(cell.host(fault.host()), fault);
+        cell.disturb();
+    }
+
+    private void strike(SimHost host, Fault fault) {
         switch (fault.kind()) {
             case POWER_LOSS -> powerLoss(host, fault);
             case HOST_SHUT_DOWN -> {
                 if (fault.other() > 0) {
-                    List.copyOf(host.vms.all()).forEach(host.vms::stop);
+                    List.copyOf(host.vms.all()).forEach(host.vms::stopForShutdown);
                 }
                 host.shutDown(fault.forNs());
             }
@@ -100,9 +112,21 @@ public final class Injector {
             case VM_IGNORED -> operators.classOf(host, fault.other(), true);
             case VM_PROTECTED -> operators.classOf(host, fault.other(), false);
             case MEMBERS_LISTED, HOST_ADDED, HOST_REMOVED -> MemberDraw.happen(cell, host, fault);
+            case EMPTY_HOST_DIES -> emptyHostDies(fault);
+            case LATENCY -> cell.faults.latency(host.index, fault.other() * SimCell.MILLI);
+            case LATENCY_FOR_ALL ->
+                cell.hosts().forEach(any -> cell.faults.latency(any.index, fault.other() * SimCell.MILLI));
             case CLOCK_RATE -> host.changeRate(fault.other() * host.config.rhoPpm());
             default -> lasting(host, fault);
         }
+    }
+
+    private void emptyHostDies(Fault fault) {
+        IntStream.range(0, cell.size())
+                .mapToObj(i -> cell.host((fault.host() + i) % cell.size()))
+                .filter(host -> host.vms.isEmpty())
+                .findFirst()
+                .ifPresent(host -> powerLoss(host, fault));
     }
 
     private void powerLoss(SimHost host, Fault fault) {
@@ -154,15 +178,21 @@ public final class Injector {
         cell.time.after(afterNs, () -> {
             if (!over) {
                 storage.goBack(image);
+                cell.disturb();
             }
         });
     }
 
     private void lasting(SimHost host, Fault fault) {
         toggle(host, fault, 1);
+        int weight = fault.kind() == Fault.Kind.SHELL_OPEN || fault.kind() == Fault.Kind.SHELL_SHUT ? 0 : 1;
+        active += weight;
+        cell.lasts(weight);
         cell.time.after(fault.forNs(), () -> {
             if (!over) {
                 toggle(host, fault, -1);
+                active -= weight;
+                cell.lasts(-weight);
             }
         });
     }

@@ -23,10 +23,10 @@ final class MemberDraw {
     private final boolean drawn;
     private final int old;
 
-    /** @param live whether the cell is asked to come to rest: nobody brings a removed host back, or a lost reload */
-    MemberDraw(long seed, Story story, boolean live, int hosts) {
+    /** @param simple whether the seed leaves out this draw */
+    MemberDraw(long seed, Story story, boolean simple, int hosts) {
         random = new SplittableRandom(seed ^ SALT);
-        drawn = story == Story.ANY && !live && hosts > 2 && random.nextInt(3) == 0;
+        drawn = story == Story.ANY && !simple && hosts > 2 && random.nextInt(3) == 0;
         old = drawn ? hosts - 1 - random.nextInt(hosts - 2) : hosts;
     }
 

@@ -41,11 +41,6 @@ final class OperatorDraw {
         drawn = story == Story.OPERATORS || (story == Story.ANY && random.nextInt(8) == 0);
     }
 
-    /** Whether anybody acts. */
-    boolean isDrawn() {
-        return drawn;
-    }
-
     /** In half of the cells a host that was fenced waits for its release. */
     List<CellConfig> configs(List<CellConfig> plain) {
         boolean waits = drawn && random.nextBoolean();

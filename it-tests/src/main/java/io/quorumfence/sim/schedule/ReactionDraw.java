@@ -27,11 +27,11 @@ final class ReactionDraw {
     private final boolean losses;
     private final boolean drawn;
 
-    /** @param live whether the cell is asked to come to rest: then nothing is drawn that leaves it without a proof */
-    ReactionDraw(long seed, Story story, boolean live) {
+    /** @param simple whether the seed leaves out this draw */
+    ReactionDraw(long seed, Story story, boolean simple) {
         random = new SplittableRandom(seed ^ SALT);
         losses = story == Story.WITNESS_LOSS;
-        drawn = losses || (story == Story.ANY && !live && random.nextInt(4) == 0);
+        drawn = losses || (story == Story.ANY && !simple && random.nextInt(4) == 0);
     }
 
     List<CellConfig> configs(List<CellConfig> plain) {

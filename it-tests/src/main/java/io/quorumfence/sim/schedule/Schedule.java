@@ -28,7 +28,9 @@ import java.util.stream.Stream;
  * All that a seed decides: the cell, its faults and how its gates behave.
  *
  * @param faultsUntilNs when the faults end
- * @param tailNs how long the cell then has to come to rest; 0: the run ends there, and nobody asks for liveness
+ * @param tailNs how long the run goes on at least after that, for hosts that are still to come back
+ * @param shortOutages whether it has outages close to the lease, which need fine timers and working SSH
+ * @param recovers whether the recovery planner restarts VMs, and no caller asks
  * @param coordinated whether callers ask coordinators for sure, not only in some of the seeds
  */
 public record Schedule(
@@ -42,7 +44,11 @@ public record Schedule(
         boolean lyingLock,
         long permitTtlMs,
         Story story,
-        boolean coordinated) {
+        boolean coordinated,
+        boolean shortOutages,
+        boolean recovers) {
+    public static final long FINE_TICK_NS = 100 * SimCell.MILLI;
+
     /** Every host has joined and its VM runs. */
     static final long WARM_UP_NS = 4_000 * SimCell.MILLI;
 
@@ -94,31 +100,32 @@ public record Schedule(
         Deadlines deadlines = wish.profile().map(Profile::deadlines).orElseGet(() -> deadlines(random, any));
         SelfFenceAction action = any || random.nextBoolean() ? action(random, any) : SelfFenceAction.STOP_VMS;
         int storm = random.nextInt(3) == 0 ? 0 : hosts;
-        boolean shells = random.nextBoolean();
+        FailoverDraw failover = new FailoverDraw(seed, wish);
+        boolean shortOutages = failover.sequence.equals(Optional.of(SequencePlan.Kind.SHORT_OUTAGES));
+        boolean shells = random.nextBoolean() || shortOutages;
         List<CellConfig> plain = configs(hosts, storages, planes, deadlines, action, storm, shells);
-        boolean live = !any || random.nextInt(5) == 0;
-        ReactionDraw reactions = new ReactionDraw(seed, wish.story(), live);
-        HookDraw hooks = new HookDraw(seed, wish.story(), live);
+        boolean ordinary = failover.sequence.isPresent();
+        boolean simple = !any || random.nextInt(5) == 0 || ordinary;
+        ReactionDraw reactions = new ReactionDraw(seed, wish.story(), simple);
+        HookDraw hooks = new HookDraw(seed, wish.story(), simple);
         OperatorDraw operators = new OperatorDraw(seed, wish.story());
-        MemberDraw members = new MemberDraw(seed, wish.story(), live, hosts);
-        List<CellConfig> configs = members.configs(
-                operators.configs(new PowerDraw(seed).configs(hooks.configs(reactions.configs(plain)))));
-        FaultPlan plan = new FaultPlan(random, configs.get(0), wish.story());
-        List<Fault> faults = new ArrayList<>(reactions.faults(plan.draw(wish.incidents()), hosts));
+        MemberDraw members = new MemberDraw(seed, wish.story(), simple, hosts);
+        List<CellConfig> configs = failover.configs(members.configs(
+                operators.configs(new PowerDraw(seed).configs(hooks.configs(reactions.configs(plain))))));
+        CellConfig cell = configs.get(0);
+        FaultPlan plan = new FaultPlan(random, cell, wish.story());
+        List<Fault> faults = new ArrayList<>(
+                reactions.faults(failover.sequence(cell).orElseGet(() -> plan.draw(wish.incidents())), hosts));
         long last = faults.stream().mapToLong(Fault::atNs).max().orElse(WARM_UP_NS);
         long until = last + plan.takeoverNs() + random.nextLong(2_000) * SimCell.MILLI;
-        faults.addAll(any ? extra.draw(faults, configs.get(0)) : List.of());
-        faults = new ClassDraw(seed, wish.story(), live).faults(hooks.faults(faults, hosts, until), hosts, until);
-        faults = members.faults(faults, hosts, until);
-        faults = operators.faults(faults, hosts, until);
+        if (!ordinary) {
+            faults.addAll(any ? extra.draw(faults, cell) : List.of());
+            faults = new ClassDraw(seed, wish.story(), simple).faults(hooks.faults(faults, hosts, until), hosts, until);
+            faults = operators.faults(members.faults(faults, hosts, until), hosts, until);
+        }
+        faults = failover.faults(faults, cell);
         until = any ? until : Math.max(until, endNs(faults.stream())); // a story is told to its end
-        // Terms may have become longer, and what was switched off is switched on again first.
-        boolean changed =
-                operators.isDrawn() || has(faults, Fault.Kind.CONFIG_CHANGE) || has(faults, Fault.Kind.ROLLING_CHANGE);
-        // Nobody comes to initialise a storage that came back old: no liveness there.
-        boolean restful = !any || !has(faults, Fault.Kind.STORAGE_GOES_BACK);
-        long tail = live && restful ? plan.takeoverNs() * (changed ? 2 : 1) + 15_000 * SimCell.MILLI : 0;
-        tail += tail > 0 && any ? Math.max(0, pausesEndNs(faults) - until) : 0;
+        long tail = simple ? Math.max(0, pausesEndNs(faults) - until) : 0;
         return new Schedule(
                 seed,
                 configs,
@@ -126,11 +133,13 @@ public record Schedule(
                 until,
                 tail,
                 1 + random.nextInt(hosts),
-                any && random.nextInt(3) == 0,
-                any && random.nextInt(8) == 0,
+                any && random.nextInt(3) == 0 && !ordinary && !failover.recovers,
+                any && random.nextInt(8) == 0 && !ordinary,
                 any ? extra.permitTtlMs() : SimGate.LONG_TTL_MS,
                 wish.story(),
-                wish.coordinated());
+                wish.coordinated(),
+                shortOutages,
+                failover.recovers);
     }
 
     public Schedule with(List<Fault> fewer) {
@@ -145,7 +154,9 @@ public record Schedule(
                 lyingLock,
                 permitTtlMs,
                 story,
-                coordinated);
+                coordinated,
+                shortOutages,
+                recovers);
     }
 
     /** A paused agent decides nothing, nor does a host without power; the cell has its time from when they are back. */
@@ -163,10 +174,6 @@ public record Schedule(
                 .mapToLong(fault -> fault.atNs() + fault.forNs())
                 .max()
                 .orElse(0);
-    }
-
-    private static boolean has(List<Fault> faults, Fault.Kind kind) {
-        return faults.stream().anyMatch(fault -> fault.kind() == kind);
     }
 
     private static int hosts(SplittableRandom random) {

@@ -68,7 +68,8 @@ public record Attack(String name, String what, Supplier<String> script) {
                         SlowStorageAttacks.all(),
                         SecondFailureAttacks.all(),
                         IdleHostAttacks.all(),
-                        OutageAttacks.all())
+                        OutageAttacks.all(),
+                        RecoveryAttacks.all())
                 .flatMap(List::stream)
                 .toList();
     }

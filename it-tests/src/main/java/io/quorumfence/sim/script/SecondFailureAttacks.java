@@ -3,9 +3,18 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.model.SelfFenceAction.LOG_ONLY;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
+import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Profile;
+import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.sim.world.SimCoordinator;
+import io.quorumfence.sim.world.SimOperators;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Hosts that fail after each other or together, under the default storm limit. */
@@ -14,6 +23,22 @@ final class SecondFailureAttacks {
 
     static List<Attack> all() {
         return List.of(
+                new Attack(
+                        "confirmed-after-ssh-gave-up",
+                        "the ladder's time for SSH ends before the lease",
+                        SecondFailureAttacks::sshGaveUp),
+                new Attack(
+                        "confirmed-in-a-large-cell",
+                        "asking each sibling for SSH takes longer than the command waits",
+                        SecondFailureAttacks::largeCell),
+                new Attack(
+                        "removed-host-still-answers",
+                        "its last beat lists a VM that it lost with its power",
+                        SecondFailureAttacks::removed),
+                new Attack(
+                        "fenced-host-rejoins-first",
+                        "a host fenced over SSH rejoins before its VM got a permit",
+                        SecondFailureAttacks::rejoinsFirst),
                 new Attack(
                         "second-after-reboot",
                         "a host dies after another has come back",
@@ -124,6 +149,71 @@ final class SecondFailureAttacks {
         stage.must(!stage.isProven(3), "I1", "time proves an empty host that has no hook");
         confirm(stage, 2, 3);
         DefaultCell.mustBeProven(stage, 1, DefaultCell.FAST_BUDGET_MS);
+        return stage.verdict();
+    }
+
+    private static String sshGaveUp() {
+        FenceLadder.Rungs rungs = new FenceLadder.Rungs(
+                false, new FenceLadder.Span(Duration.ZERO, Duration.ofSeconds(1)), FenceLadder.Span.ALWAYS);
+        FenceLadder ladder = new FenceLadder(
+                        Map.of(new HostId("h1"), rungs), Duration.ofSeconds(1), Duration.ofSeconds(8))
+                .waitingForLease(true);
+        Stage stage = new Stage(
+                DefaultCell.configs(3, Profile.FAST, STOP_VMS, true).stream()
+                        .map(one -> one.climbing(ladder))
+                        .toList(),
+                42);
+        stage.powerOff(1);
+        stage.cell.lock.hold(stage.h(2), stage.h(1).id);
+        stage.h(3).agent.stop();
+        stage.run(20_000);
+        stage.h(3).agent.start(); // its promise is young, so the lease seems to run when the ladder begins
+        stage.run(20_000);
+        return confirmedEverywhere(stage);
+    }
+
+    private static String largeCell() {
+        Stage stage = DefaultCell.withSsh(24, STOP_VMS);
+        stage.powerOff(1);
+        stage.run(12_000);
+        return confirmedEverywhere(stage);
+    }
+
+    private static String confirmedEverywhere(Stage stage) {
+        stage.must(!stage.isProven(1), "SCRIPT", "h1 is proven without an operator");
+        new SimOperators(stage.cell).confirmDead(stage.h(1), false, false);
+        DefaultCell.mustBeProven(stage, 1, 10_000);
+        return stage.verdict();
+    }
+
+    /** The next agent has never seen the VM, so it cannot tell its end from a start that hangs. */
+    private static String rejoinsFirst() {
+        Stage stage = DefaultCell.withSsh(3, SelfFenceAction.LOG_ONLY);
+        stage.must(PermitAttacks.mayStart(stage, Stage.VM, 2, 1), "SCRIPT", "the VM may not start");
+        stage.vmOn(1).h(1).agent.stop();
+        DefaultCell.mustBeProven(stage, 1, DefaultCell.FAST_BUDGET_MS);
+        stage.h(1).agent.start();
+        stage.run(5_000);
+        stage.must(PermitAttacks.saysAbsent(stage, 1), "I7", "the fenced VM keeps its permit on h1");
+        return stage.verdict();
+    }
+
+    private static String removed() {
+        Stage stage = DefaultCell.withSsh(3, STOP_VMS).vmOn(1);
+        stage.powerOff(1);
+        stage.run(2 * DefaultCell.FAST_BUDGET_MS);
+        stage.ask(
+                2,
+                id -> new RequestObservation.MemberAsked(
+                        id, "coordinator", stage.h(1).id, false, true, "operator", "dead"));
+        stage.h(1).powerOn();
+        stage.run(5_000);
+        stage.must(stage.isGone(1), "SCRIPT", "h1 has not left");
+        List<Long> permits = new ArrayList<>();
+        new SimCoordinator(stage.cell, 60_000, 0)
+                .ask("later", new StartQuestion(Stage.VM, stage.h(2).id, stage.h(3).id, List.of(), null), permits::add);
+        stage.must(
+                stage.await(5_000, () -> !permits.isEmpty()), "I7", "the last beat of a removed host blocks a start");
         return stage.verdict();
     }
 

@@ -3,11 +3,14 @@ package io.quorumfence.sim.script;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
 import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimCoordinator;
 import io.quorumfence.sim.world.SimHost;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -28,6 +31,14 @@ final class SlowStorageAttacks {
                         "slow-lease-comes-first",
                         "a host without peers gets record work",
                         SlowStorageAttacks::leaseFirst),
+                new Attack(
+                        "many-permits-at-1s",
+                        "a dead host's VMs go to four destinations",
+                        SlowStorageAttacks::manyPermits),
+                new Attack(
+                        "failover-beside-a-slow-host",
+                        "only one survivor's storage is slow",
+                        SlowStorageAttacks::slowPeer),
                 new Attack("starts-at-250ms", "three hosts start a VM each at once", SlowStorageAttacks::starts));
     }
 
@@ -56,6 +67,44 @@ final class SlowStorageAttacks {
         }
         stage.must(hasPermit(stage), "I7", "the VM of h1 has no permit in time");
         stage.must(stage.h(2).vms.isRunning(DefaultCell.vmOf(2)), "I5", "the failover cost the survivor its VM");
+        return stage.verdict();
+    }
+
+    /** All permits take one change of the record, whichever hosts they name. */
+    private static String manyPermits() {
+        Stage stage = new Stage(DefaultCell.configs(5, Profile.NORMAL, STOP_VMS, false), 42);
+        List<VmId> vms =
+                IntStream.range(0, 8).mapToObj(vm -> new VmId(new UUID(9, vm))).toList();
+        vms.forEach(stage.h(1)::adopt);
+        SimCoordinator gate = new SimCoordinator(stage.cell, 120_000, 0);
+        gate.patient = true;
+        slowDown(stage, 1_000);
+        stage.powerOff(1);
+        List<Long> permits = new ArrayList<>();
+        for (int i = 0; i < vms.size(); i++) {
+            gate.ask(
+                    "vm-" + i,
+                    new StartQuestion(vms.get(i), stage.h(1).id, stage.h(2 + i % 4).id, List.of(), null),
+                    permits::add);
+        }
+        long diedNs = stage.cell.time.nowNs();
+        DefaultCell.mustBeProven(stage, 1, BUDGET_MS + 60_000);
+        long version = stage.record().version();
+        long leftMs = BUDGET_MS + 60_000 - (stage.cell.time.nowNs() - diedNs) / SimCell.MILLI;
+        stage.must(stage.await(leftMs, () -> permits.size() == vms.size()), "I7", permits.size() + " permits in time");
+        long changes = stage.record().version() - version;
+        stage.must(changes == 1, "I7", "the permits took " + changes + " changes of the record");
+        return stage.verdict();
+    }
+
+    /** The fast survivor sees the slow one advance rarely, and needs that to trust its own view of the storage. */
+    private static String slowPeer() {
+        Stage stage = DefaultCell.withVms(DefaultCell.enforcing(3, Profile.FAST, STOP_VMS), 1, 3);
+        stage.cell.faults.latency(2, 1_500 * SimCell.MILLI);
+        stage.run(10_000);
+        stage.cell.lock.hold(stage.h(2), stage.h(1).id);
+        stage.powerOff(1);
+        DefaultCell.mustBeProven(stage, 1, DefaultCell.FAST_BUDGET_MS + 2_000);
         return stage.verdict();
     }
 

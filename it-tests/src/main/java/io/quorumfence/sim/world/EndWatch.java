@@ -1,7 +1,5 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.event.JournalEvent;
 
 /** The upper half of T_self: whoever is awake when its lease ends acts on it before another beat is due. */
@@ -15,9 +13,9 @@ final class EndWatch {
     }
 
     /** A lease that was over when it was told, and still is as the agent wakes, has not lived in between. */
-    void wakes(AgentState state) {
+    void wakes() {
         long nowNs = host.nowNs();
-        if (toldNs != Long.MIN_VALUE && toldNs < nowNs && !AgentFacts.leaseLives(state, toldNs)) {
+        if (toldNs != Long.MIN_VALUE && toldNs < nowNs && !host.holdsLeaseAt(toldNs)) {
             toldNs = nowNs;
         }
     }

@@ -9,15 +9,21 @@ import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.UUID;
 
 /** What the oracle knows of operators: whom they have released, what they said, and where they were wrong. */
 public final class OperatorWatch {
+    private static final VmId EVERY_VM = new VmId(new UUID(0, 0));
+
     private final SimCell cell;
     private final Oracle oracle;
     /** Lives of which an operator said that the storm guard shall not stand in the way. */
     private final Set<Incarnation> overridden = new HashSet<>();
     /** Lives that were called dead by somebody who had not looked. */
     private final Set<Incarnation> mistaken = new HashSet<>();
+    /** Incarnations that the operator confirms dead until they are proven. */
+    private final Set<Incarnation> confirmed = new HashSet<>();
+
     /** Hosts that take no VM before their release. */
     private final Set<SimHost> waiting = new HashSet<>();
 
@@ -41,6 +47,23 @@ public final class OperatorWatch {
         return overridden.contains(claim.incarnation());
     }
 
+    void confirms(Incarnation life) {
+        confirmed.add(life);
+    }
+
+    boolean isConfirmed(Incarnation life) {
+        return confirmed.contains(life);
+    }
+
+    boolean isMistaken(SimHost host) {
+        return mistaken.contains(host.tmpfs.life);
+    }
+
+    /** Whether the host is configured to wait for its release, and has the barrier for every VM on its tmpfs. */
+    boolean awaitsRelease(SimHost host) {
+        return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(EVERY_VM);
+    }
+
     void errs(Incarnation life) {
         mistaken.add(life);
     }
@@ -57,6 +80,7 @@ public final class OperatorWatch {
             oracle.judgeFence(cell.host(claim.claimer()), host, "an operator's word proves it absent");
         }
         excused = true;
+        oracle.excuses.use(Limit.WRONG_CONFIRMATION, "proof of " + host.id);
         cell.time.stop();
         return true;
     }

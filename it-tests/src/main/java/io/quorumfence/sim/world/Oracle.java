@@ -1,7 +1,5 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Beat;
@@ -51,8 +49,7 @@ public final class Oracle {
     /** When a running VM was last seen to be one that its host leaves alone. */
     private final Map<Place, Long> sparedNs = new HashMap<>();
 
-    /** Since when a claim is known to stand in the suspect's mailbox on a storage majority. */
-    private final Map<FenceToken, Long> holds = new HashMap<>();
+    private final HoldWatch holds;
 
     /** When a host first knew a claim as taken back. */
     private final Map<FenceToken, Long> withdrawnNs = new HashMap<>();
@@ -60,6 +57,9 @@ public final class Oracle {
     final PowerWatch power;
     public final OperatorWatch operators;
     public final Sightings sightings;
+    public final Excuses excuses;
+    public final StopWatch stops;
+    public final VmFates fates = new VmFates();
     public final List<Violation> violations = new ArrayList<>();
     public int starts;
     public int fences;
@@ -71,7 +71,10 @@ public final class Oracle {
     Oracle(SimCell cell, int hosts, int storages, long suspectNs) {
         this.cell = cell;
         this.records = new RecordWatch(cell, this);
+        this.holds = new HoldWatch(cell);
         this.power = new PowerWatch(cell, this);
+        this.excuses = new Excuses(cell);
+        this.stops = new StopWatch(cell);
         this.operators = new OperatorWatch(cell, this);
         this.sightings = new Sightings(hosts, storages, suspectNs);
     }
@@ -244,14 +247,13 @@ public final class Oracle {
 
     /** Who acknowledges nobody sees nobody: paused, not joined, or without a lease of its own. */
     private static boolean isWitness(SimHost host) {
-        AgentState state = host.agent.state();
-        return host.agent.isResponsive() && state != null && AgentFacts.leaseLives(state, host.nowNs());
+        return host.agent.isResponsive() && host.holdsLease();
     }
 
     void event(SimHost host, JournalEvent event) {
         operators.event(host, event);
         if (event instanceof JournalEvent.MailboxRaised e) {
-            holds.putIfAbsent(e.token(), cell.time.nowNs());
+            holds.raised(e.token());
         } else if (event instanceof JournalEvent.HostJoined) {
             power.joined(host.id);
         } else if (event instanceof JournalEvent.HostSuspected e) {
@@ -302,32 +304,10 @@ public final class Oracle {
         }
     }
 
-    /** Write-then-read on both sides: no round that began after the mail was there may renew (rule 6). */
-    private void lookAtHolds() {
-        CellRecord record = records.latest();
-        if (record == null || holds.isEmpty()) {
-            return;
-        }
-        holds.keySet()
-                .removeIf(token -> record.claim(token)
-                        .filter(claim -> claim.isOpen() || claim.isProven())
-                        .isEmpty());
-        holds.forEach((token, sinceNs) -> {
-            Claim claim = record.claim(token).orElseThrow();
-            SimHost host = cell.host(claim.suspect());
-            AgentState state = host.agent.state();
-            if (state != null && claim.incarnation().equals(host.tmpfs.life)) {
-                OptionalLong renewed = AgentFacts.storageRenewedNs(state);
-                if (renewed.isPresent() && host.clock.trueAt(renewed.getAsLong()) > sinceNs) {
-                    broken("HOLD", host.id + " renewed by storage while token " + token + " stands in its mailbox");
-                }
-            }
-        });
-    }
-
     /** What must hold at any time; asked now and then. */
     public void look() {
-        lookAtHolds();
+        holds.look();
+        stops.update();
         for (SimHost host : cell.hosts()) {
             // Switched on by its configuration, it promises nothing before an agent has lived to arm it.
             boolean waits = armsLater.contains(host) && !host.agent.isResponsive() && !host.keeper.isBounded();
@@ -380,8 +360,21 @@ public final class Oracle {
     }
 
     /** The last one of its cell is its own majority (rule 15). */
-    private static boolean isAlone(SimHost host) {
+    private boolean isAlone(SimHost host) {
         CellRecord known = host.tmpfs.record;
-        return known != null && known.counted().equals(Set.of(host.id));
+        boolean alone = known != null && known.counted().equals(Set.of(host.id));
+        if (alone) {
+            excuses.use(Limit.LAST_HOST, host.id + " keeps its VMs unseen");
+        }
+        return alone;
+    }
+
+    /** No permit exists for a VM that becomes protected again before each host has said that it knows. */
+    boolean isAwaited(SimHost host, VmId vm) {
+        CellRecord latest = latest();
+        return latest != null
+                && latest.exemption(vm)
+                        .filter(entry -> latest.awaitedFor(entry).contains(host.id))
+                        .isPresent();
     }
 }

@@ -9,8 +9,10 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** What the oracle knows of power: nobody is switched off without an intent in the record, nor after its end. */
 final class PowerWatch {
@@ -18,6 +20,9 @@ final class PowerWatch {
     private final Oracle oracle;
     /** When each host's newest life joined, by its own word. */
     private final Map<HostId, Long> joinedNs = new HashMap<>();
+
+    /** Claims under which a device took the power of a host that had it. */
+    final Set<FenceToken> cut = new HashSet<>();
 
     PowerWatch(SimCell cell, Oracle oracle) {
         this.cell = cell;
@@ -81,6 +86,7 @@ final class PowerWatch {
         if (!target.powered) {
             return;
         }
+        cut.add(token);
         Incarnation life = target.tmpfs.life;
         if (life == null
                 || claim(token).filter(claim -> claim.binds(target.id, life)).isPresent()) {

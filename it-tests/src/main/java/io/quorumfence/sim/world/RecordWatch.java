@@ -1,7 +1,5 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostEntry;
@@ -120,8 +118,7 @@ final class RecordWatch {
 
     /** Decision 0120: taken out in order, it may have power, but no life that renews and no VM. */
     private boolean hasLeft(SimHost host, CellRecord now) {
-        AgentState state = host.agent.state();
-        boolean renews = state != null && AgentFacts.leaseLives(state, host.nowNs());
+        boolean renews = host.holdsLease();
         if (now.retired().contains(host.id)) {
             left.add(host.id);
         }

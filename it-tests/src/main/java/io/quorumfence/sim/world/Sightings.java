@@ -1,7 +1,6 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.model.AckRequest;
-import io.quorumfence.model.Beat;
 import io.quorumfence.model.Terms;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +25,8 @@ public final class Sightings {
     private final long[] selfNs;
     /** The newest request that reached anybody; unlike the times it outlasts its host. */
     private final @Nullable AckRequest[] lastWord;
+
+    private long longestTakeoverNs;
 
     Sightings(int hosts, int storages, long suspectNs) {
         this.hosts = hosts;
@@ -85,13 +86,15 @@ public final class Sightings {
         }
     }
 
-    /** Whether that life told a peer, after this beat, that it promises no end. */
-    public boolean tookBack(int host, Beat beat) {
-        AckRequest word = lastWord[host];
-        return word != null
-                && word.incarnation().equals(beat.incarnation())
-                && word.sequence() > beat.sequence()
-                && !word.terms().isEndEnforced();
+    /** The newest request of the host that reached a peer. */
+    @Nullable
+    AckRequest lastWord(int host) {
+        return lastWord[host];
+    }
+
+    /** The longest time from a last sign to a proof by time under any terms that were published, without drift. */
+    long longestTakeoverNs() {
+        return longestTakeoverNs;
     }
 
     /** A peer acknowledged the newest request that it heard. */
@@ -112,6 +115,8 @@ public final class Sightings {
     }
 
     private void sign(int host, long sentNs, Terms terms) {
+        longestTakeoverNs =
+                Math.max(longestTakeoverNs, terms.selfNs() + terms.actNs() + 2 * terms.watchdogNs() + terms.marginNs());
         if (sentNs >= any[host]) {
             // Of two that were sent at one moment, the one that arrives last may be the older.
             selfNs[host] = sentNs > any[host] ? terms.selfNs() : Math.max(selfNs[host], terms.selfNs());

@@ -75,7 +75,7 @@ public final class SimAgent {
     void wakes() {
         awakeNs = host.nowNs();
         if (state != null) {
-            ends.wakes(state);
+            ends.wakes();
         }
     }
 
@@ -116,6 +116,7 @@ public final class SimAgent {
         offer(() -> host.vms.listed(0));
         host.disks.describe();
         host.lanes.forEach(SimLane::agentStarted);
+        host.cell.disturb();
         int mine = process;
         tick(mine);
         poll(mine);
@@ -133,6 +134,7 @@ public final class SimAgent {
         backlog.clear();
         host.lanes.forEach(SimLane::agentDied);
         host.cell.lock.died(host);
+        host.cell.disturb();
     }
 
     private void tick(int mine) {
@@ -177,6 +179,7 @@ public final class SimAgent {
             armed = new Interruption(afterCommands, false, durationNs);
         } else if (state != null && !paused) {
             paused = true;
+            host.cell.disturb();
             host.note("agent pauses for " + durationNs / SimCell.MILLI + " ms");
             int mine = process;
             host.after(durationNs, () -> resume(mine));
@@ -204,6 +207,7 @@ public final class SimAgent {
         host.note("agent goes on");
         wakes();
         paused = false;
+        host.cell.disturb();
         while (mine == process && !paused && !backlog.isEmpty()) {
             backlog.poll().run();
         }

@@ -62,13 +62,15 @@ public final class SimCell {
     /** How often qemu comes to nothing where a hook is asked. */
     public double failedStarts = 0.03;
 
-    boolean gatesOpen = true;
+    public boolean gatesOpen = true;
     /** From the outage of a VM to the permit for it, in nanoseconds. */
     public final List<Long> permitNs = new ArrayList<>();
 
     /** Sees what every agent's core begins with and takes in; null for nobody. */
     public @Nullable SimTap tap;
 
+    private long disturbedNs;
+    private int activeFaults;
     private final SplittableRandom random;
     private final CellConfig any;
     private final List<SimHost> hosts = new ArrayList<>();
@@ -243,6 +245,46 @@ public final class SimCell {
             case 2 -> upTo(4_000 * MILLI);
             default -> upTo(25_000 * MILLI);
         };
+    }
+
+    // --- when the budget begins
+
+    /** A fault began or ended, or a host or an agent came or went. */
+    public void disturb() {
+        disturbedNs = time.nowNs();
+        oracle.stops.update();
+    }
+
+    /** Counts a fault as active, or no longer. */
+    public void lasts(int by) {
+        activeFaults += by;
+        disturb();
+    }
+
+    /** When a fault was last active. Lasting latency and a host without power count only where they begin. */
+    public long disturbedNs() {
+        boolean active = activeFaults > 0 || hosts.stream().anyMatch(SimCell::isDisturbed);
+        disturbedNs = active ? time.nowNs() : disturbedNs;
+        return Math.max(disturbedNs, Math.min(lateBeatNs, time.nowNs()));
+    }
+
+    private static boolean isDisturbed(SimHost host) {
+        return host.powered
+                && (!host.agent.isResponsive()
+                        || !host.keeper.isRunning()
+                        || host.tmpfs.isShuttingDown
+                        || host.vms.isReceiving());
+    }
+
+    /** The published time to a permit under the longest terms seen, plus 60 requests of the slowest host. */
+    public long budgetNs() {
+        long takeoverNs = oracle.sightings.longestTakeoverNs();
+        long spareNs = Math.min(2 * any.deadlines().beat().toNanos(), 2_000 * MILLI);
+        return takeoverNs + spareNs + requestsAllowedNs();
+    }
+
+    long requestsAllowedNs() {
+        return 60 * faults.longestLatencyNs();
     }
 
     // --- what scripts and schedules do

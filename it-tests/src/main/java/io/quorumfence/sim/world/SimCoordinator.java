@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.agents.StatusReader;
 import io.quorumfence.coordinator.agents.UnreadableAnswer;
 import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.Basis;
+import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.GateCommand;
 import io.quorumfence.coordinator.core.GateObservation;
 import io.quorumfence.coordinator.core.GatePolicy;
@@ -17,6 +18,7 @@ import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartGate;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.Verdict;
+import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
@@ -29,6 +31,7 @@ import io.quorumfence.wire.api.StatusMessage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimCoordinator {
     private static final long REST_NS = 5_000 * SimCell.MILLI;
-    private static final long BUSY_NS = 500 * SimCell.MILLI;
+    public static final long BUSY_NS = 500 * SimCell.MILLI;
     private static final long STATUS_MS = 1_000;
 
     private final SimCell cell;
@@ -53,6 +56,8 @@ public final class SimCoordinator {
 
     private boolean busy;
     private long wakes;
+    private long restNs = REST_NS;
+    private Runnable decided = () -> {};
 
     /** Whether calls wait as long as a real coordinator does by default. Otherwise they give up early. */
     public boolean patient;
@@ -76,7 +81,23 @@ public final class SimCoordinator {
         cell.hosts().forEach(host -> poll(host, process));
     }
 
-    private long nowNs() {
+    /** Takes the default settings, as recovery requires, and tells the listener of each verdict. */
+    void serve(Runnable listener) {
+        patient = true;
+        restNs = 1_000 * SimCell.MILLI;
+        decided = listener;
+    }
+
+    /** The process dies. */
+    void stop() {
+        process++;
+    }
+
+    Optional<CellFacts> facts() {
+        return state.cell(id).flatMap(known -> CellFacts.of(CellView.of(known, policy, nowNs())));
+    }
+
+    long nowNs() {
         return clock.read(cell.time.nowNs());
     }
 
@@ -106,6 +127,9 @@ public final class SimCoordinator {
         state = step.next();
         step.events().forEach(event -> tell(event.request().id()));
         step.commands().forEach(this::carryOut);
+        if (!step.events().isEmpty()) {
+            decided.run();
+        }
     }
 
     private void tell(String request) {
@@ -233,7 +257,7 @@ public final class SimCoordinator {
             }
             ended[0] = true;
             take(new GateObservation.StatusSeen(id, host.id, report));
-            cell.time.after(busy ? BUSY_NS : REST_NS, () -> {
+            cell.time.after(busy ? BUSY_NS : restNs, () -> {
                 if (mine == process && polls.getOrDefault(host.id, 0L) == number) {
                     poll(host, mine);
                 }

@@ -71,7 +71,7 @@ public final class SimDisks {
         Set<VmId> others = new HashSet<>(host.vms.all());
         others.removeAll(command.vms());
         Set<VmId> there = new HashSet<>(host.vms.all());
-        Set<VmId> left = new HashSet<>(host.vms.killAll(others));
+        Set<VmId> left = new HashSet<>(host.vms.killAll(others, "its agent, for a lost storage"));
         command.vms().stream()
                 .filter(vm -> there.contains(vm) && !left.contains(vm))
                 .forEach(this::writeLate);

@@ -119,7 +119,7 @@ public final class SimEffects {
 
     private void stopped(SimHost host, Set<VmId> spared) {
         Set<VmId> ended = new HashSet<>(host.vms.all());
-        List<VmId> survivors = host.vms.killAll(spared);
+        List<VmId> survivors = host.vms.killAll(spared, "its own agent");
         ended.removeAll(host.vms.all());
         host.agent.offer(new EffectObservation.VmsStopped(survivors.isEmpty(), survivors, spared, ended));
         host.agent.offer(() -> host.vms.listed(0));
@@ -176,6 +176,7 @@ public final class SimEffects {
             if (c.record().storages().equals(host.first.storageIds())) {
                 cell.oracle.applied(host, c.record());
             }
+            files.applied = c.record();
             later(host, tmpfsNs + host.tmpfsLagNs, () -> {
                 if (files.isFull) {
                     files.record = null;

@@ -9,6 +9,8 @@ import java.util.List;
  * the network is the gates' side.
  */
 public final class SimFaults {
+    private static final int REQUESTS_A_ROUND = 4;
+
     private final SimCell cell;
     private final int hosts;
     private final int planes;
@@ -17,6 +19,9 @@ public final class SimFaults {
     private final int[][] readOnly;
     private final long[][] slowNs;
     private final long[][] floorNs;
+    /** Latency that outlasts {@link #heal}. */
+    private final long[] latencyNs;
+
     private final int[][][] cut;
     private final List<List<Runnable>> waiting = new ArrayList<>();
 
@@ -34,6 +39,7 @@ public final class SimFaults {
         readOnly = new int[hosts][storages];
         slowNs = new long[hosts][storages];
         floorNs = new long[hosts][storages];
+        latencyNs = new long[hosts];
         cut = new int[planes][hosts + 1][hosts + 1];
         for (int i = 0; i < hosts * storages; i++) {
             waiting.add(new ArrayList<>());
@@ -95,10 +101,28 @@ public final class SimFaults {
         floorNs[host][storage] = ns;
     }
 
+    /** From now on each storage request of the host takes this much longer. */
+    public void latency(int host, long ns) {
+        latencyNs[host] = ns;
+    }
+
+    public long longestLatencyNs() {
+        return Arrays.stream(latencyNs).max().orElse(0);
+    }
+
+    /** What a host needs of its lease to renew by storage and change the record: a beat and three rounds. */
+    long renewalNs(SimHost host) {
+        return host.config.deadlines().beat().toNanos() + 3 * REQUESTS_A_ROUND * latencyNs[host.index];
+    }
+
+    boolean isPathWell(int host, int storage) {
+        return hung[host][storage] == 0 && failing[host][storage] == 0 && slowNs[host][storage] == 0 && torn == 0;
+    }
+
     /** How long one step of an operation takes. */
     long ioNs(int host, int storage) {
         long slow = slowNs[host][storage];
-        return 100_000L + floorNs[host][storage] + cell.upTo(slow > 0 ? slow : SimCell.MILLI);
+        return 100_000L + latencyNs[host] + floorNs[host][storage] + cell.upTo(slow > 0 ? slow : SimCell.MILLI);
     }
 
     // --- network
@@ -109,6 +133,16 @@ public final class SimFaults {
 
     boolean isCut(int plane, int from, int to) {
         return cut[plane][from][to] > 0;
+    }
+
+    /** Whether some plane carries everything between the two at once, in both directions. */
+    boolean isLinkWell(int one, int other) {
+        for (int plane = 0; plane < planes && loss == 0 && delayNs == 0; plane++) {
+            if (!isCut(plane, one, other) && !isCut(plane, other, one)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Everything outside of the hosts works again. */

@@ -1,7 +1,5 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.AgentFacts;
-import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.core.BootFacts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
@@ -135,6 +133,21 @@ public final class SimHost {
         cell.oracle.powerLost(this);
     }
 
+    /** The cell takes its power or resets it. */
+    void fenceOff(String how) {
+        cell.oracle.stops.stopping(this, List.copyOf(vms.all()), how);
+        powerOff(how);
+    }
+
+    /** By what its agent has told the keeper. */
+    public boolean holdsLease() {
+        return agent.isUp() && holdsLeaseAt(nowNs());
+    }
+
+    boolean holdsLeaseAt(long localNs) {
+        return tmpfs.joined && !tmpfs.isLatched(keeper.latched()) && localNs < tmpfs.leaseEndNs;
+    }
+
     /** Its self-fence has reset it, or restarts its agent: no two within the cooldown. */
     void selfActs(int once) {
         if (actedInBoot == once) {
@@ -156,7 +169,7 @@ public final class SimHost {
             selfActs(boots);
             cell.resets++;
             int boot = boots;
-            powerOff("reboots itself");
+            fenceOff("its own reboot");
             cell.time.after(cell.restartNs(), () -> {
                 if (boots == boot) {
                     powerOn();
@@ -175,7 +188,7 @@ public final class SimHost {
         cell.resets++;
         resetting = true;
         afterEvenFrozen(cell.resetNs(this), () -> {
-            powerOff("watchdog");
+            fenceOff("watchdog");
             int boot = boots;
             cell.time.after(cell.restartNs(), () -> {
                 if (boots == boot) {
@@ -204,6 +217,7 @@ public final class SimHost {
     private void melt() {
         note("goes on");
         frozen = false;
+        cell.disturb();
         agent.wakes();
         keeper.resume();
         List<Runnable> late = List.copyOf(thaw);
@@ -294,6 +308,7 @@ public final class SimHost {
     /** Its agent is told that the host is shut down. */
     public void goDown() {
         note("is shut down");
+        tmpfs.isShuttingDown = true;
         agent.offer(new LocalObservation.GoingDown());
     }
 
@@ -369,21 +384,8 @@ public final class SimHost {
         }
     }
 
-    /** Whether it leaves a VM alone, by what its agent knows or an agent that is gone has left. */
+    /** Whether it leaves a VM alone, by what its agent has applied or an agent that is gone has left. */
     public boolean spares(VmId vm) {
-        AgentState state = agent.state();
-        boolean byAgent = state != null
-                && AgentFacts.known(state).filter(record -> record.ignores(vm)).isPresent();
-        CellRecord left = tmpfs.record;
-        return byAgent || (left != null && left.ignores(vm)) || isAwaited(vm);
-    }
-
-    /** No permit exists for a VM that becomes protected again before each host has said that it knows. */
-    private boolean isAwaited(VmId vm) {
-        CellRecord latest = cell.oracle.latest();
-        return latest != null
-                && latest.exemption(vm)
-                        .filter(entry -> latest.awaitedFor(entry).contains(id))
-                        .isPresent();
+        return tmpfs.ignores(vm) || cell.oracle.isAwaited(this, vm);
     }
 }

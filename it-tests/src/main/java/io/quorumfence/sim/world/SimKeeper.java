@@ -68,6 +68,11 @@ public final class SimKeeper {
         return expiryNs != LocalCommand.NO_EXPIRY;
     }
 
+    /** Whether its process runs. */
+    boolean isRunning() {
+        return !stopped && !over;
+    }
+
     public boolean isBounded() {
         return real && expiryNs != LocalCommand.NO_EXPIRY;
     }
@@ -145,6 +150,8 @@ public final class SimKeeper {
                 over = true;
                 if (byExpiry) {
                     host.selfActs(host.boots);
+                } else {
+                    host.cell.oracle.stops.keeperStalled(host);
                 }
                 host.watchdogFires();
             }

@@ -69,6 +69,10 @@ public final class SimLane {
         this.storage = storage;
     }
 
+    boolean isOpen() {
+        return !shut && !asked;
+    }
+
     boolean isOf(StorageId id) {
         return storage.id.equals(id);
     }

@@ -8,8 +8,10 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
+import java.util.Comparator;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** People at a screen: what they ask goes over the gates' network, once, and may be late, lost or mistaken. */
 public final class SimOperators {
@@ -17,6 +19,9 @@ public final class SimOperators {
     private static final String NAME = "an operator";
 
     private final SimCell cell;
+
+    /** Permits from here on were granted after he stepped in, and their starts may be under way. */
+    private long endsBelow = Long.MAX_VALUE;
 
     public SimOperators(SimCell cell) {
         this.cell = cell;
@@ -63,8 +68,12 @@ public final class SimOperators {
      * @param mistaken he has not looked, or at another host; else he says it of hosts without power only
      */
     public void confirmDead(SimHost host, boolean mistaken, boolean overridesStorm) {
-        CellRecord shown = cell.oracle.latest();
-        HostEntry entry = shown == null ? null : shown.hosts().get(host.id);
+        HostEntry entry = cell.hosts().stream()
+                .filter(agent -> agent.powered)
+                .flatMap(agent -> Stream.ofNullable(agent.tmpfs.applied))
+                .max(Comparator.comparingLong(CellRecord::version))
+                .flatMap(shown -> shown.host(host.id))
+                .orElse(null);
         if (host.powered != mistaken || entry == null) {
             return;
         }
@@ -85,6 +94,32 @@ public final class SimOperators {
                                     entry.incarnation(),
                                     overridesStorm)));
         }
+    }
+
+    /** Takes the ways out that limits.md names: updates lists, releases hosts, ends permits and confirms the dead. */
+    public void resolve() {
+        CellRecord record = cell.oracle.latest();
+        if (record == null) {
+            return;
+        }
+        endsBelow = Math.min(endsBelow, record.nextNumber());
+        Obstacles obstacles = new Obstacles(cell, record);
+        for (SimHost host : obstacles.members().filter(one -> one.up).toList()) {
+            if (!host.configured.hosts().containsAll(record.members())) {
+                host.listMembers(cell.host(cell.size() - 1).first.members(), 300 * SimCell.MILLI);
+            } else if (cell.oracle.operators.awaitsRelease(host)) {
+                release(host);
+            }
+        }
+        cell.oracle.fates.lastHosts().keySet().stream()
+                .flatMap(obstacles::outlived)
+                .filter(permit -> permit.id() < endsBelow)
+                .forEach(permit -> ask(
+                        cell.host(permit.destination()), id -> new RequestObservation.EndAsked(id, permit.id(), true)));
+        obstacles.unproven().forEach(dead -> {
+            cell.oracle.operators.confirms(record.host(dead.id).orElseThrow().incarnation());
+            confirmDead(dead, false, true);
+        });
     }
 
     private static boolean isBound(SimHost host) {

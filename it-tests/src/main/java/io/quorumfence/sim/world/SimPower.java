@@ -90,6 +90,14 @@ public final class SimPower {
         cell.hosts().stream().filter(host -> random.nextInt(8) == 0).forEach(host -> silent.add(host.id));
     }
 
+    /** Calls no longer fail at random. Devices that are unreachable stay so. */
+    public void behave() {
+        lost = 0;
+        wrong = 0;
+        idle = 0;
+        late = 0;
+    }
+
     private long upTo(long bound) {
         return bound <= 0 ? 0 : random.nextLong(bound);
     }
@@ -177,7 +185,7 @@ public final class SimPower {
             return;
         }
         cuts++;
-        target.powerOff("its fence device, by " + child.on.id);
+        target.fenceOff("its fence device, by " + child.on.id);
         switchedOff.add(target);
         int boots = target.boots;
         if (backNs > 0) {

@@ -86,7 +86,7 @@ public final class SimSsh {
             cell.oracle.shellKills(from, target);
             Set<VmId> found = new TreeSet<>(target.vms.all());
             found.removeAll(command.spared());
-            Set<VmId> alive = Set.copyOf(target.vms.killAll(command.spared()));
+            Set<VmId> alive = Set.copyOf(target.vms.killAll(command.spared(), "SSH fencing"));
             Set<VmId> ended = target.tmpfs.goneUnder(token, found, alive);
             back(answer, alive.isEmpty() ? SshVerdict.CONFIRMED_DEAD : SshVerdict.STILL_ALIVE, ended);
         });
@@ -122,6 +122,8 @@ public final class SimSsh {
     private void back(BiConsumer<SshVerdict, Set<VmId>> answer, SshVerdict verdict, Set<VmId> ended) {
         if (!cell.chance(lost)) {
             cell.time.after(cell.upTo(50 * SimCell.MILLI), () -> answer.accept(verdict, ended));
+        } else {
+            cell.disturb();
         }
     }
 }

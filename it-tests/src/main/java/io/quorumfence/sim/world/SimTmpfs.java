@@ -31,12 +31,19 @@ public final class SimTmpfs {
     @Nullable
     CellRecord record;
 
+    /** The newest record that an agent of this boot has applied, whether or not it is stored yet. */
+    @Nullable
+    CellRecord applied;
+
     /** What this boot's life has promised. */
     @Nullable
     CellConfig terms;
 
     public List<Promise> promises = List.of();
     public final Set<VmId> barriers = new HashSet<>();
+    /** Systemd is shutting the host down. */
+    public boolean isShuttingDown;
+
     /** No record and no life finds room any more. */
     public boolean isFull;
     /** VMs admitted by a redeemed permit, with the life that redeemed it. */
@@ -125,5 +132,13 @@ public final class SimTmpfs {
         long counter = life.counter();
         boolean ended = Math.max(latched, latchedByKeeper) >= counter || fencedLife >= counter;
         return !ended && admitted.getOrDefault(vm, 0L) == counter;
+    }
+
+    boolean isLatched(long latchedByKeeper) {
+        return life == null || Math.max(latched, latchedByKeeper) >= life.counter();
+    }
+
+    boolean ignores(VmId vm) {
+        return (applied != null && applied.ignores(vm)) || (record != null && record.ignores(vm));
     }
 }

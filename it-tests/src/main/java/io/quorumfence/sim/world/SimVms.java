@@ -6,7 +6,9 @@ import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,13 @@ import java.util.function.Function;
 
 /** The VM processes of one host, starts that are under way, and the libvirt that lists them. */
 public final class SimVms {
+    /** How a start ended. */
+    enum Start {
+        RUNS,
+        REFUSED,
+        FAILED
+    }
+
     private final SimHost host;
     private final Map<VmId, Long> running = new TreeMap<>();
     private final Map<VmId, Long> starting = new TreeMap<>();
@@ -42,7 +51,22 @@ public final class SimVms {
     /** How many of libvirt's words about an end reach the hook. */
     public double heardEnds = 0.8;
 
+    /** Qemu fails here at each start. */
+    public boolean isQemuBroken;
+
     private long starts;
+
+    /** VMs of which libvirt never told the hook that they had ended. */
+    private final Set<VmId> unreported = new TreeSet<>();
+
+    /** The agent process that was last shown the latest run of each VM. */
+    private final Map<VmId, Integer> shownTo = new HashMap<>();
+
+    private final Map<VmId, Consumer<Start>> callers = new HashMap<>();
+    private final Map<VmId, Integer> failures = new HashMap<>();
+
+    /** Why each VM last ended, as the recovery catalog would name it. */
+    private final Map<VmId, VmEntry.State> ends = new HashMap<>();
 
     SimVms(SimHost host) {
         this.host = host;
@@ -64,12 +88,59 @@ public final class SimVms {
         return running.keySet();
     }
 
+    boolean isActive(VmId vm) {
+        return running.containsKey(vm) || starting.containsKey(vm);
+    }
+
+    /** Differs for each run. */
+    long domainId(VmId vm) {
+        return running.getOrDefault(vm, 0L);
+    }
+
+    VmEntry.State endOf(VmId vm) {
+        return ends.getOrDefault(vm, VmEntry.State.VANISHED);
+    }
+
+    private void forget(VmId vm) {
+        unreported.remove(vm);
+        shownTo.remove(vm);
+    }
+
+    /** Whether the running agent was never shown the VM's latest start as a process, and no hook told it of an end. */
+    boolean endedUnseen(VmId vm) {
+        return !isActive(vm)
+                && (unreported.contains(vm) || !host.config.hook().isAsked())
+                && shownTo.getOrDefault(vm, -1) != host.agent.process();
+    }
+
+    public int failedStarts(VmId vm) {
+        return failures.getOrDefault(vm, 0);
+    }
+
+    /** A start whose caller waits for the result. */
+    void start(VmId vm, long prepareNs, long execNs, Consumer<Start> caller) {
+        if (isActive(vm)) {
+            caller.accept(Start.FAILED);
+        } else {
+            callers.put(vm, caller);
+            start(vm, prepareNs, execNs);
+        }
+    }
+
+    private void answer(VmId vm, Start result) {
+        Consumer<Start> caller = callers.remove(vm);
+        if (caller != null) {
+            caller.accept(result);
+        }
+    }
+
     /** A management program starts a VM; libvirt prepares it, the hook decides, the process begins. */
     public void start(VmId vm, long prepareNs, long execNs) {
         if (running.containsKey(vm) || starting.containsKey(vm)) {
             return;
         }
         long mine = ++starts;
+        forget(vm);
         starting.put(vm, mine);
         changed();
         host.after(prepareNs, () -> {
@@ -114,6 +185,7 @@ public final class SimVms {
         if (running.containsKey(vm) || starting.containsKey(vm)) {
             return 0;
         }
+        forget(vm);
         starting.put(vm, ++starts);
         changed();
         return starts;
@@ -128,6 +200,10 @@ public final class SimVms {
 
     boolean isArriving(VmId vm) {
         return arriving.containsKey(vm);
+    }
+
+    boolean isReceiving() {
+        return !arriving.isEmpty();
     }
 
     boolean isHandedOver(VmId vm) {
@@ -145,6 +221,7 @@ public final class SimVms {
         host.note("VM " + vm + " goes on at " + to.id);
         to.vms.arriving.remove(vm);
         to.cell.oracle.guestMoved(host, to, vm);
+        to.cell.oracle.fates.runs(to, vm, to.cell.oracle.latest());
         to.vms.changed();
     }
 
@@ -160,8 +237,11 @@ public final class SimVms {
                 return;
             }
             starting.remove(vm);
-            if (host.config.hook().isAsked() && host.cell.chance(host.cell.failedStarts)) {
+            if (isQemuBroken || (host.config.hook().isAsked() && host.cell.chance(host.cell.failedStarts))) {
                 host.note("qemu does not start " + vm);
+                failures.merge(vm, 1, Integer::sum);
+                host.cell.disturb();
+                answer(vm, Start.FAILED);
                 changed();
                 released(vm);
             } else {
@@ -173,6 +253,7 @@ public final class SimVms {
     private void refused(VmId vm) {
         host.note("the hook refuses " + vm);
         starting.remove(vm);
+        answer(vm, Start.REFUSED);
         changed();
     }
 
@@ -186,6 +267,8 @@ public final class SimVms {
                     host.agent.offer(new LocalObservation.VmReleased(vm, saidNs));
                 }
             });
+        } else {
+            unreported.add(vm);
         }
     }
 
@@ -199,22 +282,51 @@ public final class SimVms {
         running.put(vm, host.cell.time.nowNs());
         host.note("VM " + vm + " runs");
         host.cell.oracle.vmBegan(host, vm);
+        if (!isArriving(vm)) {
+            host.cell.oracle.fates.runs(host, vm, host.cell.oracle.latest());
+        }
+        answer(vm, Start.RUNS);
         changed();
     }
 
     /** The guest shuts itself down, or its management program stops it. */
     public void stop(VmId vm) {
-        if (running.containsKey(vm) && !(stuckOnKill && stuck.add(vm))) {
-            gone(vm);
-            changed();
+        if (isRunning(vm) && !isArriving(vm) && !isHandedOver(vm) && !host.tmpfs.isShuttingDown) {
+            host.cell.oracle.fates.stoppedByOwner(vm, host.cell.time.nowNs());
+        }
+        end(vm, host.tmpfs.isShuttingDown && !isHandedOver(vm) ? VmEntry.State.LOST : VmEntry.State.STOPPED);
+    }
+
+    /** Its qemu crashes. */
+    public void crash(VmId vm) {
+        end(vm, VmEntry.State.CRASHED);
+    }
+
+    /** It is stopped because its host is about to shut down. */
+    public void stopForShutdown(VmId vm) {
+        end(vm, VmEntry.State.LOST);
+    }
+
+    private void end(VmId vm, VmEntry.State how) {
+        if (running.containsKey(vm)) {
+            ends.put(vm, how);
+            if (!(stuckOnKill && stuck.add(vm))) {
+                gone(vm);
+                changed();
+            }
         }
     }
 
     /** Ends all but spared VMs; what is in D state stays, and so does a start that has no process yet. */
-    List<VmId> killAll(Set<VmId> spared) {
+    List<VmId> killAll(Set<VmId> spared, String by) {
         List<VmId> doomed =
                 running.keySet().stream().filter(vm -> !spared.contains(vm)).toList();
+        host.cell.oracle.stops.stopping(
+                host, doomed.stream().filter(vm -> !stuck.contains(vm)).toList(), by);
         for (VmId vm : doomed) {
+            if (!stuck.contains(vm)) {
+                ends.put(vm, isHandedOver(vm) ? VmEntry.State.STOPPED : VmEntry.State.LOST);
+            }
             if (stuckOnKill) {
                 stuck.add(vm);
             }
@@ -249,6 +361,7 @@ public final class SimVms {
     /** The power is gone, and every process with it. */
     void lose() {
         starting.clear();
+        callers.clear();
         stuck.clear();
         arriving.clear();
         handedOver.clear();
@@ -273,6 +386,7 @@ public final class SimVms {
         for (VmId vm : running.keySet()) {
             if (scanned || host.cell.chance(0.5)) {
                 seen.add(new VmSeen(vm, "vm", 1, 1, "running"));
+                shownTo.put(vm, libvirtHangs ? -1 : host.agent.process());
             }
         }
         if (listsStarting) {

@@ -9,11 +9,10 @@ import java.util.Objects;
 
 /** I6: of the claims that were decided within any one window, no more than the limit end as a fence. */
 final class StormWatch {
-    /** A host when it was claimed. */
-    private record Suspect(boolean powered, boolean keepsVms) {}
-
     private final SimCell cell;
-    private final Map<FenceToken, Suspect> suspects = new HashMap<>();
+
+    /** By claim: whether its suspect would have kept its VMs running, when it was claimed. */
+    private final Map<FenceToken, Boolean> keepsVms = new HashMap<>();
     /** In true time, when the first host knew of each. */
     private final Map<FenceToken, Long> claimedNs = new HashMap<>();
 
@@ -27,7 +26,7 @@ final class StormWatch {
         if (claimedNs.putIfAbsent(claim.token(), cell.time.nowNs()) == null) {
             SimHost host = cell.host(claim.suspect());
             boolean protectedVms = host.vms.all().stream().anyMatch(vm -> !host.spares(vm));
-            suspects.put(claim.token(), new Suspect(host.powered, protectedVms && !cell.arms(host)));
+            keepsVms.put(claim.token(), protectedVms && !cell.arms(host));
         }
     }
 
@@ -52,14 +51,14 @@ final class StormWatch {
 
     /** The default limit counts only a power-off, and SSH fencing of VMs that their host would have kept running. */
     private boolean hurts(Claim claim, SimHost host) {
-        Suspect then = Objects.requireNonNull(suspects.get(claim.token()));
+
         boolean leaseRuns = host.powered
                 && host.keeper.isBounded()
                 && host.nowNs()
                         < host.keeper.expiryNs() - host.config.deadlines().act().toNanos();
         return switch (claim.proof().orElseThrow().rung()) {
-            case POWER -> then.powered();
-            case SIBLING_SSH -> then.keepsVms() || leaseRuns;
+            case POWER -> cell.oracle.power.cut.contains(claim.token());
+            case SIBLING_SSH -> Objects.requireNonNull(keepsVms.get(claim.token())) || leaseRuns;
             default -> false;
         };
     }

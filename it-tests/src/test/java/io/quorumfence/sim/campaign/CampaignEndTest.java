@@ -18,7 +18,7 @@ class CampaignEndTest {
     private final List<String> told = new CopyOnWriteArrayList<>();
 
     private static Run.Result verdict(long seed, Violation... broken) {
-        return new Run.Result(seed, 0, 0, 0, 0, 0, 0, Map.of(), List.of(), List.of(broken), 0);
+        return new Run.Result(seed, 0, 0, 0, 0, 0, 0, Map.of(), Map.of(), Map.of(), List.of(), List.of(broken), 0);
     }
 
     @Test

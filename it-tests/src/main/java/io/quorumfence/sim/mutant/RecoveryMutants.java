@@ -1,0 +1,53 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What the recovery planner needs to bring VMs back, and what gets many permits through slow storage. */
+final class RecoveryMutants {
+    private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/core/";
+
+    private RecoveryMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                inCoordinator(
+                                "each-destination-grants",
+                                "LastHost.java",
+                                "view.isStorageSlow(question.destination())",
+                                "false")
+                        .shownBy("many-permits-at-1s"),
+                Mutant.of("late-changes-wait-for-a-vote", "I7")
+                        .shared(
+                                "Requests.java",
+                                "if (one.change.isPresent()) {",
+                                "if (one.isInPass() && one.change.isPresent()) {")
+                        .shownBy("many-permits-at-1s"),
+                Mutant.of("proof-ends-no-permit-at-a-join", "I7")
+                        .shared("record/JoinRules.java", "|| isProvenAbsent(permit, record)", "")
+                        .shownBy("fenced-host-rejoins-first"),
+                inCoordinator("reboot-is-no-loss", "CellFacts.java", "last.bootId() != null", "false")
+                        .shownBy("recovery-after-blackout"),
+                inCoordinator(
+                                "foreign-permits-unused",
+                                "Launches.java",
+                                "startsWith(RecoveryCalls.REQUEST_PREFIX)",
+                                "startsWith(ownPrefix)")
+                        .shownBy("recovery-after-coordinator-death"),
+                inCoordinator(
+                                "failing-host-tried-for-ever",
+                                "Placer.java",
+                                "failure.count() >= TRIES_PER_HOST",
+                                "false")
+                        .shownBy("recovery-of-failing-starts"),
+                Mutant.of("owner-stop-is-a-loss", "I7")
+                        .shared(
+                                "VmEntry.java",
+                                "at, how, profile",
+                                "at, how == State.STOPPED ? State.LOST : how, profile")
+                        .shownBy("recovery-leaves-stopped-vms"));
+    }
+
+    private static Mutant inCoordinator(String name, String file, String find, String replace) {
+        return new Mutant(name, "I7", "", 0, List.of(new Mutant.Edit(COORDINATOR, file, find, replace)), "", List.of());
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorumfence.sim.world;
+
+import java.util.Locale;
+
+/** The only reasons for which the oracle excuses a VM that stays down or is stopped. Each is a row of limits.md. */
+public enum Limit {
+    NO_STORAGE_MAJORITY,
+    TOO_FEW_HOSTS,
+    SLOW_STORAGE_WITHOUT_PEERS,
+    NO_END_PROMISED,
+    STORM_LIMIT,
+    LAST_HOST,
+    POWER_INTENT_OPEN,
+    CLAIMED_BY_DEAD_HOST,
+    VM_ON_LATCHED_HOST,
+    OUTPACED_HOST,
+    MEMBER_LIST_OUTDATED,
+    SILENT_NON_MEMBER,
+    NO_DESTINATION,
+    CATALOG_BEHIND,
+    START_FAILED,
+    HOOK_DEADLINE,
+    PERMIT_OUTLIVES_VM,
+    OVERLAPPING_FAILURES,
+    BUSY_RECORD,
+    VERY_SLOW_STORAGE,
+    CUT_OFF,
+    AGENT_STALLED,
+    KEEPER_STALLED,
+    EARLY_FENCING,
+    WRONG_CONFIRMATION;
+
+    public String code() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

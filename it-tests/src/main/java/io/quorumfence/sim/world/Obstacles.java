@@ -1,0 +1,318 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.Beat;
+import io.quorumfence.model.Claim;
+import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.Rung;
+import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.model.Terms;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.record.CellRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the documented limit that keeps a VM down, a dead host unproven or a living one out of the cell. It reads the
+ * simulated hosts, their configuration and what is on the storages, and asks no agent or coordinator.
+ */
+public final class Obstacles {
+    private static final Set<Rung> END_AN_INCARNATION = Set.of(Rung.TIME, Rung.PILL, Rung.OPERATOR);
+
+    private final SimCell cell;
+    private final CellRecord record;
+
+    public Obstacles(SimCell cell, CellRecord record) {
+        this.cell = cell;
+        this.record = record;
+    }
+
+    public Stream<SimHost> members() {
+        return cell.hosts().stream()
+                .filter(host -> record.members().contains(host.id) && (isCounted(host) || !isLeaving(host)));
+    }
+
+    public boolean isLeaving(SimHost host) {
+        return record.retired().contains(host.id);
+    }
+
+    /** Members without power whose newest incarnation has no proof. */
+    public Stream<SimHost> unproven() {
+        return members()
+                .filter(host ->
+                        !host.powered && life(host).isPresent() && proof(host).isEmpty());
+    }
+
+    /** Hosts that a careful caller would choose for a VM now. */
+    public List<SimHost> destinations() {
+        return members()
+                .filter(host -> isWell(host) && !isLeaving(host) && !cell.oracle.operators.awaitsRelease(host))
+                .toList();
+    }
+
+    /** Whether the host holds a lease and no claim stands on it. */
+    public boolean isWell(SimHost host) {
+        Incarnation life = host.tmpfs.life;
+        return life != null
+                && host.holdsLease()
+                && record.standingClaimOn(host.id, life).isEmpty()
+                && !record.isBarred(host.id);
+    }
+
+    /** What stops all work of the cell. */
+    public Optional<Limit> ofCell() {
+        long usable = cell.storages().stream().filter(one -> !one.isOld()).count();
+        if (2 * usable <= cell.storages().size()) {
+            return Optional.of(Limit.NO_STORAGE_MAJORITY);
+        }
+        List<SimHost> up = members().filter(host -> host.powered).toList();
+        if (up.stream().allMatch(host -> record.isNewcomer(host.id))) {
+            return Optional.of(Limit.TOO_FEW_HOSTS);
+        }
+        if (up.stream().anyMatch(this::hasOutdatedList)) {
+            return Optional.of(Limit.MEMBER_LIST_OUTDATED);
+        }
+        long counted = members().filter(this::isCounted).count();
+        boolean alone = 2 * up.stream().filter(this::isCounted).count() <= counted;
+        // Hosts that lost their leases join one at a time, and each lease may end before the next host has joined.
+        boolean lapsed = cell.time.nowNs() - cell.oracle.stops.lapsedNs < cell.budgetNs();
+        return when((alone || lapsed) && isStorageTooSlowForALease(), Limit.SLOW_STORAGE_WITHOUT_PEERS);
+    }
+
+    /** Whether some host cannot both renew by storage and change the record. */
+    private boolean isStorageTooSlowForALease() {
+        return members()
+                .anyMatch(host -> cell.faults.renewalNs(host)
+                        >= host.config.deadlines().self().toNanos());
+    }
+
+    public Optional<Limit> ofVm(VmId vm, SimHost last) {
+        return ofCell().or(() -> unproven()
+                        .filter(host -> host == last || mayHave(host, vm))
+                        .flatMap(host -> ofDead(host).stream())
+                        .findFirst())
+                .or(() -> when(
+                        cell.hosts().stream()
+                                .anyMatch(host ->
+                                        !host.powered && !record.members().contains(host.id)),
+                        Limit.SILENT_NON_MEMBER))
+                .or(() -> when(outlived(vm).findAny().isPresent(), Limit.PERMIT_OUTLIVES_VM))
+                .or(() -> isWell(last) || !last.powered ? Optional.empty() : ofLiving(last))
+                .or(() -> when(
+                        members()
+                                .filter(host -> host.powered)
+                                .allMatch(host -> isLeaving(host)
+                                        || cell.oracle.operators.awaitsRelease(host)
+                                        || (!isWell(host) && ofLiving(host).isPresent())),
+                        Limit.NO_DESTINATION));
+    }
+
+    /** Redeemed permits whose holder cannot tell an ended VM from a start that hangs. */
+    Stream<Permit> outlived(VmId vm) {
+        return record.openPermits(vm).stream()
+                .filter(permit -> permit.stage() == PermitStage.REDEEMED)
+                .filter(permit -> !permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX)) // its agent ends those
+                .filter(permit -> {
+                    SimHost holder = cell.host(permit.destination());
+                    return holder.powered
+                            && (holder.vms.endedUnseen(vm)
+                                    || (!cell.oracle.fates.isUsed(permit)
+                                            && !holder.vms.isActive(vm)
+                                            && !permit.destinationIncarnation().equals(holder.tmpfs.life)));
+                });
+    }
+
+    /** Why a host with power has no lease, or stays under a claim. */
+    public Optional<Limit> ofLiving(SimHost host) {
+        return ofCell().or(() -> when(isHeldByDeadHost(host), Limit.POWER_INTENT_OPEN))
+                .or(() -> when(isStranded(host), Limit.CLAIMED_BY_DEAD_HOST))
+                .or(() -> when(isLatchedWithVm(host), Limit.VM_ON_LATCHED_HOST))
+                .or(() -> when(isOutpaced(host), Limit.OUTPACED_HOST))
+                .or(() -> record.isNewcomer(host.id)
+                        ? unproven().flatMap(dead -> ofDead(dead).stream()).findFirst()
+                        : Optional.empty());
+    }
+
+    /** Why a host without power is not proven. */
+    public Optional<Limit> ofDead(SimHost dead) {
+        List<SimHost> judges = members()
+                .filter(host -> host.powered && !host.config.reaction().shadow())
+                .filter(host -> isWell(host)
+                        || !(isStranded(host)
+                                || isLatchedWithVm(host)
+                                || isHeldByDeadHost(host)
+                                || record.isNewcomer(host.id)))
+                .toList();
+        long up = members()
+                .filter(host -> host.powered && (isWell(host) || !record.isNewcomer(host.id)))
+                .count();
+        Optional<Limit> always = ofCell().or(() -> when(2L * judges.size() < up + 1, Limit.TOO_FEW_HOSTS))
+                .or(() -> when(isHeldByDeadHost(dead), Limit.POWER_INTENT_OPEN));
+        if (always.isPresent() || cell.oracle.operators.isConfirmed(life(dead).orElseThrow())) {
+            return always;
+        }
+        long voters = members()
+                .filter(host -> host.powered || (isCounted(host) && !hasEnded(host)))
+                .count();
+
+        return when(2L * judges.size() < voters, Limit.TOO_FEW_HOSTS)
+                .or(() -> when(holdsDeadHost(dead), Limit.POWER_INTENT_OPEN))
+                .or(() -> when(!hasPromisedEnd(dead), Limit.NO_END_PROMISED))
+                .or(() -> when(countedSets(dead).anyMatch(Set.of(dead.id)::equals), Limit.LAST_HOST))
+                .or(() ->
+                        when(countedSets(dead).anyMatch(counted -> hasMajority(counted, judges)), Limit.TOO_FEW_HOSTS))
+                .or(() -> when(isStormLimitReached(dead), Limit.STORM_LIMIT));
+    }
+
+    private static Optional<Limit> when(boolean applies, Limit limit) {
+        return applies ? Optional.of(limit) : Optional.empty();
+    }
+
+    private Optional<Incarnation> life(SimHost host) {
+        return record.host(host.id).map(HostEntry::incarnation);
+    }
+
+    private Optional<Claim> proof(SimHost host) {
+        return life(host).flatMap(life -> record.standingClaimOn(host.id, life)).filter(Claim::isProven);
+    }
+
+    private boolean isCounted(SimHost host) {
+        return !record.gone().contains(host.id);
+    }
+
+    private boolean hasEnded(SimHost host) {
+        return proof(host)
+                .filter(claim -> claim.isOwnWord()
+                        || END_AN_INCARNATION.contains(
+                                claim.proof().orElseThrow().rung()))
+                .isPresent();
+    }
+
+    private boolean hasOutdatedList(SimHost host) {
+        return !host.config.hosts().containsAll(record.members());
+    }
+
+    private Stream<Beat> beats(SimHost host) {
+        return cell.storages().stream().filter(one -> !one.isOld()).flatMap(one -> one.beat(host.id).stream());
+    }
+
+    private boolean mayHave(SimHost host, VmId vm) {
+        return beats(host).noneMatch(beat -> life(host).equals(Optional.of(beat.incarnation())))
+                || beats(host)
+                        .anyMatch(beat -> beat.vms().names(vm) || !beat.vms().complete())
+                || record.openPermits(vm).stream()
+                        .anyMatch(permit -> permit.destination().equals(host.id));
+    }
+
+    /** Whether a storage majority shows a promised end, and nothing newer anywhere takes it back. */
+    private boolean hasPromisedEnd(SimHost dead) {
+        Incarnation life = life(dead).orElseThrow();
+        List<Beat> beats =
+                beats(dead).filter(beat -> beat.incarnation().equals(life)).toList();
+        List<Beat> promising =
+                beats.stream().filter(beat -> promises(dead, beat.terms())).toList();
+        long newest = promising.stream().mapToLong(Beat::sequence).max().orElse(0);
+        AckRequest word = cell.oracle.sightings.lastWord(dead.index);
+        return 2 * promising.size() > cell.storages().size()
+                && beats.stream().noneMatch(beat -> beat.sequence() > newest)
+                && (word == null
+                        || !word.incarnation().equals(life)
+                        || word.sequence() < newest
+                        || promises(dead, word.terms()));
+    }
+
+    private boolean promises(SimHost host, Terms terms) {
+        boolean empty = terms.promisesIdleEnd()
+                && record.permits().stream()
+                        .noneMatch(permit -> permit.stage() == PermitStage.REDEEMED
+                                && permit.destination().equals(host.id));
+        return (terms.armed() || empty)
+                && terms.watchdogNs() > 0
+                && terms.action().isEnforceable();
+    }
+
+    /** The sets of hosts that it may have counted its majorities in: those of its last beat's epoch and later. */
+    private Stream<Set<HostId>> countedSets(SimHost dead) {
+        long epoch = beats(dead).mapToLong(Beat::epoch).max().orElse(0);
+        return record.goneHistory().stream()
+                .filter(set -> set.epoch() >= epoch)
+                .map(set -> record.countedWithout(set.gone()));
+    }
+
+    /** Whether the hosts that can neither promise nor are known to have ended are a majority of the set. */
+    private boolean hasMajority(Set<HostId> counted, List<SimHost> judges) {
+        long unknown = counted.stream()
+                .map(cell::host)
+                .filter(host -> !judges.contains(host) && isCounted(host) && !hasEnded(host))
+                .count();
+        return 2 * unknown > counted.size();
+    }
+
+    private Stream<Claim> intents() {
+        return record.claims().stream().filter(claim -> claim.stage() == ClaimStage.POWER_INTENT);
+    }
+
+    private boolean isHeldByDeadHost(SimHost host) {
+        return intents()
+                .anyMatch(claim -> claim.suspect().equals(host.id)
+                        && !cell.host(claim.claimer()).powered
+                        && isCounted(cell.host(claim.claimer())));
+    }
+
+    private boolean holdsDeadHost(SimHost dead) {
+        return intents().anyMatch(claim -> claim.claimer().equals(dead.id) && !cell.host(claim.suspect()).powered);
+    }
+
+    /** No lease under a dead host's claim, and no action that would end the incarnation (decision 0004). */
+    private boolean isStranded(SimHost host) {
+        Incarnation life = host.tmpfs.life;
+        return life != null
+                && !host.keeper.isBounded()
+                && !host.holdsLease()
+                && record.openClaimOn(host.id, life)
+                        .filter(claim -> !cell.host(claim.claimer()).powered)
+                        .isPresent();
+    }
+
+    /** It alone has slow storage, and the others claim it and withdraw faster than it can decide its join. */
+    private boolean isOutpaced(SimHost host) {
+        long ownNs = cell.faults.renewalNs(host);
+        long withdrawn = record.claims().stream()
+                .filter(claim -> claim.suspect().equals(host.id) && claim.stage() == ClaimStage.WITHDRAWN)
+                .count();
+        return !host.holdsLease()
+                && withdrawn > 2
+                && members().allMatch(other -> other == host || 2 * cell.faults.renewalNs(other) < ownNs);
+    }
+
+    /** Its action stops no VM, and no reset is due. */
+    private static boolean isLatchedWithVm(SimHost host) {
+        return host.tmpfs.joined
+                && host.tmpfs.isLatched(host.keeper.latched())
+                && !host.keeper.isBounded()
+                && (host.config.action() != SelfFenceAction.STOP_VMS
+                        || host.config.reaction().shadow())
+                && host.vms.all().stream().anyMatch(vm -> !host.tmpfs.ignores(vm));
+    }
+
+    /** The default limit does not hold up the proof of a host that fences itself. */
+    private boolean isStormLimitReached(SimHost dead) {
+        long fenced = record.claims().stream()
+                .filter(claim -> !claim.binds(dead.id, life(dead).orElseThrow()) || !claim.isOpen())
+                .filter(claim -> claim.isOpen()
+                        || claim.stage() == ClaimStage.ABANDONED
+                        || claim.proof()
+                                .filter(proof -> proof.rung() != Rung.REBORN && proof.rung() != Rung.HOST_SAYS)
+                                .isPresent())
+                .count();
+        return fenced >= cell.stormLimit(dead) && (dead.config.stormLimit() > 0 || !hasPromisedEnd(dead));
+    }
+}

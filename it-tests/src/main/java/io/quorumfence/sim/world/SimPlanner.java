@@ -1,0 +1,110 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.observation.RequestObservation;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** One coordinator process with the production planner and gate. It does for the planner what RecoveryLoop does. */
+public final class SimPlanner {
+    private static final long TICK_NS = 500 * SimCell.MILLI;
+    private static final long BATCH_NS = 25 * SimCell.MILLI;
+
+    private final SimCell cell;
+    private final SimRecovery recovery;
+    private final SimCoordinator gate;
+    private final Planner planner;
+    private boolean isAlive = true;
+    private boolean isStepDue;
+
+    SimPlanner(SimCell cell, SimRecovery recovery, String process) {
+        this.cell = cell;
+        this.recovery = recovery;
+        gate = new SimCoordinator(cell, 120_000, 0);
+        gate.serve(this::stepSoon);
+        RecoverySettings settings = RecoverySettings.standard(RecoverySettings.Mode.RESTART);
+        planner = new Planner(cell.host(0).config.cell(), settings, process, false);
+        cell.time.after(cell.upTo(TICK_NS), this::tick);
+    }
+
+    /** The process dies. What it has sent still arrives. */
+    public void kill() {
+        isAlive = false;
+        gate.stop();
+    }
+
+    /** What {@code qf recovery} shows for the VM. */
+    public Optional<String> outlook(VmId vm) {
+        return planner.outlooks().stream()
+                .filter(outlook -> isAlive && outlook.vm().equals(vm))
+                .map(outlook -> outlook.phase().word() + " " + outlook.code() + " " + outlook.detail())
+                .findFirst();
+    }
+
+    private void tick() {
+        if (isAlive) {
+            for (SimHost host : cell.hosts()) {
+                call(host.id, SimRecoveryAgent::report, report -> planner.reported(host.id, report, gate.nowNs()));
+            }
+            stepSoon();
+            cell.time.after(TICK_NS, this::tick);
+        }
+    }
+
+    private void stepSoon() {
+        if (!isStepDue) {
+            isStepDue = true;
+            cell.time.after(BATCH_NS, () -> {
+                isStepDue = false;
+                if (isAlive) {
+                    planner.step(gate.facts(), id -> Optional.ofNullable(gate.verdict(id)), gate.nowNs())
+                            .forEach(this::carryOut);
+                }
+            });
+        }
+    }
+
+    private void carryOut(RecoveryCommand command) {
+        if (cell.trace.isOn()) {
+            cell.trace.note(cell.time.nowNs(), "planner: " + command);
+        }
+        if (command instanceof RecoveryCommand.AskGate ask) {
+            gate.ask(
+                    ask.id(),
+                    ask.question(),
+                    permit -> cell.allowed(ask.question().vm(), permit));
+        } else if (command instanceof RecoveryCommand.CancelRequest cancel) {
+            gate.cancel(cancel.id());
+        } else if (command instanceof RecoveryCommand.StartVm start) {
+            call(start.agent(), agent -> agent.start(start.order()), accepted -> {
+                if (accepted) {
+                    planner.accepted(start.order().permit(), gate.nowNs());
+                }
+            });
+        } else if (command instanceof RecoveryCommand.DropPermit drop) {
+            cell.calls.call(
+                    cell.faults.gates(),
+                    cell.host(drop.agent()),
+                    id -> new RequestObservation.EndAsked(id, drop.permit(), false),
+                    reply -> {});
+        } else {
+            throw new IllegalStateException("no host is drained, and the planner orders " + command);
+        }
+    }
+
+    private <T> void call(HostId id, Function<SimRecoveryAgent, T> question, Consumer<T> answered) {
+        SimHost host = cell.host(id);
+        cell.network.call(cell.faults.gates(), host.index, () -> {
+            SimRecoveryAgent agent = recovery.agent(host);
+            if (agent.isAwake()) {
+                T answer = question.apply(agent);
+                cell.network.answer(host.index, cell.faults.gates(), () -> answered.accept(answer));
+            }
+        });
+    }
+}
