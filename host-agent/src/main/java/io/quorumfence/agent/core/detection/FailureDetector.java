@@ -269,12 +269,21 @@ public final class FailureDetector implements DetectorView {
             Sighting sighting = lane.sighting(other);
             if (!other.equals(suspect)
                     && sighting != null
-                    && nowNs - sighting.joinedSinceNs() <= windowNs + lanes.sightingDelayNs()
+                    && nowNs - sighting.joinedSinceNs() <= windowNs + sightingDelayNs(other)
                     && isOtherLive(other, windowNs, nowNs)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /**
+     * Extra time for the host's next beat to be seen here. A host whose own path is slow publishes a suspicion time of
+     * at least two rounds (rule 16), and its beats may be six rounds apart while it follows the record.
+     */
+    private long sightingDelayNs(HostId host) {
+        long publishedNs = suspectNs(host);
+        return Math.max(lanes.sightingDelayNs(), publishedNs > timing.suspectNs() ? 3 * publishedNs : 0);
     }
 
     /** Another host counts as live for the view's proof when this host hears it on the network. */
