@@ -9,6 +9,9 @@ import java.util.function.Consumer;
  * else. Belongs to one event loop.
  */
 public final class AgentPoller {
+    /** A hurried poll follows the one before it after at least this fraction of the busy pause. */
+    private static final int HURRY_DIVISOR = 10;
+
     private final Vertx vertx;
     private final AgentCalls calls;
     private final AgentAddress agent;
@@ -16,9 +19,12 @@ public final class AgentPoller {
     private final long busyMs;
     private final Consumer<AgentReport> sink;
     private boolean isBusy;
+    private boolean isHurried;
     private boolean isOut;
     private boolean isClosed;
     private long timer = -1;
+    private long startedMs;
+    private long tookMs;
 
     /**
      * Starts with {@link #start}.
@@ -50,6 +56,17 @@ public final class AgentPoller {
         }
     }
 
+    /**
+     * Somebody waits for a status that is newer than now, so the next poll comes early. The agent is left alone for as
+     * long as its last answer took: however many wait, hurrying keeps it busy half the time at most.
+     */
+    public void hurry() {
+        if (!isHurried) {
+            isHurried = true;
+            scheduleNext();
+        }
+    }
+
     public void close() {
         isClosed = true;
         vertx.cancelTimer(timer);
@@ -60,18 +77,31 @@ public final class AgentPoller {
             return;
         }
         isOut = true;
-        long startedMs = System.nanoTime() / 1_000_000;
+        isHurried = false;
+        startedMs = nowMs();
         calls.status(agent).onSuccess(report -> {
             isOut = false;
-            if (isClosed) {
-                return;
-            }
-            sink.accept(report);
-            long spentMs = System.nanoTime() / 1_000_000 - startedMs;
-            long waitMs = Math.max(1, (isBusy ? busyMs : restMs) - spentMs);
-            if (!isOut) {
-                timer = vertx.setTimer(waitMs, fired -> poll());
+            tookMs = nowMs() - startedMs;
+            if (!isClosed) {
+                sink.accept(report);
+                scheduleNext();
             }
         });
+    }
+
+    private void scheduleNext() {
+        if (isOut || isClosed) {
+            return;
+        }
+        long pauseMs = isBusy ? busyMs : restMs;
+        if (isHurried) {
+            pauseMs = Math.min(pauseMs, Math.max(busyMs / HURRY_DIVISOR, 2 * tookMs));
+        }
+        vertx.cancelTimer(timer);
+        timer = vertx.setTimer(Math.max(1, startedMs + pauseMs - nowMs()), fired -> poll());
+    }
+
+    private static long nowMs() {
+        return System.nanoTime() / 1_000_000;
     }
 }

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -275,8 +276,18 @@ public final class GateLoop {
         state = step.next();
         for (GateEvent event : step.events()) {
             List.copyOf(listeners).forEach(listener -> listener.decided(event));
+            if (event instanceof GateEvent.RequestOpened) {
+                hurryPolls(event.request().cell());
+            }
         }
         step.commands().forEach(this::carryOut);
+    }
+
+    /** A new request is judged only on statuses that were asked for after it. */
+    private void hurryPolls(@Nullable CellId cell) {
+        if (cell != null) {
+            pollers.getOrDefault(cell, List.of()).forEach(AgentPoller::hurry);
+        }
     }
 
     private void carryOut(GateCommand command) {

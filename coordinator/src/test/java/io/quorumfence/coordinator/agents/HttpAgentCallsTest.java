@@ -364,6 +364,20 @@ class HttpAgentCallsTest {
     }
 
     @Test
+    void aPollerThatIsHurriedDuringAPollAsksAgainAfterIt() {
+        AgentCalls calls = calls(authority.files("coordinator"));
+        AgentPoller poller = new AgentPoller(VERTX, calls, cell.address("h1"), 600_000, 1, report -> {});
+        context.runOnContext(now -> {
+            poller.start();
+            poller.hurry();
+        });
+        Waits.until(
+                "a poll newer than the hurry", () -> cell.agent("h1").received.size() == 2);
+        context.runOnContext(now -> poller.close());
+        assertThat(cell.agent("h1").mostOut()).isEqualTo(1);
+    }
+
+    @Test
     void aRecordChangeGetsMoreTimeOnSlowStorage() {
         AgentCalls calls = calls(authority.files("coordinator"));
         cell.agent("h1").hangsOn = "redeem";
