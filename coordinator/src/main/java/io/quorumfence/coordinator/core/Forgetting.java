@@ -13,6 +13,15 @@ import java.util.Map;
 final class Forgetting {
     private Forgetting() {}
 
+    /**
+     * Whether a step that brought the number of requests from {@code before} to {@code now} looks for surplus ones.
+     * Looking reads every request, so it happens once for each thirty-second of {@code max} that is added.
+     */
+    static boolean isDue(int before, int now, int max) {
+        int stride = Math.max(1, max / 32);
+        return now / stride > before / stride;
+    }
+
     static Map<String, StartRequest> bounded(Map<String, StartRequest> settled, int max) {
         if (settled.size() <= max) {
             return settled;

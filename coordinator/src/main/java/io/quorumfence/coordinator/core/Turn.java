@@ -254,8 +254,9 @@ final class Turn {
         if (wakeNs != Long.MAX_VALUE && (timerFired || wakeNs != before.wakeNs())) {
             say(new WakeAt(wakeNs));
         }
-        Map<String, StartRequest> kept =
-                settled == before.settled() ? settled : Forgetting.bounded(settled, policy().requestsMax());
+        int max = policy().requestsMax();
+        boolean forgets = Forgetting.isDue(before.settled().size(), settled.size(), max);
+        Map<String, StartRequest> kept = forgets ? Forgetting.bounded(settled, max) : settled;
         return new GateStep(new GateState(policy(), cells, active, kept, nextCall, wakeNs), commands, events);
     }
 

@@ -60,6 +60,22 @@ class ForgettingTest {
         assertThat(looks[0]).isZero();
     }
 
+    @Test
+    void aFullGateLooksThemThroughRarelyAndStaysBounded() {
+        int max = 640;
+        int size = max;
+        int looks = 0;
+        for (int step = 0; step < 1000; step++) {
+            size += 3;
+            if (Forgetting.isDue(size - 3, size, max)) {
+                looks++;
+                size = max;
+            }
+            assertThat(size).isLessThan(max + max / 32);
+        }
+        assertThat(looks).isLessThan(200);
+    }
+
     private void settle(String id, Verdict verdict) {
         settled.put(id, StartRequest.remembered(id, QUESTION, null, 1, verdict, 0, 0));
     }
