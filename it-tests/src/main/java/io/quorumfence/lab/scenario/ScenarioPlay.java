@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Plays the steps of one scenario in their order. Ends at the first that fails; what runs beside is waited for. */
 final class ScenarioPlay {
@@ -48,10 +50,21 @@ final class ScenarioPlay {
         } catch (LabException | CompletionException e) {
             Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
             String line = "step '" + step.name() + "' (line " + step.line() + "): " + cause.getMessage();
-            failures.add(line);
+            failures.add(line + resets(step));
             timeline.note("step", "", step.name() + " failed", String.valueOf(cause.getMessage()));
             return false;
         }
+    }
+
+    /** A step fails on a host that is rebooting, and then the reset is the real news. */
+    private String resets(Step step) {
+        return timeline.entries().stream()
+                .filter(entry ->
+                        entry.atNs() >= stage.checkedNs() && step.hosts().contains(entry.host()))
+                .filter(entry -> entry.event().endsWith("'s watchdog fired"))
+                .map(entry ->
+                        String.format(Locale.ROOT, "; %s at %.1f s", entry.event(), timeline.seconds(entry.atNs())))
+                .collect(Collectors.joining());
     }
 
     private void perform(Step step) {
