@@ -20,6 +20,8 @@ public final class BenchMain {
                 RequestsBench.class,
                 RestBench.class,
                 HangBench.class,
+                HookBench.class,
+                GateRateBench.class,
                 PermitsBench.class,
                 RecordBench.class,
                 RecoveryBench.class,

@@ -22,6 +22,12 @@ final class Figures {
         return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
     }
 
+    /** The smallest value that this percentage of the values does not exceed. NaN of nothing. */
+    static double percentile(Collection<Double> values, int percent) {
+        long rank = (values.size() * (long) percent + 99) / 100;
+        return values.stream().sorted().skip(Math.max(0, rank - 1)).findFirst().orElse(Double.NaN);
+    }
+
     /** Three digits behind the point: what is measured here is no better. */
     static double round(double value) {
         return Math.round(value * 1000) / 1000.0;

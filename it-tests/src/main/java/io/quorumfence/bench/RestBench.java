@@ -18,10 +18,11 @@ import picocli.CommandLine.Option;
 /** What an agent costs when nothing happens, and what one beat costs a storage. */
 @Command(
         name = "rest",
-        description = "CPU share, memory and I/O of each agent's programs, three hosts at rest.",
+        description =
+                "CPU share, memory and I/O of each agent's programs, three hosts at rest, beside a bare cluster node.",
         mixinStandardHelpOptions = true)
 final class RestBench implements Callable<Integer> {
-    private static final List<String> PROGRAMS = List.of("java", "qf-lane", "qf-keeper");
+    private static final List<String> PROGRAMS = List.of("java", "qf-lane", "qf-keeper", BaselineNode.PROGRAM);
 
     /** The just-in-time compiler is still at work in an agent's first minute. */
     @Option(names = "--settle", defaultValue = "60", description = "Seconds before; default ${DEFAULT-VALUE}")
@@ -43,16 +44,30 @@ final class RestBench implements Callable<Integer> {
             cell.awaitJoined();
             // Our own looks at the status would be measured too.
             cell.agents().close();
+            BaselineNode.startOn(cell, Checkout.find());
             pause(settle);
             List<Spent> before = look(cell);
             long fromNs = System.nanoTime();
             pause(seconds);
             List<Spent> after = look(cell);
             double took = (System.nanoTime() - fromNs) / 1e9;
+            long agentTicks = 0;
+            long baselineTicks = 0;
             for (int i = 0; i < after.size(); i++) {
                 Spent now = after.get(i);
-                print(now.host(), now.program(), now.procs().since(before.get(i).procs()), took);
+                Procs spent = now.procs().since(before.get(i).procs());
+                print(now.host(), now.program(), spent, took);
+                if (now.program().equals(BaselineNode.PROGRAM)) {
+                    baselineTicks += spent.cpuTicks();
+                } else {
+                    agentTicks += spent.cpuTicks();
+                }
             }
+            Map<String, Object> figures = new LinkedHashMap<>();
+            figures.put("bench", "rest");
+            figures.put("cpuOverBaseline", Figures.round((double) agentTicks / baselineTicks));
+            figures.put("loadAverage", Figures.load());
+            Figures.print(figures);
         }
         return 0;
     }
