@@ -135,8 +135,11 @@ final class RecordAttacks {
         Register p = new Register(one, HOSTS, STORAGES, ROOM);
         Register q = new Register(other, HOSTS, STORAGES, ROOM);
         p.submit(1, new RecordChange.Join(one, life), 0);
+        while (p.knownVersion() < 2) {
+            blocks.round(p, one, 0, 1);
+        }
         p.submit(2, new RecordChange.Join(other, life), 0);
-        while (p.knownVersion() < 3) { // one join a version
+        while (p.knownVersion() < 3) {
             blocks.round(p, one, 0, 1);
         }
         p.submit(3, new RecordChange.OpenClaim(other, life, one, life, Set.of(), 9), 0);
