@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.wire.Layout;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -56,6 +57,17 @@ class StorageInitTest {
     }
 
     @Test
+    void makesFormat2UnlessAskedOrTheOtherStoragesHaveFormat1() {
+        assertThat(run("--capacity", "2")).isZero();
+        assertThat(directory.resolve("s1.cell")).hasSize(Layout.checkpointed(2).size());
+        assertThat(run("--force-erase", "--format", "1")).isZero();
+        out.getBuffer().setLength(0);
+        assertThat(run("--force-erase", "--storage", "s1")).isZero();
+        assertThat(out.toString())
+                .contains("(room for 16), " + Layout.standard().size() + " bytes");
+    }
+
+    @Test
     void refusesAgainInOneLine() {
         run();
         assertThat(run()).isEqualTo(StartException.CONFIG);
@@ -70,6 +82,9 @@ class StorageInitTest {
     @Test
     void refusesWhatCannotBe() {
         assertRefused("storage 's9' is not in agent.yaml, which has [s1, s2]", "--storage", "s9");
+        assertRefused("--format is 1 or 2, not 3", "--format", "3");
+        assertRefused("--beat-block and --record-room need --format 2", "--format", "1", "--beat-block", "8");
+        assertRefused("record room 8192 is out of range: 16384 to 1048576 bytes", "--record-room", "8");
         assertRefused("room for 1 hosts is too little: cell lab1 has 2", "--capacity", "1");
         assertRefused("ballot block 4096 is out of range: 8192 to 1048576 bytes", "--ballot-block", "4");
         assertRefused(

@@ -1,9 +1,13 @@
 package io.quorumfence.lab.scenario;
 
 import io.quorumfence.lab.ground.Box;
+import io.quorumfence.lab.ground.Checkout;
+import io.quorumfence.lab.ground.Command;
+import io.quorumfence.lab.ground.LabException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A host that is short of something, and one whose agent is upgraded. */
 final class StrainVerbs {
@@ -14,6 +18,29 @@ final class StrainVerbs {
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("strain", StrainVerbs::strain);
         verbs.put("upgrade-agent", StrainVerbs::upgrade);
+        verbs.put("migrate-storages", StrainVerbs::migrate);
+    }
+
+    private static Action migrate(Yaml value, Cast cast) {
+        Keys keys = value.keys("migrate-storages", "on");
+        String host = cast.host(keys.need("on"));
+        Optional<String> refused = keys.find("refused").map(Yaml::text);
+        keys.end();
+        return (stage, step) -> {
+            List<String> words =
+                    Checkout.find().agentCommand("record", "migrate", "--config", "/etc/quorumfence/agent.yaml");
+            Command.Output said = stage.cell()
+                    .lab()
+                    .box(host)
+                    .inside(words.toArray())
+                    .within(Duration.ofMinutes(3))
+                    .run();
+            if (!refused.map(text -> said.code() == 1 && said.err().contains(text))
+                    .orElse(said.code() == 0)) {
+                throw new LabException("record migrate on " + host + " ended with " + said.code() + ": " + said.err());
+            }
+            return System.nanoTime();
+        };
     }
 
     private static Action upgrade(Yaml value, Cast cast) {

@@ -139,7 +139,7 @@ public final class RecordReplica implements RecordClient {
         return capacity;
     }
 
-    /** @param vms how many this host has */
+    /** Adds the alerts of a record that fills up, and of this host with so many VMs. */
     public void addCapacityAlerts(int vms, List<StandingAlert> alerts) {
         capacity.addAlerts(context.self(), vms, register.percentUsed(), alerts);
     }

@@ -3,6 +3,7 @@ package io.quorumfence.agent.cli.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.testkit.Released;
+import io.quorumfence.wire.Layout;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -46,6 +47,34 @@ class ReleasedStorageTest {
         assertThat(shown.getJsonArray("storages"))
                 .extracting(storage -> ((JsonObject) storage).getInteger("beats"))
                 .containsExactly(3, 3, 3);
+    }
+
+    @Test
+    void aCellOfReleasedAgentsIsNotMigrated() throws IOException {
+        Path config = Files.writeString(directory.resolve("agent.yaml"), """
+                cell: loop-98dfd
+                host: h1
+                run: @/run
+                watchdog: {kind: none}
+                libvirt: {driver: process, accept: loopback-demo}
+                planes: [management]
+                members:
+                  - {host: h1, addresses: {management: 127.0.0.1}}
+                  - {host: h2, addresses: {management: 127.0.0.2}}
+                  - {host: h3, addresses: {management: 127.0.0.3}}
+                storages: [{id: s1, path: @/s1.cell}, {id: s2, path: @/s2.cell}, {id: s3, path: @/s3.cell}]
+                security:
+                  macKeyFile: @/mac.key
+                  tls: {ca: @/ca.pem, certificate: @/host.pem, key: @/host.key}
+                """.replace("@", directory.toString()));
+        StringWriter err = new StringWriter();
+        int exit = new CommandLine(new RecordCommand())
+                .setErr(new PrintWriter(err))
+                .execute("migrate", "--config=" + config);
+
+        assertThat(err.toString()).startsWith("qf record migrate: hosts [h1, h2, h3] last ran an agent that cannot");
+        assertThat(exit).isEqualTo(RecordCommand.FINDINGS);
+        assertThat(directory.resolve("s1.cell")).hasSize(Layout.standard().size());
     }
 
     private JsonObject run(String command) {

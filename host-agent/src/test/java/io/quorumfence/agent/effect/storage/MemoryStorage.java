@@ -42,9 +42,11 @@ final class MemoryStorage implements StorageLink {
         return true;
     }
 
-    /** Only the first bytes land, which leaves neither the old content nor the new. */
+    /** It lands up to its first new byte, which leaves neither the old content nor the new. */
     void tear(BlockWrite write) {
-        System.arraycopy(write.bytes(), 0, bytes, (int) write.offset(), 64);
+        int at = (int) write.offset();
+        int differs = Arrays.mismatch(write.bytes(), 0, write.bytes().length, bytes, at, at + write.bytes().length);
+        System.arraycopy(write.bytes(), 0, bytes, at, differs + 1);
     }
 
     ByteBuffer at(Layout.Range range) {
