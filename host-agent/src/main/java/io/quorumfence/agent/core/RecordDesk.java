@@ -64,6 +64,8 @@ final class RecordDesk {
             s.membership.answered(request, outcome, out);
         } else if (why instanceof JoinWanted && outcome instanceof RegisterOutcome.Decided decided) {
             s.joining.joined(decided.record(), nowNs, out);
+            // On a slow path, peers may have proven the incarnation before this host learned of its join.
+            s.latch.recordApplied(decided.record(), nowNs, out);
         } else if (why instanceof JoinWanted && outcome instanceof RegisterOutcome.Refused refused) {
             s.joining.refused(refused, out);
         } else if (why instanceof RecordWanted asked && outcome instanceof RegisterOutcome.ReadDone done) {
