@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.libvirt.Connect;
 import org.libvirt.LibvirtException;
+import org.libvirt.event.LifecycleListener;
+import org.libvirt.jna.ConnectionPointer;
 
 /** A libvirt connection that also shows the reason of each domain's state, which libvirt-java does not. Calls block. */
 public final class LibvirtConnection extends Connect {
@@ -32,6 +34,26 @@ public final class LibvirtConnection extends Connect {
     public static LibvirtConnection open(String uri) throws LibvirtException {
         LibvirtRuntime.get();
         return new LibvirtConnection(uri);
+    }
+
+    /** The connection stays in memory until the listener is removed. It takes one listener at a time. */
+    @Override
+    public void addLifecycleListener(LifecycleListener listener) throws LibvirtException {
+        super.addLifecycleListener(listener);
+        LibvirtRuntime.get().retain(this);
+    }
+
+    @Override
+    public void removeLifecycleListener(LifecycleListener listener) throws LibvirtException {
+        try {
+            super.removeLifecycleListener(listener);
+        } finally {
+            LibvirtRuntime.get().release(this);
+        }
+    }
+
+    ConnectionPointer pointer() {
+        return vcp;
     }
 
     /** All domains, active or not. One whose state cannot be read has state 0. */

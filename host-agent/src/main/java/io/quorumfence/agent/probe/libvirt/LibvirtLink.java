@@ -39,7 +39,7 @@ final class LibvirtLink {
     private final Runnable changed;
     private final Descriptions descriptions = new Descriptions(System::nanoTime, this::volumePath);
     private final LifecycleListener lifecycle;
-    private @Nullable OpenConnect connection;
+    private @Nullable LibvirtConnection connection;
     /** Set by the event thread when the connection has ended. */
     private volatile boolean ended;
 
@@ -60,7 +60,7 @@ final class LibvirtLink {
     /** Lists the active domains; connects first where that is needed and due. */
     DomainList list() {
         try {
-            OpenConnect open = connected();
+            LibvirtConnection open = connected();
             if (open == null) {
                 return DomainList.unknown(lastTrouble.isEmpty() ? "libvirt " + uri + ": reconnecting" : lastTrouble);
             }
@@ -72,7 +72,7 @@ final class LibvirtLink {
         }
     }
 
-    private @Nullable OpenConnect connected() throws LibvirtException {
+    private @Nullable LibvirtConnection connected() throws LibvirtException {
         if (connection != null && !ended && connection.isAlive()) {
             return connection;
         }
@@ -81,9 +81,8 @@ final class LibvirtLink {
             return null;
         }
         putOff();
-        LibvirtRuntime.get();
         ended = false;
-        OpenConnect fresh = new OpenConnect(uri);
+        LibvirtConnection fresh = LibvirtConnection.open(uri);
         try {
             prepare(fresh);
         } catch (LibvirtException e) {
@@ -99,7 +98,7 @@ final class LibvirtLink {
         return fresh;
     }
 
-    private void prepare(OpenConnect fresh) throws LibvirtException {
+    private void prepare(LibvirtConnection fresh) throws LibvirtException {
         fresh.registerCloseListener((which, reason) -> {
             LOG.warn("libvirt {} connection ended: {}", uri, reason);
             ended = true;
@@ -232,16 +231,5 @@ final class LibvirtLink {
         String xml = text.getString(0, StandardCharsets.UTF_8.name());
         Native.free(Pointer.nativeValue(text));
         return Optional.of(xml);
-    }
-
-    /** Hands out the pointer that the binding keeps to its subclasses. */
-    private static final class OpenConnect extends Connect {
-        OpenConnect(String uri) throws LibvirtException {
-            super(uri);
-        }
-
-        ConnectionPointer pointer() {
-            return vcp;
-        }
     }
 }

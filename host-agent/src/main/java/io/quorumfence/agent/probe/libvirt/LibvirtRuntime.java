@@ -1,5 +1,7 @@
 package io.quorumfence.agent.probe.libvirt;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.libvirt.Connect;
 import org.libvirt.Library;
 import org.libvirt.LibvirtException;
@@ -18,6 +20,12 @@ final class LibvirtRuntime {
 
     /** Held for ever: the C library keeps a pointer to it. */
     private final VirErrorCallback silence = (data, error) -> {};
+
+    /**
+     * Connections with a registered listener. JNA frees a callback when its connection is collected, and libvirt's next
+     * event would then crash the process.
+     */
+    private final Set<Connect> listening = ConcurrentHashMap.newKeySet();
 
     private final DomainCalls calls;
 
@@ -49,6 +57,14 @@ final class LibvirtRuntime {
 
     DomainCalls calls() {
         return calls;
+    }
+
+    void retain(Connect connection) {
+        listening.add(connection);
+    }
+
+    void release(Connect connection) {
+        listening.remove(connection);
     }
 
     private static void runEvents() {
