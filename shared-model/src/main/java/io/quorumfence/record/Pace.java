@@ -13,11 +13,19 @@ final class Pace {
     /** The window of waits doubles this many times. */
     private static final int DOUBLINGS = 4;
 
+    /** After losing this many ballots for one version, a host lets the highest ballot finish. */
+    private static final int LOSSES_BEFORE_YIELDING = 2;
+    /** Two phases and the publication, with the beats between them. */
+    private static final int YIELD_ROUNDS = 6;
+
     private final int index;
     private long retryAtNs = Long.MIN_VALUE;
     private long roundNs;
     private int lost;
     private boolean graceSpent;
+    private int lostForVersion;
+    private Ballot yieldedTo = Ballot.ZERO;
+    private long yieldEndNs;
 
     Pace(int index) {
         this.index = index;
@@ -29,6 +37,9 @@ final class Pace {
         roundNs = from.roundNs;
         lost = from.lost;
         graceSpent = from.graceSpent;
+        lostForVersion = from.lostForVersion;
+        yieldedTo = from.yieldedTo;
+        yieldEndNs = from.yieldEndNs;
     }
 
     void roundTakes(long ns) {
@@ -58,9 +69,36 @@ final class Pace {
         return true;
     }
 
+    /** Every host competes again for the next version, so yielding starves none. */
+    void nextVersion() {
+        lostForVersion = 0;
+        yieldedTo = Ballot.ZERO;
+    }
+
+    /**
+     * Whether to leave the highest ballot to its owner. Random waits alone do not part many proposers: one of them
+     * overtakes each ballot before it ends. An owner that has failed is overtaken after one decision's time.
+     */
+    boolean yieldsTo(Ballot highest, long nowNs) {
+        if (lostForVersion < LOSSES_BEFORE_YIELDING || highest.hostIndex() == index || highest.equals(Ballot.ZERO)) {
+            return false;
+        }
+        long pauseNs = Math.max(STEP_NS, roundNs);
+        if (!highest.equals(yieldedTo)) {
+            yieldedTo = highest;
+            yieldEndNs = nowNs + YIELD_ROUNDS * pauseNs;
+        }
+        if (nowNs >= yieldEndNs) {
+            return false;
+        }
+        retryAtNs = nowNs + pauseNs;
+        return true;
+    }
+
     /** The wait after a lost ballot is drawn from a window that doubles; the draw is a function of host and attempt. */
     void backOff(long generation, long nowNs) {
         lost = Math.min(lost + 1, DOUBLINGS);
+        lostForVersion++;
         long stepNs = Math.max(STEP_NS, roundNs / 2);
         long window = stepNs << lost;
         retryAtNs = nowNs + stepNs / 2 + Math.floorMod(scatter(index + 1_000_003L * generation), window);

@@ -129,7 +129,7 @@ public final class Register {
         return decided == null ? 0 : room.percentUsed(decided);
     }
 
-    /** How long a round takes on the storage that answers next, 0 on a fast one: waits for other hosts follow it. */
+    /** How long a round takes on the storage that answers next: waits for other hosts follow it. */
     public void roundTakes(long ns) {
         pace.roundTakes(ns);
     }
@@ -292,6 +292,7 @@ public final class Register {
     private void adopt(CellRecord newer) {
         decided = newer;
         known = Optional.of(newer);
+        pace.nextVersion();
     }
 
     private boolean isVoting() {
@@ -355,6 +356,8 @@ public final class Register {
         requests.settle(base);
         if (!requests.isPassOpen()) {
             pace.rest();
+            nextPass(nowNs);
+        } else if (pace.yieldsTo(poll.highestPromise(base.version() + 1), nowNs)) {
             nextPass(nowNs);
         } else if (open.isEmpty()) {
             requests.fold(base, room).ifPresentOrElse(this::vote, () -> nextPass(nowNs));

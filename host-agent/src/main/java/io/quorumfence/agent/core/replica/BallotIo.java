@@ -77,7 +77,7 @@ public final class BallotIo {
             replica.register.laneFailed(lane.id(), generation(lane));
             return false;
         }
-        replica.register.roundTakes(lane.slowRoundNs());
+        replica.register.roundTakes(lane.roundNs());
         replica.register.laneRead(lane.id(), generation(lane), done.blocks(), nowNs);
         Optional<BallotBlock> own =
                 done.blocks().getOrDefault(context.self(), Slot.empty()).value();

@@ -46,6 +46,8 @@ public final class Lane {
     boolean writes;
     /** Duration of the last writing operation that succeeded. */
     long lastWriteNs;
+    /** What a writing operation takes. */
+    long roundNs;
     /** What a writing operation takes on a slow storage; 0 on a fast one. See {@link StorageLatency}. */
     long slowRoundNs;
     /** Operations started since the last beat. */
@@ -84,6 +86,7 @@ public final class Lane {
         twin.latencyNs = latencyNs;
         twin.writes = writes;
         twin.lastWriteNs = lastWriteNs;
+        twin.roundNs = roundNs;
         twin.slowRoundNs = slowRoundNs;
         twin.opsSinceBeat = opsSinceBeat;
         twin.beatsReadNs = beatsReadNs;
@@ -154,6 +157,10 @@ public final class Lane {
 
     public long slowRoundNs() {
         return slowRoundNs;
+    }
+
+    public long roundNs() {
+        return roundNs;
     }
 
     public long beatsReadNs() {

@@ -18,8 +18,8 @@ final class StorageLatency {
 
     /** Takes the shorter of the last two rounds, so that a single stall does not count as slow storage. */
     static void measure(Lane lane, long beatNs) {
-        long roundNs = Math.min(lane.lastWriteNs, lane.latencyNs);
+        lane.roundNs = Math.min(lane.lastWriteNs, lane.latencyNs);
         lane.lastWriteNs = lane.latencyNs;
-        lane.slowRoundNs = roundNs > beatNs / 4 ? roundNs : 0;
+        lane.slowRoundNs = lane.roundNs > beatNs / 4 ? lane.roundNs : 0;
     }
 }
