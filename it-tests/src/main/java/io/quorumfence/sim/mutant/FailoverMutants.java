@@ -11,6 +11,9 @@ final class FailoverMutants {
                 Mutant.of("beats-starve-the-record", "I7")
                         .core("Lane.java", "return slowRoundNs != 0 &&", "return slowRoundNs < 0 &&")
                         .shownBy("failover-at-1s"),
+                Mutant.of("waits-for-a-stuck-lock", "I7")
+                        .core("Declaration.java", " && !isLockStuck(s, work.suspect, nowNs)", "")
+                        .shownBy("lock-is-stuck"),
                 Mutant.of("record-starves-the-lease", "I5")
                         .core("Beats.java", "return renewedByPeers ||", "return nowNs > 0 ||")
                         .shownBy("slow-lease-comes-first"),

@@ -39,6 +39,7 @@ final class SlowStorageAttacks {
                         "failover-beside-a-slow-host",
                         "only one survivor's storage is slow",
                         SlowStorageAttacks::slowPeer),
+                new Attack("lock-is-stuck", "the lock's holder never makes a claim", SlowStorageAttacks::stuckLock),
                 new Attack("starts-at-250ms", "three hosts start a VM each at once", SlowStorageAttacks::starts));
     }
 
@@ -94,6 +95,14 @@ final class SlowStorageAttacks {
         stage.must(stage.await(leftMs, () -> permits.size() == vms.size()), "I7", permits.size() + " permits in time");
         long changes = stage.record().version() - version;
         stage.must(changes == 1, "I7", "the permits took " + changes + " changes of the record");
+        return stage.verdict();
+    }
+
+    private static String stuckLock() {
+        Stage stage = DefaultCell.withVms(DefaultCell.enforcing(3, Profile.NORMAL, STOP_VMS), 1, 2);
+        stage.powerOff(1);
+        stage.cell.lock.hold(stage.h(1), stage.h(1).id);
+        DefaultCell.mustBeProven(stage, 1, BUDGET_MS);
         return stage.verdict();
     }
 
