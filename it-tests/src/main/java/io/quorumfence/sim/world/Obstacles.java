@@ -136,6 +136,7 @@ public final class Obstacles {
                 .or(() -> when(isStranded(host), Limit.CLAIMED_BY_DEAD_HOST))
                 .or(() -> when(isLatchedWithVm(host), Limit.VM_ON_LATCHED_HOST))
                 .or(() -> when(isOutpaced(host), Limit.OUTPACED_HOST))
+                .or(() -> when(record.isNewcomer(host.id) && isRemovedHostBeingPoweredOff(), Limit.POWER_INTENT_OPEN))
                 .or(() -> record.isNewcomer(host.id)
                         ? unproven().flatMap(dead -> ofDead(dead).stream()).findFirst()
                         : Optional.empty());
@@ -265,6 +266,11 @@ public final class Obstacles {
                 .anyMatch(claim -> claim.suspect().equals(host.id)
                         && !cell.host(claim.claimer()).powered
                         && isCounted(cell.host(claim.claimer())));
+    }
+
+    /** A removed host cannot end the intent by joining again, and a new host waits for its proof. */
+    private boolean isRemovedHostBeingPoweredOff() {
+        return intents().anyMatch(claim -> isLeaving(cell.host(claim.suspect())));
     }
 
     private boolean holdsDeadHost(SimHost dead) {
