@@ -196,7 +196,10 @@ final class Rest {
         if (automatic == null) {
             restarter.want(vm, last, record);
             return new Debt(
-                    vm + " has no permit", budgetNs, () -> obstacles.ofVm(vm, last), () -> ": " + restarter.answer(vm));
+                    vm + " has no permit",
+                    budgetNs,
+                    () -> obstacles.ofVm(vm, last).or(() -> restarter.obstacle(vm)),
+                    () -> ": " + restarter.answer(vm));
         }
         return new Debt(
                 vm + " does not run",

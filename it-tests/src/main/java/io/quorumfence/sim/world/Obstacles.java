@@ -173,6 +173,11 @@ public final class Obstacles {
                 .or(() -> when(isStormLimitReached(dead), Limit.STORM_LIMIT));
     }
 
+    /** Whether the storage is so slow that the host's hook may refuse any start. */
+    static boolean hasShortHookDeadline(SimHost host) {
+        return host.config.hook().isAsked() && host.config.hook().deadline().toNanos() < host.cell.requestsAllowedNs();
+    }
+
     private static Optional<Limit> when(boolean applies, Limit limit) {
         return applies ? Optional.of(limit) : Optional.empty();
     }

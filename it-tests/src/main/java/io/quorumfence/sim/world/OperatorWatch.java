@@ -7,7 +7,9 @@ import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
@@ -27,6 +29,9 @@ public final class OperatorWatch {
     /** Hosts that take no VM before their release. */
     private final Set<SimHost> waiting = new HashSet<>();
 
+    /** By host: the agent process that holds the barrier for every VM only in its memory. */
+    private final Map<SimHost, Integer> barredInMemory = new HashMap<>();
+
     /** A mistake of theirs has come true: what follows is no promise. */
     public boolean excused;
 
@@ -40,6 +45,7 @@ public final class OperatorWatch {
             overridden.add(e.life());
         } else if (event instanceof JournalEvent.HostReleased) {
             waiting.remove(by);
+            barredInMemory.remove(by);
         }
     }
 
@@ -59,9 +65,16 @@ public final class OperatorWatch {
         return mistaken.contains(host.tmpfs.life);
     }
 
-    /** Whether the host is configured to wait for its release, and has the barrier for every VM on its tmpfs. */
+    /** Whether the host is configured to wait for its release, and has set the barrier for every VM. */
     boolean awaitsRelease(SimHost host) {
-        return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(EVERY_VM);
+        boolean inMemory = barredInMemory.getOrDefault(host, -1) == host.agent.process();
+        return host.config.rejoin() == Rejoin.OPERATOR && (inMemory || host.tmpfs.barriers.contains(EVERY_VM));
+    }
+
+    void barrierNotStored(SimHost host, VmId vm) {
+        if (vm.equals(EVERY_VM)) {
+            barredInMemory.put(host, host.agent.process());
+        }
     }
 
     void errs(Incarnation life) {

@@ -119,9 +119,7 @@ public final class SimRecovery {
         if (!known) {
             return Optional.of(Limit.CATALOG_BEHIND);
         }
-        if (destinations.stream()
-                .anyMatch(host -> host.config.hook().isAsked()
-                        && host.config.hook().deadline().toNanos() < cell.requestsAllowedNs())) {
+        if (destinations.stream().anyMatch(Obstacles::hasShortHookDeadline)) {
             return Optional.of(Limit.HOOK_DEADLINE);
         }
         long givenUp = cell.hosts().stream()

@@ -11,11 +11,15 @@ import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A careful caller: it asks the production gate until it has a permit, then redeems it and starts the VM. */
 public final class SimRestarter {
     private static final long REDEEM_NS = 300_000 * SimCell.MILLI;
+
+    /** The caller gives a VM up after this many starts on hosts whose hook cannot answer in time. */
+    private static final int HOPELESS_STARTS = 5;
 
     private record Request(String id, SimHost last, SimHost destination) {}
 
@@ -23,6 +27,7 @@ public final class SimRestarter {
     private final Map<VmId, Request> requests = new HashMap<>();
     private @Nullable SimCoordinator coordinator;
     private final Map<VmId, String> refusals = new HashMap<>();
+    private final Map<VmId, Integer> hopelessStarts = new HashMap<>();
     private int asked;
 
     public SimRestarter(SimCell cell) {
@@ -31,6 +36,9 @@ public final class SimRestarter {
 
     /** Called again and again while the VM is down and has no permit. */
     public void want(VmId vm, SimHost ranOn, CellRecord record) {
+        if (obstacle(vm).isPresent()) {
+            return;
+        }
         if (coordinator == null) {
             coordinator = new SimCoordinator(cell, SimGate.LONG_TTL_MS, 0);
             coordinator.patient = true;
@@ -59,6 +67,13 @@ public final class SimRestarter {
         }
     }
 
+    /** Why the VM stays down although it got permits. */
+    public Optional<Limit> obstacle(VmId vm) {
+        return hopelessStarts.getOrDefault(vm, 0) >= HOPELESS_STARTS
+                ? Optional.of(Limit.HOOK_DEADLINE)
+                : Optional.empty();
+    }
+
     /** The gate's latest answer, for a violation's text. */
     public String answer(VmId vm) {
         Request request = requests.get(vm);
@@ -68,6 +83,9 @@ public final class SimRestarter {
 
     private void start(VmId vm, SimHost on, long permit) {
         cell.allowed(vm, permit);
+        if (Obstacles.hasShortHookDeadline(on)) {
+            hopelessStarts.merge(vm, 1, Integer::sum);
+        }
         cell.calls.call(
                 cell.faults.gates(), on, REDEEM_NS, id -> new RequestObservation.RedeemAsked(id, permit, vm), reply -> {
                     if (reply instanceof ReplyCommand.ReplyPermit got
