@@ -3,6 +3,7 @@ package io.quorumfence.lab.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.testkit.Nightly;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The demonstration as {@code ./qf demo --loopback} plays it: real agents, lanes, keepers and coordinator. */
 @Timeout(240)
+@Nightly
 class LoopbackDemoTest {
     private static final String CLASS_PATH = "qf.classpath";
     private static final Pattern ALLOWED = Pattern.compile("allowed ([0-9.]+) s after the power loss");
