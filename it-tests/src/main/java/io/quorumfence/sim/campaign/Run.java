@@ -140,6 +140,10 @@ public final class Run {
         injector.heal();
         cell.gatesOpen = false;
         cell.time.runUntil(schedule.faultsUntilNs() + schedule.tailNs());
+        if (cell.oracle.latest() == null && !Obstacles.hasStorageMajority(cell)) {
+            cell.oracle.excuses.use(Limit.NO_STORAGE_MAJORITY, "the cell");
+            return;
+        }
         comeToRest(false);
         if (!isOver()
                 && rest.isAnyExcused()

@@ -67,10 +67,14 @@ public final class Obstacles {
                 && !record.isBarred(host.id);
     }
 
+    public static boolean hasStorageMajority(SimCell cell) {
+        long usable = cell.storages().stream().filter(one -> !one.isOld()).count();
+        return 2 * usable > cell.storages().size();
+    }
+
     /** What stops all work of the cell. */
     public Optional<Limit> ofCell() {
-        long usable = cell.storages().stream().filter(one -> !one.isOld()).count();
-        if (2 * usable <= cell.storages().size()) {
+        if (!hasStorageMajority(cell)) {
             return Optional.of(Limit.NO_STORAGE_MAJORITY);
         }
         List<SimHost> up = members().filter(host -> host.powered).toList();
