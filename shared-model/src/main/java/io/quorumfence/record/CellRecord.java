@@ -380,7 +380,7 @@ public record CellRecord(
         }
 
         CellRecord next() {
-            return new CellRecord(
+            return MemberRules.withProofs(new CellRecord(
                     from.cell,
                     from.version + 1,
                     from.membership,
@@ -392,7 +392,7 @@ public record CellRecord(
                     Compaction.permits(permits),
                     nextNumber,
                     exemptions,
-                    retired);
+                    retired));
         }
     }
 }

@@ -68,7 +68,7 @@ final class MemberRules {
         if (entry == null) {
             draft.count(host, false); // it never joined, so it never acknowledged anybody, and now it never will
         } else if (ends) {
-            end(entry, record, draft);
+            end(host, entry.incarnation(), record, draft);
         }
         return new Applied(draft.next());
     }
@@ -149,26 +149,43 @@ final class MemberRules {
                 return PermitRules.holder(host);
             }
         }
-        end(entry, record, draft);
+        // A power intent stays open, and its incarnation takes no second claim (I4). So the host leaves as its new
+        // incarnation, whose proof covers the old one however the intent ends.
+        boolean underIntent = record.openClaimOn(host, entry.incarnation())
+                .filter(claim -> claim.stage() == ClaimStage.POWER_INTENT)
+                .isPresent();
+        end(host, underIntent ? life : entry.incarnation(), record, draft);
         return new Applied(draft.next());
     }
 
-    /** Out of the counts, with a proof that the gate can rest a start on (I2): no VM of this host runs any more. */
-    private static void end(HostEntry entry, CellRecord record, CellRecord.Draft draft) {
-        HostId host = entry.host();
-        Incarnation life = entry.incarnation();
-        if (record.standingClaimOn(host, life).isEmpty()) {
-            draft.add(Claim.ownWord(
-                    new FenceToken(draft.takeNumber()),
-                    host,
-                    life,
-                    new Proof(Rung.HOST_SAYS, ProofLevel.HOST_GONE, host + " left the cell without a VM")));
-        }
+    /** Takes the host out of the counts: none of its VMs runs any more. {@link #withProofs} adds the proof. */
+    private static void end(HostId host, Incarnation life, CellRecord record, CellRecord.Draft draft) {
         draft.put(new HostEntry(host, life, true));
         for (Permit permit : record.permits()) {
             if (permit.isOpen() && permit.destination().equals(host)) {
                 draft.replace(permit.at(PermitStage.ENDED));
             }
         }
+    }
+
+    /**
+     * Gives every gone host a proof that the gate can rest a start on (I2), since nobody claims such a host again.
+     * Every change ends here, which also repairs a record in which an older agent left without one.
+     */
+    static CellRecord withProofs(CellRecord record) {
+        for (HostEntry entry : record.hosts().values()) {
+            HostId host = entry.host();
+            if (entry.gone()
+                    && record.standingClaimOn(host, entry.incarnation()).isEmpty()) {
+                CellRecord.Draft draft = record.draft();
+                draft.add(Claim.ownWord(
+                        new FenceToken(draft.takeNumber()),
+                        host,
+                        entry.incarnation(),
+                        new Proof(Rung.HOST_SAYS, ProofLevel.HOST_GONE, host + " left the cell without a VM")));
+                return draft.next().withVersion(record.version()); // next() sees to the remaining hosts
+            }
+        }
+        return record;
     }
 }

@@ -6,6 +6,9 @@ import static io.quorumfence.record.Story.C;
 import static io.quorumfence.record.Story.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.Claim;
+import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
@@ -109,6 +112,82 @@ class MemberRulesTest {
         assertThat(cell.lastClaim().proof().orElseThrow().rung()).isEqualTo(Rung.REBORN);
         assertThat(cell.lastPermit().isOpen()).isFalse();
         assertThat(cell.record().gone()).containsExactly(C);
+    }
+
+    @Test
+    void aRebootedHostThatLeavesUnderAPowerIntentIsProvenHoweverTheIntentEnds() {
+        cell.then(remove(C)).then(cell.claim(A, C)).then(cell.intend());
+        List<RecordChange> ends = List.of(
+                cell.abandon(A), cell.prove(Rung.POWER, ProofLevel.HOST_GONE), new RecordChange.Join(A, life(2, 2)));
+        assertThat(cell.result(leave(C, 1, 1))).isEqualTo("fence-under-way");
+
+        cell.then(leave(C, 2, 2));
+
+        assertThat(cell.record().gone()).containsExactly(C);
+        assertThat(cell.result(cell.grantByClaim("r1", C, B))).isEqualTo("applied");
+        cell.then(cell.grantByClaim("r1", C, B));
+        for (RecordChange end : ends) {
+            Story after = Story.from(cell.record()).then(end);
+            assertThat(after.result(after.redeem())).as("after " + end).isEqualTo("applied");
+        }
+    }
+
+    @Test
+    void aPowerIntentStillBarsAHostThatLeftAndIsAddedAgain() {
+        cell.then(remove(C)).then(cell.claim(A, C)).then(cell.intend());
+        RecordChange abandon = cell.abandon(A);
+
+        cell.then(leave(C, 2, 2)).then(new RecordChange.AddHost(C, 2)).then(new RecordChange.Join(C, life(3, 2)));
+
+        assertThat(cell.result(cell.grantBySaying("r1", B, C))).isEqualTo("destination-unfit");
+        assertThat(cell.then(abandon).result(cell.grantBySaying("r1", B, C))).isEqualTo("applied");
+    }
+
+    @Test
+    void aHostWhoseOlderAgentLeftUnderAPowerIntentIsProvenWhenTheIntentEnds() {
+        cell.then(remove(C)).then(cell.claim(A, C)).then(cell.intend());
+        Story old = Story.from(leftByOlderAgents(cell.record(), ClaimStage.POWER_INTENT));
+        RecordChange abandon = old.abandon(A);
+
+        old.then(ADD);
+        assertThat(old.record().claims()).as("one claim per incarnation").hasSize(1);
+
+        old.then(abandon);
+        assertThat(old.result(old.grantByClaim("r1", C, B))).isEqualTo("applied");
+    }
+
+    @Test
+    void theNextChangeProvesEveryHostThatOlderAgentsLeftWithoutAProof() {
+        cell.then(remove(B)).then(remove(C)).then(cell.claim(A, B)).then(cell.claim(A, C));
+        CellRecord stuck = leftByOlderAgents(cell.record(), ClaimStage.ABANDONED);
+
+        CellRecord next = Story.from(stuck).then(ADD).record();
+
+        assertThat(next.version()).isEqualTo(stuck.version() + 1);
+        assertThat(next.hosts().values().stream().filter(next::isOver).map(HostEntry::host))
+                .containsExactly(B, C);
+    }
+
+    /** Every suspect is gone as its claimed incarnation, and no claim has a proof. */
+    private static CellRecord leftByOlderAgents(CellRecord record, ClaimStage stage) {
+        CellRecord.Draft draft = record.draft();
+        record.claims().forEach(claim -> draft.put(new HostEntry(claim.suspect(), claim.incarnation(), true)));
+        CellRecord gone = draft.next();
+        List<Claim> claims =
+                gone.claims().stream().map(claim -> claim.at(stage)).toList();
+        return new CellRecord(
+                gone.cell(),
+                gone.version(),
+                gone.membership(),
+                gone.members(),
+                gone.storages(),
+                gone.goneHistory(),
+                gone.hosts(),
+                claims,
+                gone.permits(),
+                gone.nextNumber(),
+                gone.exemptions(),
+                gone.retired());
     }
 
     @Test

@@ -44,6 +44,11 @@ final class Story {
         return new Story(CellRecord.first(new CellId("cell"), members, List.of(new StorageId("s1"))));
     }
 
+    /** Continues from a record that today's rules would not have written. */
+    static Story from(CellRecord record) {
+        return new Story(record);
+    }
+
     static Incarnation life(long counter, long boot) {
         return new Incarnation(counter, new UUID(0, boot));
     }

@@ -53,18 +53,29 @@ final class MemberMutants {
                 Mutant.of("leaves-as-a-life-that-never-was", "0120")
                         .core("Membership.java", "reborn ? next : entry.incarnation();", "next;")
                         .shownBy("LEAVETWICE"),
+                leavesWithoutAProof(),
                 goesDownUnasked(),
                 suspectedWhileDown(),
                 startsAsItGoesDown(),
                 awaitedWhileDown(),
                 endsAStartThatHangs(),
                 redeemsAsItGoesDown(),
-                Mutant.of("shows-a-record-it-may-forget", "14")
-                        .core(
-                                "Beats.java",
-                                "long version = s.replica.storedVersion();",
-                                "long version = s.replica.knownVersion();")
-                        .shownBy("SHORTUNKEPT"));
+                showsAnUnstoredRecord());
+    }
+
+    private static Mutant showsAnUnstoredRecord() {
+        return Mutant.of("shows-a-record-it-may-forget", "14")
+                .core(
+                        "Beats.java",
+                        "long version = s.replica.storedVersion();",
+                        "long version = s.replica.knownVersion();")
+                .shownBy("SHORTUNKEPT");
+    }
+
+    private static Mutant leavesWithoutAProof() {
+        return Mutant.of("leaves-as-the-claimed-incarnation", "0120")
+                .shared("record/MemberRules.java", "underIntent ? life : entry.incarnation()", "entry.incarnation()")
+                .shownBy("leaves-under-a-power-intent");
     }
 
     private static Mutant suspectedWhileDown() {

@@ -16,6 +16,7 @@ import io.quorumfence.record.PermitBasis;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.ConfigChange;
 import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,6 +41,10 @@ final class MemberAttacks {
                 new Attack("LEAVECLAIM", "a host that leaves loses its lease and its VM", MemberAttacks::leavesLatched),
                 new Attack("LEAVETWICE", "taken out, added, and taken out as it joins", MemberAttacks::leavesTwice),
                 new Attack("LEAVELAST", "a host leaves as the only other one dies", MemberAttacks::leavesLast),
+                new Attack(
+                        "leaves-under-a-power-intent",
+                        "a removed host boots and leaves while the holder of a power intent on it is dead",
+                        MemberAttacks::leavesUnderIntent),
                 new Attack("SHORTUNKEPT", "the old list again, by an agent that forgot", MemberAttacks::shortUnkept));
     }
 
@@ -295,6 +300,26 @@ final class MemberAttacks {
         OperatorAttacks.endAtItsJoin(stage, stage.h(1), 1);
         stage.run(20_000);
         stage.must(stage.isClaimed(1) && stage.leaseLives(2), "I7", "h2 does not work on h1, which is silent");
+        return stage.verdict();
+    }
+
+    /** Nobody can end the intent, and the removed host never joins again. Its VM must not wait for either. */
+    private static String leavesUnderIntent() {
+        Stage stage = PowerAttacks.stage(5, STOP_VMS);
+        stage.cell.hosts().forEach(host -> stage.cell.power.silent.add(host.id));
+        stage.hangStorages(3, 1); // it reads of its removal when it has a VM, and stays for that
+        stage.must(ask(stage, 1, 3, false, false).equals("leaving"), "SCRIPT", "h3 is not removed");
+        stage.vmOn(3).hangStorages(3, -1);
+        stage.run(2_000);
+        stage.powerOff(3);
+        SimHost holder = PowerAttacks.intended(stage);
+        holder.powerOff("scripted");
+        stage.h(3).powerOn();
+        stage.must(stage.await(10_000, () -> stage.isGone(3)), "I7", "h3 has booted and does not leave");
+        stage.must(stage.record().isBarred(stage.h(3).id), "POWER", "h3 has ended the intent by leaving");
+        stage.must(stage.isProven(3), "I7", "h3 has left without a proof");
+        stage.run(2_000);
+        mustAllow(stage, 3, holder == stage.h(1) ? 2 : 1);
         return stage.verdict();
     }
 
