@@ -14,13 +14,18 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.host.Quarantine;
 import io.quorumfence.config.Rejoin;
+import io.quorumfence.config.StorageCare;
+import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.StorageId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.Command;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation.Ticked;
+import io.quorumfence.model.observation.LocalObservation.VmsListed;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
@@ -29,6 +34,7 @@ import io.quorumfence.record.RecordChange;
 import io.quorumfence.step.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -67,23 +73,20 @@ class QuarantineTest {
 
     @Test
     void aRestartedAgentOfAHostInQuarantineStaysThere() {
-        BootFacts left = facts(record(List.of(), List.of()));
-        state = new AgentState(
-                config(Rejoin.OPERATOR),
-                new BootFacts(
-                        left.bootId(),
-                        START_NS,
-                        left.bootAgeNs(),
-                        left.stored(),
-                        true,
-                        0,
-                        START_NS + 70_000 * Timing.MILLI,
-                        false,
-                        List.of(),
-                        true,
-                        Set.of(Quarantine.ANY),
-                        left.record()));
+        state = new AgentState(config(Rejoin.OPERATOR), restartedWith(Set.of(Quarantine.ANY)));
         assertThat(state.quarantine.holds()).isPresent();
+    }
+
+    /** Until a watched storage answers, a restarted agent lists each barred VM: its writes may be under way. */
+    @Test
+    void aRestartedAgentDoesNotListItsQuarantineAsAVm() {
+        StorageCare watched = new StorageCare(Optional.empty(), Optional.of(StorageCare.LOST_AFTER), false, List.of());
+        StorageSpec silent = new StorageSpec(new StorageId("s1"), "/vms/quorum", Optional.of("/vms"), watched);
+        state = new AgentState(config(Rejoin.OPERATOR).on(List.of(silent)), restartedWith(Set.of(Quarantine.ANY, VM)));
+
+        step(new VmsListed(List.of(), true, false, 0));
+
+        assertThat(state.inventory.published().vms()).containsExactly(VM);
     }
 
     @Test
@@ -105,6 +108,23 @@ class QuarantineTest {
         state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(), List.of())));
         state.local.beginJoin(LIFE);
         assertThat(CoreFixture.commands(joinsAnew())).doesNotContain(new LocalCommand.StoreBarrier(Quarantine.ANY));
+    }
+
+    private static BootFacts restartedWith(Set<VmId> barriers) {
+        BootFacts left = facts(record(List.of(), List.of()));
+        return new BootFacts(
+                left.bootId(),
+                START_NS,
+                left.bootAgeNs(),
+                left.stored(),
+                true,
+                0,
+                START_NS + 70_000 * Timing.MILLI,
+                false,
+                List.of(),
+                true,
+                barriers,
+                left.record());
     }
 
     private Out joinsAnew() {

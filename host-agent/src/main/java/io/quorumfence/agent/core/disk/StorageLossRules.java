@@ -309,7 +309,7 @@ final class StorageLossRules {
     static List<VmId> stillWriting(DiskState s) {
         return s.lost.watched.isEmpty() && s.lastWrites.isEmpty()
                 ? List.of()
-                : Stream.of(s.lost.ended.keySet(), s.barriers.all(), s.lastWrites.keySet())
+                : Stream.of(s.lost.ended.keySet(), s.barriers.vms(), s.lastWrites.keySet())
                         .flatMap(Set::stream)
                         .distinct()
                         .filter(vm ->

@@ -5,7 +5,6 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -47,8 +46,11 @@ public final class StartBarriers {
         return barred.contains(vm);
     }
 
-    public Set<VmId> all() {
-        return Collections.unmodifiableSet(barred);
+    /** The barred VMs, without the quarantine's barrier, which names none. */
+    public Set<VmId> vms() {
+        Set<VmId> vms = new HashSet<>(barred);
+        vms.remove(Quarantine.ANY);
+        return vms;
     }
 
     public void add(VmId vm) {
