@@ -128,7 +128,9 @@ public final class StopWatch {
 
     private boolean reachesPeers(SimHost host, CellRecord record) {
         CellRecord known = host.tmpfs.applied == null ? record : host.tmpfs.applied;
-        Set<?> counted = known.counted();
+        // A host that has not read of a peer's return still counts only itself. That peer cannot tell it from a dead
+        // host, so the majority that it needs is the cell's.
+        Set<?> counted = known.counted().equals(Set.of(host.id)) ? record.counted() : known.counted();
         int reached = 0;
         for (SimHost peer : cell.hosts()) {
             CellRecord its = peer.tmpfs.applied;
