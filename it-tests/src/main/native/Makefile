@@ -3,7 +3,8 @@
 OUT ?= .
 CFLAGS ?= -O2 -g -Wall -Wextra -Werror
 FUSE = /usr/include/fuse3
-PROGRAMS = $(if $(wildcard $(FUSE)/fuse.h),qf-stallfs) qf-boxwatch qf-relay qf-guest qf-loophost qf-loopvm
+PROGRAMS = $(if $(wildcard $(FUSE)/fuse.h),qf-stallfs) qf-boxwatch qf-relay qf-guest qf-loophost qf-loopvm \
+	qf-devices.so
 
 all: $(addprefix $(OUT)/,$(PROGRAMS))
 
@@ -26,6 +27,10 @@ $(OUT)/qf-loophost: qf-loophost.c
 $(OUT)/qf-loopvm: qf-loopvm.c
 	@mkdir -p $(OUT)
 	$(CC) $(CFLAGS) -o $@ $<
+
+$(OUT)/qf-devices.so: qf-devices.c
+	@mkdir -p $(OUT)
+	$(CC) $(CFLAGS) -shared -fPIC -o $@ $<
 
 # Static: it is the only program in its guest.
 $(OUT)/qf-guest: qf-guest.c

@@ -22,6 +22,7 @@ public final class BenchMain {
                 HangBench.class,
                 HookBench.class,
                 GateRateBench.class,
+                PeersBench.class,
                 PermitsBench.class,
                 RecordBench.class,
                 RecoveryBench.class,

@@ -150,7 +150,7 @@ public final class LiveCell implements AutoCloseable {
         if (plan().agents()) {
             hostOfVm.values().stream().distinct().forEach(this::awaitArmed);
         }
-        if (!plan().recovery().isEmpty()) {
+        if (plan().agents() && !plan().recovery().isEmpty()) {
             RecoveryWatch.awaitKnown(this, hostOfVm.keySet());
         }
     }

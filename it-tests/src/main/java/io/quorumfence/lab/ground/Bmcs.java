@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A BMC for each box: OpenIPMI's simulator, on a machine of its own on the management plane. Its chassis control pulls
  * the box's plug. There when the scenario's settings have a section {@code power}; BMC of h3 is port 9003 of {@link
  * #ADDRESS}.
  */
-final class Bmcs {
+public final class Bmcs {
     static final String ADDRESS = "10.77.1.240";
     static final String SECRET = "lab-only";
     private static final String MACHINE = "bmcs";
@@ -27,6 +28,17 @@ final class Bmcs {
 
     static boolean areWanted(LabPlan plan) {
         return plan.settings().containsKey("power");
+    }
+
+    /** What fence_ipmilan needs to reach a host's BMC, except for the password. That is in /etc/quorumfence/bmc. */
+    public static Map<String, String> fenceParameters(String host) {
+        return Map.of(
+                "ip", ADDRESS,
+                "ipport", Integer.toString(port(host)),
+                "username", "fence",
+                "lanplus", "1",
+                "cipher", "3",
+                "power_wait", "0");
     }
 
     void start() {

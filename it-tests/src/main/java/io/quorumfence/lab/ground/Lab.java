@@ -148,7 +148,7 @@ public final class Lab implements Ground {
     }
 
     /** Writes a VM's description for a host; its path as the host sees it. */
-    private String domain(String vm, String host) {
+    public String domain(String vm, String host) {
         Path domain = box(host).control().resolve("domain-" + vm + ".xml");
         try {
             Files.writeString(domain, describe(vm, host));

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +57,7 @@ final class ScenarioRun {
         long beganNs = System.nanoTime();
         timeline.listen(entry -> {
             if (isProgress.test(entry)) {
-                progress.accept(shown(entry));
+                progress.accept(timeline.line(entry));
             }
         });
         try (LiveCell cell =
@@ -139,15 +138,5 @@ final class ScenarioRun {
                 List.of(),
                 List.of(),
                 new Evidence.Terms(0, 0, 0, 0, 0, 0, Set.of(), Set.of()));
-    }
-
-    private String shown(Timeline.Entry entry) {
-        return String.format(
-                Locale.ROOT,
-                "%8.3f  %-7s %s%s",
-                timeline.seconds(entry.atNs()),
-                entry.kind(),
-                entry.event(),
-                entry.detail().isEmpty() ? "" : "  (" + entry.detail() + ")");
     }
 }

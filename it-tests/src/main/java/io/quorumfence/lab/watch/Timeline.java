@@ -3,6 +3,7 @@ package io.quorumfence.lab.watch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -56,5 +57,16 @@ public final class Timeline {
     /** Seconds since the timeline began. */
     public double seconds(long atNs) {
         return (atNs - zeroNs) / 1e9;
+    }
+
+    /** The entry as a line of progress. */
+    public String line(Entry entry) {
+        return String.format(
+                Locale.ROOT,
+                "%8.3f  %-7s %s%s",
+                seconds(entry.atNs()),
+                entry.kind(),
+                entry.event(),
+                entry.detail().isEmpty() ? "" : "  (" + entry.detail() + ")");
     }
 }

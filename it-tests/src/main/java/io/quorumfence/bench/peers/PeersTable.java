@@ -1,0 +1,52 @@
+package io.quorumfence.bench.peers;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The comparison as a Markdown table: a row for each fault, a column for each setup. */
+public final class PeersTable {
+    private static final int USUAL_RUNS = 5;
+
+    private PeersTable() {}
+
+    public static String of(Trials trials) {
+        List<Setup> setups = trials.setups();
+        StringBuilder table = new StringBuilder(row("fault", setups, Setup::title))
+                .append("|---|")
+                .append("--:|".repeat(setups.size()))
+                .append('\n');
+        for (Fault fault : Fault.values()) {
+            table.append(row(fault.title(), setups, setup -> {
+                List<Trial> some = trials.of(setup, fault);
+                return times(setup, fault, some, Trial::writeSeconds) + harm(some);
+            }));
+            if (fault == Fault.POWER_LOSS) {
+                table.append(row(
+                        "the same, until qemu starts",
+                        setups,
+                        setup -> times(setup, fault, trials.of(setup, fault), Trial::startSeconds)));
+            }
+        }
+        return table.toString();
+    }
+
+    private static String row(String title, List<Setup> setups, Function<Setup, String> cell) {
+        return setups.stream().map(cell).collect(Collectors.joining(" | ", "| " + title + " | ", " |\n"));
+    }
+
+    private static String times(Setup setup, Fault fault, List<Trial> trials, Function<Trial, @Nullable Double> time) {
+        if (trials.isEmpty()) {
+            return setup.takesPartIn(fault) ? "not run" : "–";
+        }
+        return Spread.of(trials, time).text() + (trials.size() == USUAL_RUNS ? "" : " (" + trials.size() + ")");
+    }
+
+    private static String harm(List<Trial> trials) {
+        int killed = trials.stream().mapToInt(Trial::healthyKilled).sum();
+        long twice = trials.stream().filter(Trial::secondWriter).count();
+        return (killed == 0 ? "" : ", **" + killed + " killed**")
+                + (twice == 0 ? "" : ", **second writer in " + twice + "**");
+    }
+}

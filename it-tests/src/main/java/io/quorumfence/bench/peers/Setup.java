@@ -1,0 +1,50 @@
+package io.quorumfence.bench.peers;
+
+/** A column of the comparison: an HA system on its defaults, or tuned for speed. */
+public enum Setup {
+    QUORUMFENCE("Quorumfence"),
+    PACEMAKER("Pacemaker"),
+    SBD("Pacemaker + SBD"),
+    SANLOCK("sanlock"),
+    QUORUMFENCE_TUNED("Quorumfence, tuned"),
+    PACEMAKER_TUNED("Pacemaker, tuned"),
+    SBD_TUNED("Pacemaker + SBD, tuned"),
+    SANLOCK_TUNED("sanlock, tuned");
+
+    private final String title;
+
+    Setup(String title) {
+        this.title = title;
+    }
+
+    String title() {
+        return title;
+    }
+
+    boolean isOurs() {
+        return this == QUORUMFENCE || this == QUORUMFENCE_TUNED;
+    }
+
+    /** Pacemaker restarts nothing without a fence device, and SBD and sanlock use no BMC. */
+    public boolean takesPartIn(Fault fault) {
+        return switch (this) {
+            case QUORUMFENCE, QUORUMFENCE_TUNED -> true;
+            case PACEMAKER, PACEMAKER_TUNED -> fault != Fault.POWER_LOSS_NO_BMC;
+            case SBD, SBD_TUNED, SANLOCK, SANLOCK_TUNED -> fault != Fault.POWER_LOSS;
+        };
+    }
+
+    HaSystem system(Fault fault) {
+        boolean bmc = fault != Fault.POWER_LOSS_NO_BMC;
+        return switch (this) {
+            case QUORUMFENCE -> new Quorumfence(false, bmc);
+            case QUORUMFENCE_TUNED -> new Quorumfence(true, bmc);
+            case PACEMAKER -> new Pacemaker(false, false);
+            case PACEMAKER_TUNED -> new Pacemaker(true, false);
+            case SBD -> new Pacemaker(false, true);
+            case SBD_TUNED -> new Pacemaker(true, true);
+            case SANLOCK -> new Sanlock(10);
+            case SANLOCK_TUNED -> new Sanlock(2);
+        };
+    }
+}
