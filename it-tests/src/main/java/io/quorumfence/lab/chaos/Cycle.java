@@ -12,7 +12,7 @@ import java.util.List;
  */
 record Cycle(String summary, List<String> lost, List<Timed> steps) {
     /** A rough figure for the time that the steps themselves and the checkpoint take. */
-    private static final int OVERHEAD_SECONDS = 30;
+    private static final int OVERHEAD_SECONDS = 14;
 
     Cycle {
         lost = List.copyOf(lost);
