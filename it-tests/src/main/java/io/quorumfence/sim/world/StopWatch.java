@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
@@ -134,9 +135,12 @@ public final class StopWatch {
         int reached = 0;
         for (SimHost peer : cell.hosts()) {
             CellRecord its = peer.tmpfs.applied;
+            Incarnation life = peer.tmpfs.life;
             boolean acknowledges = peer.holdsLease()
                     && peer.agent.isResponsive()
                     && its != null
+                    && life != null
+                    && its.isJoined(peer.id, life) // rule 3: a crash may have kept the join's record off tmpfs
                     && its.membership() == known.membership()
                     && cell.faults.isLinkWell(host.index, peer.index);
             reached += counted.contains(peer.id) && (peer == host || acknowledges) ? 1 : 0;
