@@ -40,7 +40,8 @@ final class GateRateBench implements Callable<Integer> {
     @Option(names = "--connections", defaultValue = "32", description = "Default ${DEFAULT-VALUE}")
     private int connections;
 
-    @Option(names = "--settle", defaultValue = "20", description = "Seconds of load before; default ${DEFAULT-VALUE}")
+    /** On two cores the optimising compiler takes one for most of the first minute. */
+    @Option(names = "--settle", defaultValue = "60", description = "Seconds of load before; default ${DEFAULT-VALUE}")
     private int settle;
 
     @Option(names = "--seconds", defaultValue = "20", description = "Seconds measured; default ${DEFAULT-VALUE}")
@@ -53,11 +54,12 @@ final class GateRateBench implements Callable<Integer> {
         }
         LabPlan plan = LabPlan.ordinary(Labs.freshId(), 3, 3, Profile.NORMAL);
         Vertx vertx = Vertx.vertx();
-        try (LiveCell cell = LiveCell.boot(plan, Checkout.find(), new Timeline(), System.err::println)) {
+        Checkout checkout = Checkout.find().withPackagedJvm();
+        try (LiveCell cell = LiveCell.boot(plan, checkout, new Timeline(), System.err::println)) {
             cell.awaitJoined();
             cell.lab().letIdle(Set.of("v1"));
             cell.startFirst(Map.of("v1", "h1"));
-            cell.agents().close();
+            cell.stopWatching();
             Load load = new Load(
                     vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(connections)),
                     cell.lab().coordinator(1),

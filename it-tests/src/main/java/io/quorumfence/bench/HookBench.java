@@ -61,11 +61,12 @@ final class HookBench implements Callable<Integer> {
                 "off",
                 Duration.ZERO,
                 true);
-        try (LiveCell cell = LiveCell.boot(plan, Checkout.find(), new Timeline(), System.err::println)) {
+        Checkout checkout = Checkout.find().withPackagedJvm();
+        try (LiveCell cell = LiveCell.boot(plan, checkout, new Timeline(), System.err::println)) {
             cell.awaitJoined();
             cell.lab().letIdle(Set.copyOf(vms));
             cell.startFirst(Map.of("v0", HOST)); // arms the host
-            cell.agents().close();
+            cell.stopWatching();
             measure(cell, vms.subList(1, vms.size()));
         }
         return 0;

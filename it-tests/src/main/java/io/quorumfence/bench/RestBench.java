@@ -40,11 +40,11 @@ final class RestBench implements Callable<Integer> {
     @Override
     public Integer call() {
         LabPlan plan = LabPlan.ordinary(Labs.freshId(), 3, storages, profile);
-        try (LiveCell cell = LiveCell.boot(plan, Checkout.find(), new Timeline(), System.err::println)) {
+        Checkout checkout = Checkout.find().withPackagedJvm();
+        try (LiveCell cell = LiveCell.boot(plan, checkout, new Timeline(), System.err::println)) {
             cell.awaitJoined();
-            // Our own looks at the status would be measured too.
-            cell.agents().close();
-            BaselineNode.startOn(cell, Checkout.find());
+            cell.stopWatching();
+            BaselineNode.startOn(cell, checkout);
             pause(settle);
             List<Spent> before = look(cell);
             long fromNs = System.nanoTime();

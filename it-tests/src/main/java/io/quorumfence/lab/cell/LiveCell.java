@@ -277,12 +277,17 @@ public final class LiveCell implements AutoCloseable {
         close();
     }
 
-    @Override
-    public void close() {
+    /** For benchmarks, which would measure the watches too. */
+    public void stopWatching() {
         agents.close();
         boxes.close();
         processes.close();
         disks.close();
+    }
+
+    @Override
+    public void close() {
+        stopWatching();
         ground.close();
     }
 }

@@ -12,8 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Where the built product and the lab's own programs are. The lab is a command of the repository, not of a package. */
-public record Checkout(Path home, boolean released) {
+/**
+ * Where the built product and the lab's own programs are. The lab is a command of the repository, not of a package.
+ *
+ * @param packagedJvm whether agents and coordinators get the JVM options of their systemd units instead of small ones
+ */
+public record Checkout(Path home, boolean released, boolean packagedJvm) {
     private static final List<String> SMALL_JVM =
             List.of("-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto");
     private static final String CLASS_PATH = "qf.classpath";
@@ -22,6 +26,19 @@ public record Checkout(Path home, boolean released) {
 
     public Checkout(Path home) {
         this(home, false);
+    }
+
+    public Checkout(Path home, boolean released) {
+        this(home, released, false);
+    }
+
+    /** For benchmarks, which measure what users run. */
+    public Checkout withPackagedJvm() {
+        return new Checkout(home, released, true);
+    }
+
+    private List<String> unitOptions(String service) {
+        return UnitOptions.of(home.resolve("conf/systemd/quorumfence-" + service + ".service"));
     }
 
     /** The directory named by the launcher, else the one above the working directory that holds the lab's scripts. */
@@ -87,8 +104,13 @@ public record Checkout(Path home, boolean released) {
 
     /** The java program with an agent's options. */
     public List<String> agentJvm() {
-        List<String> words = new ArrayList<>(List.of(java(), "-Xms32m"));
-        words.addAll(SMALL_JVM);
+        List<String> words = new ArrayList<>(List.of(java()));
+        if (packagedJvm) {
+            words.addAll(unitOptions("agent"));
+        } else {
+            words.add("-Xms32m");
+            words.addAll(SMALL_JVM);
+        }
         words.addAll(hazelcastFlags());
         words.add("-Dhazelcast.phone.home.enabled=false");
         return words;
@@ -133,7 +155,7 @@ public record Checkout(Path home, boolean released) {
     /** The words that start a coordinator. */
     public List<String> coordinatorCommand(Path config) {
         List<String> words = new ArrayList<>(List.of(java()));
-        words.addAll(SMALL_JVM);
+        words.addAll(packagedJvm ? unitOptions("coordinator") : SMALL_JVM);
         words.addAll(List.of("-cp", classPath("coordinator"), "io.quorumfence.coordinator.app.CoordinatorMain"));
         words.addAll(List.of("--config", config.toString()));
         return words;
