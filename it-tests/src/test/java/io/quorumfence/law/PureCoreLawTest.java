@@ -54,7 +54,8 @@ class PureCoreLawTest {
         "java.util.function",
         "java.util.regex",
         "java.util.stream",
-        "org.jspecify.annotations"
+        "org.jspecify.annotations",
+        "org.pcollections" // immutable collections, for state that is too large to copy in each step
     };
 
     private static final DescribedPredicate<JavaClass> ALLOWED_TYPES = type(java.time.Duration.class)

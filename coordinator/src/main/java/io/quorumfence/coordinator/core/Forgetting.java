@@ -1,10 +1,13 @@
 package io.quorumfence.coordinator.core;
 
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.toList;
+
 import io.quorumfence.coordinator.core.Verdict.Refuse;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pcollections.OrderedPMap;
 
 /**
  * Keeps the number of remembered requests bounded: the oldest refused ones go, and the oldest final answers, each
@@ -26,22 +29,13 @@ final class Forgetting {
         if (settled.size() <= max) {
             return settled;
         }
-        List<String> surplus = new ArrayList<>(oldest(settled, true, max));
-        surplus.addAll(oldest(settled, false, max));
-        if (surplus.isEmpty()) {
-            return settled;
+        Map<Boolean, List<String>> idsByKind = settled.values().stream()
+                .collect(partitioningBy(
+                        request -> request.shown() instanceof Refuse, mapping(StartRequest::id, toList())));
+        OrderedPMap<String, StartRequest> kept = OrderedPMap.from(settled);
+        for (List<String> ids : idsByKind.values()) {
+            kept = kept.minusAll(ids.subList(0, Math.max(0, ids.size() - max)));
         }
-        Map<String, StartRequest> kept = new LinkedHashMap<>(settled);
-        surplus.forEach(kept::remove);
         return kept;
-    }
-
-    /** Those beyond the newest {@code max}. */
-    private static List<String> oldest(Map<String, StartRequest> settled, boolean refused, int max) {
-        List<String> ids = settled.values().stream()
-                .filter(request -> request.shown() instanceof Refuse == refused)
-                .map(StartRequest::id)
-                .toList();
-        return ids.subList(0, Math.max(0, ids.size() - max));
     }
 }

@@ -8,12 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pcollections.OrderedPMap;
 
 /**
  * Everything the gate knows. Nothing here is the truth of a cell: that is its record.
  *
  * @param active requests, by id, that may still change by themselves
- * @param settled requests that change only when somebody asks, oldest first
+ * @param settled requests that change only when somebody asks, oldest first; a persistent map, because there are
+ *     thousands and a step must not copy them
  * @param nextCall number of the next question put to an agent
  * @param wakeNs when the shell was last told to come back, {@link Long#MAX_VALUE} for never
  */
@@ -28,7 +30,7 @@ public record GateState(
     public GateState {
         cells = Collections.unmodifiableMap(cells);
         active = Collections.unmodifiableMap(active);
-        settled = Collections.unmodifiableMap(settled);
+        settled = OrderedPMap.from(settled);
     }
 
     /** A gate that has heard nothing yet, with the verdicts that are kept over a restart. */

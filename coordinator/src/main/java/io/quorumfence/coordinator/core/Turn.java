@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.pcollections.OrderedPMap;
 
 /** The scratch pad of one step: what changes, what is asked of the shell, what was decided. */
 final class Turn {
@@ -34,7 +35,7 @@ final class Turn {
     private final Set<GateCommand> saidOnce = new HashSet<>();
     private final List<GateEvent> events = new ArrayList<>();
     private Map<String, StartRequest> active;
-    private Map<String, StartRequest> settled;
+    private OrderedPMap<String, StartRequest> settled;
     private long nextCall;
     private boolean timerFired;
     /** Absence is shown for these; whether their turn has come is decided once, at the end of the step. */
@@ -46,7 +47,7 @@ final class Turn {
         judge = new Judge(before.policy());
         cells = new LinkedHashMap<>(before.cells());
         active = before.active();
-        settled = before.settled();
+        settled = OrderedPMap.from(before.settled());
         nextCall = before.nextCall();
     }
 
@@ -89,17 +90,11 @@ final class Turn {
         if (active == before.active()) {
             active = new LinkedHashMap<>(active);
         }
-        boolean wasSettled = settled.containsKey(request.id());
-        if ((request.isSettled() || wasSettled) && settled == before.settled()) {
-            settled = new LinkedHashMap<>(settled);
-        }
         if (request.isSettled()) {
             active.remove(request.id());
-            settled.put(request.id(), request);
+            settled = settled.plus(request.id(), request);
         } else {
-            if (wasSettled) {
-                settled.remove(request.id());
-            }
+            settled = settled.minus(request.id());
             active.put(request.id(), request);
         }
     }

@@ -6,7 +6,6 @@ import io.quorumfence.coordinator.core.Verdict.Cancelled;
 import io.quorumfence.coordinator.core.Verdict.Refuse;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,22 +41,27 @@ class ForgettingTest {
 
     /** There may be twenty thousand, and an agent's answer every few milliseconds. */
     @Test
-    void aStepThatSettlesNothingDoesNotLookThemThrough() {
-        settle("final", FINAL);
-        settle("refused", REFUSED);
-        int[] looks = {0};
-        Map<String, StartRequest> counted = new LinkedHashMap<>(settled) {
-            private static final long serialVersionUID = 1;
+    void aStepThatSettlesNothingNeitherCopiesNorThinsThem() {
+        settle("r1", REFUSED);
+        settle("r2", REFUSED);
+        GateState state = new GateState(Policies.atMost(1), Map.of(), Map.of(), settled, 1, Long.MAX_VALUE);
+        GateStep step = StartGate.step(state, new GateObservation.TimePassed(), 1);
+        assertThat(step.next().settled()).isSameAs(state.settled()).containsOnlyKeys("r1", "r2");
+    }
 
-            @Override
-            public Collection<StartRequest> values() {
-                looks[0]++;
-                return super.values();
-            }
-        };
-        GateState state = new GateState(Policies.atMost(1), Map.of(), Map.of(), counted, 1, Long.MAX_VALUE);
-        StartGate.step(state, new GateObservation.TimePassed(), 1);
-        assertThat(looks[0]).isZero();
+    @Test
+    void settlingARequestKeepsTheOrderAndLeavesTheEarlierStateUnchanged() {
+        settle("z", REFUSED);
+        settle("a", REFUSED);
+        GateState state = new GateState(Policies.atMost(9), Map.of(), Map.of(), settled, 1, Long.MAX_VALUE);
+        // No cell is configured, so each request is refused in the step that asks it.
+        GateState next = StartGate.step(state, new GateObservation.StartAsked(1, "m", QUESTION), 1)
+                .next();
+        GateState again = StartGate.step(next, new GateObservation.StartAsked(2, "z", QUESTION), 2)
+                .next();
+        assertThat(state.settled().keySet()).containsExactly("z", "a");
+        assertThat(next.settled().keySet()).containsExactly("z", "a", "m");
+        assertThat(again.settled().keySet()).containsExactly("a", "m", "z");
     }
 
     @Test
