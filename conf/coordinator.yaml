@@ -70,7 +70,7 @@ throttle:
 
 # Pause between two polls of one agent's status. rest: 100ms to 30s; busy (while requests of the cell are open): 20ms to
 # 1s. Longer: decisions lag by as much. Shorter: more work for coordinator and agents, no gain in safety. A new
-# request brings the next poll forward, to no less than a tenth of busy and twice the time of the last poll.
+# request brings the next poll forward, to no less than a tenth of busy and twice the shortest recent poll.
 polling:
   rest: 1s
   busy: 100ms

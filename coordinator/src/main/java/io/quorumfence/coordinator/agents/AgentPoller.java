@@ -18,13 +18,13 @@ public final class AgentPoller {
     private final long restMs;
     private final long busyMs;
     private final Consumer<AgentReport> sink;
+    private final PollTimes times = new PollTimes();
     private boolean isBusy;
     private boolean isHurried;
     private boolean isOut;
     private boolean isClosed;
     private long timer = -1;
     private long startedMs;
-    private long tookMs;
 
     /**
      * Starts with {@link #start}.
@@ -58,7 +58,7 @@ public final class AgentPoller {
 
     /**
      * Somebody waits for a status that is newer than now, so the next poll comes early. The agent is left alone for as
-     * long as its last answer took: however many wait, hurrying keeps it busy half the time at most.
+     * long as it works on a status: however many wait, hurrying keeps it busy half the time at most.
      */
     public void hurry() {
         if (!isHurried) {
@@ -81,7 +81,7 @@ public final class AgentPoller {
         startedMs = nowMs();
         calls.status(agent).onSuccess(report -> {
             isOut = false;
-            tookMs = nowMs() - startedMs;
+            times.add(nowMs() - startedMs);
             if (!isClosed) {
                 sink.accept(report);
                 scheduleNext();
@@ -95,7 +95,7 @@ public final class AgentPoller {
         }
         long pauseMs = isBusy ? busyMs : restMs;
         if (isHurried) {
-            pauseMs = Math.min(pauseMs, Math.max(busyMs / HURRY_DIVISOR, 2 * tookMs));
+            pauseMs = Math.min(pauseMs, Math.max(busyMs / HURRY_DIVISOR, 2 * times.workMs()));
         }
         vertx.cancelTimer(timer);
         timer = vertx.setTimer(Math.max(1, startedMs + pauseMs - nowMs()), fired -> poll());
