@@ -69,14 +69,15 @@ final class HistoryTables {
             ORDER BY v.seq DESC LIMIT ?
             """;
 
-    private static final String FORGET = """
-            DELETE FROM verdicts WHERE seq <= (SELECT max(seq) FROM verdicts) - ?
-              AND seq < (SELECT min(seq) FROM verdicts) + ?
+    /** The next slice of old verdicts: its last verdict, and the newest request that it refers to. */
+    private static final String OLD = """
+            SELECT max(v.seq), max(r.rowid) FROM verdicts v LEFT JOIN requests r ON r.id = v.request
+            WHERE v.seq <= min((SELECT max(seq) FROM verdicts) - ?, (SELECT min(seq) FROM verdicts) + ? - 1)
             """;
 
     /** One that is still open comes back with its verdict. */
     private static final String FORGET_REQUESTS =
-            "DELETE FROM requests WHERE NOT EXISTS (SELECT 1 FROM verdicts WHERE request = requests.id)";
+            "DELETE FROM requests WHERE rowid <= ? AND NOT EXISTS (SELECT 1 FROM verdicts WHERE request = requests.id)";
 
     private HistoryTables() {}
 
@@ -108,13 +109,19 @@ final class HistoryTables {
 
     /** Deletes some of what is too old to count. */
     static void forget(Connection db) throws SQLException {
-        try (PreparedStatement old = db.prepareStatement(FORGET);
-                Statement statement = db.createStatement()) {
+        try (PreparedStatement old = db.prepareStatement(OLD);
+                PreparedStatement verdicts = db.prepareStatement("DELETE FROM verdicts WHERE seq <= ?");
+                PreparedStatement requests = db.prepareStatement(FORGET_REQUESTS)) {
             old.setInt(1, VERDICTS_KEPT);
             old.setInt(2, SLICE);
-            if (old.executeUpdate() > 0) {
-                statement.executeUpdate(FORGET_REQUESTS);
+            try (ResultSet slice = old.executeQuery()) {
+                slice.next();
+                // Without old verdicts both are NULL, which is read as 0 and deletes nothing.
+                verdicts.setLong(1, slice.getLong(1));
+                requests.setLong(1, slice.getLong(2));
             }
+            verdicts.executeUpdate();
+            requests.executeUpdate();
         }
     }
 

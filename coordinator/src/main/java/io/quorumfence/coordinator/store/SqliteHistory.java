@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,9 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteHistory.class);
     private static final int QUEUE_MAX = 10_000;
     private static final int BATCH_MAX = 256;
+    /** The pause after a commit, so that under load many rows share one flush. */
+    private static final long COMMIT_PAUSE_MS = 25;
+
     private static final int FORGET_EVERY = 1_000;
     private static final long QUERY_LIMIT_S = 3;
 
@@ -107,6 +111,7 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
             }
             Properties settings = new Properties();
             settings.setProperty("busy_timeout", "2000");
+            settings.setProperty("jdbc.get_generated_keys", "false"); // or each insert runs a second query
             Connection db = DriverManager.getConnection("jdbc:sqlite:" + path, settings);
             int layout = HistoryTables.layout(db);
             if (layout > HistoryTables.LAYOUT) {
@@ -239,6 +244,9 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
             if (batch.stream().anyMatch(Job.Stop.class::isInstance)) {
                 closeQuietly();
                 return;
+            }
+            if (!writes.isEmpty() && batch.size() < BATCH_MAX) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(COMMIT_PAUSE_MS));
             }
         }
     }

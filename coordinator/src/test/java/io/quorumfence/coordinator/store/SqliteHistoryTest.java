@@ -140,6 +140,20 @@ class SqliteHistoryTest {
         assertThat(count("requests WHERE id IN ('r2', 'r3')")).isEqualTo(2);
     }
 
+    @Test
+    void aRequestStaysUntilItsLastVerdictGoes() throws SQLException {
+        open().add(judged("r1", REFUSED), 1);
+        history.add(judged("r0", REFUSED), 1);
+        history.add(judged("r2", REFUSED), 2);
+        refusedAgain(51_000);
+        for (int i = 0; i < 1_000; i++) {
+            history.add(judged("r1", REFUSED), i);
+        }
+        Waits.on(history.latest(1));
+        assertThat(count("requests WHERE id = 'r0'")).isZero();
+        assertThat(count("requests WHERE id IN ('r1', 'r2')")).isEqualTo(2);
+    }
+
     /** The request r2, which the history has: written past it, for the sake of speed. */
     private void refusedAgain(int times) throws SQLException {
         Waits.on(history.latest(1));
