@@ -70,7 +70,7 @@ class OperationFilesLawTest {
         assertThat(main.group(2)).isEqualTo("/etc/quorumfence/" + unit + ".yaml");
         assertThat(unit(unit))
                 .as("else the JVM maps a file in /tmp, and a disk that hangs stops all its threads")
-                .contains(" -XX:+PerfDisableSharedMem ");
+                .contains(" -XX:-UsePerfData ");
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +32,11 @@ public final class Journal implements AutoCloseable {
     private static final int TICKS_MAX = 500;
 
     private static final int BATCH_MAX = 1_000;
+    /** Observations wait this long for others: waking the writer costs more than writing a line. */
+    private static final long GATHER_MS = 500;
+    /** So few wait that an event behind them is hardly delayed. */
+    private static final int GATHER_LINES = 16;
+
     private static final long RETRY_MS = 500;
     private static final long STUCK_NS = Duration.ofSeconds(3).toNanos();
     private static final long IDLE = Long.MAX_VALUE;
@@ -40,6 +46,9 @@ public final class Journal implements AutoCloseable {
     private final Repeats repeats = new Repeats();
     private final JournalAlarm alarm;
     private final BlockingQueue<Entry> queue = new LinkedBlockingQueue<>();
+    /** Released when the writer must not wait for more lines. */
+    private final Semaphore due = new Semaphore(0);
+
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong droppedEvents = new AtomicLong();
     private final AtomicLong droppedObservations = new AtomicLong();
@@ -89,7 +98,7 @@ public final class Journal implements AutoCloseable {
         return entry.flushed().minimalCompletionStage();
     }
 
-    /** Appends an observation, in order with the events, without a flush. */
+    /** Appends an observation, in order with the events, without a flush and up to half a second later. */
     public void observe(Observation observation, long nowNs, long wallMs) {
         note(new Line.Observed(observation, takeTicks(), nowNs, wallMs));
     }
@@ -112,6 +121,7 @@ public final class Journal implements AutoCloseable {
     /** The first line of a process: without it, nothing that follows can be replayed. */
     public void started(JournalStart start, long nowNs, long wallMs) {
         note(new Line.Started(start, nowNs, wallMs));
+        due.release();
     }
 
     private List<Long> takeTicks() {
@@ -140,6 +150,7 @@ public final class Journal implements AutoCloseable {
     public void close() {
         closing = true;
         queue.add(END);
+        due.release();
         try {
             thread.join(TimeUnit.SECONDS.toMillis(2));
         } catch (InterruptedException e) {
@@ -156,7 +167,11 @@ public final class Journal implements AutoCloseable {
             queued.addAndGet(-entry.size());
             return false;
         }
-        return queue.add(entry);
+        queue.add(entry);
+        if (entry.needsFlush() || queued.get() >= GATHER_LINES) {
+            due.release();
+        }
+        return true;
     }
 
     private void lose(AtomicLong counter, int lines) {
@@ -197,8 +212,12 @@ public final class Journal implements AutoCloseable {
         boolean last = false;
         while (!last) {
             batch.clear();
-            batch.add(queue.take());
-            queue.drainTo(batch, BATCH_MAX - 1);
+            boolean unused = due.tryAcquire(GATHER_MS, TimeUnit.MILLISECONDS);
+            // Before the queue is read: an entry that is added after that releases anew.
+            due.drainPermits();
+            if (queue.drainTo(batch, BATCH_MAX) == BATCH_MAX) {
+                due.release();
+            }
             last = batch.remove(END);
             Batch encoded = encode(batch);
             boolean written = encoded.isEmpty() || retryUntilDone(() -> write(encoded));

@@ -83,8 +83,10 @@ public final class AgentProcess {
     private final CellConfig cell;
     private final RawClock clock = new RawClock();
     private final Path natives = Natives.directory();
-    private final Vertx vertx =
-            Vertx.vertx(LoopOptions.withoutFiles().setEventLoopPoolSize(2).setWorkerPoolSize(4));
+    private final Vertx vertx = Vertx.vertx(LoopOptions.withoutFiles()
+            .setEventLoopPoolSize(2)
+            .setWorkerPoolSize(4)
+            .setInternalBlockingPoolSize(4));
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final String meaning;
     private final Optional<DeliverAlert> configAlert;

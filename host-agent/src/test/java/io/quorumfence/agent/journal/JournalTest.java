@@ -41,6 +41,15 @@ class JournalTest {
     }
 
     @Test
+    void anObservationIsWrittenAlthoughNothingFollowsIt() throws Exception {
+        try (Journal journal = start()) {
+            journal.observe(new Ticked(), 1, 1000);
+            Await.until("the observation is written", () -> journal.backlog() == 0);
+            assertThat(read()).extracting(JournalLine::kind).containsExactly("open", "observation");
+        }
+    }
+
+    @Test
     void onlyItsOwnerReadsIt() throws Exception {
         try (Journal journal = start()) {
             append(journal, "a");

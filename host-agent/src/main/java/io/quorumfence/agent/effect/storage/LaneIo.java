@@ -152,7 +152,8 @@ final class LaneIo {
             return Done.failed(reply, reply.text());
         }
         ByteBuffer front = reply.reads().get(last);
-        Optional<String> unfit = headers.whyUnfit(front.slice(0, Layout.PAIR));
+        ByteBuffer header = front.slice(0, Layout.PAIR);
+        Optional<String> unfit = header.equals(fitHeader) ? Optional.empty() : headers.whyUnfit(header);
         if (unfit.isPresent()) {
             return Done.failed(reply, unfit.get());
         }
