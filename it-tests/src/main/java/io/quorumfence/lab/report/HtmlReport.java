@@ -46,7 +46,7 @@ final class HtmlReport {
                 .html(hosts, result.measures().downtimes()));
         figures("Downtime", result.measures().downtimeTable());
         figures(
-                "Resources, from the first checkpoint to the last",
+                "Resources at the first, middle and last checkpoint",
                 result.measures().usageTable());
         findings();
         out.append("<h2>Timeline</h2>");

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a run measured and did not judge.
@@ -40,7 +41,7 @@ public record Measures(List<Downtime> downtimes, List<Usage> usages) {
         return rows;
     }
 
-    /** A heading, then one row for each program: its first checkpoint against its last. */
+    /** A heading, then one row for each program: its first, middle and last checkpoint. */
     List<List<String>> usageTable() {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("program", "memory, MiB", "threads", "descriptors", "disk, KiB", "restarted"));
@@ -61,7 +62,7 @@ public record Measures(List<Downtime> downtimes, List<Usage> usages) {
         for (List<List<String>> table : List.of(downtimeTable(), usageTable())) {
             if (table.size() > 1) {
                 table.forEach(row -> lines.add(row.stream()
-                        .map(cell -> String.format(Locale.ROOT, "%-17s", cell))
+                        .map(cell -> String.format(Locale.ROOT, "%-21s", cell))
                         .collect(Collectors.joining())
                         .strip()));
                 lines.add("");
@@ -81,10 +82,11 @@ public record Measures(List<Downtime> downtimes, List<Usage> usages) {
         if (!usages.isEmpty()) {
             ObjectNode programs = json.putObject("resources");
             byProgram().forEach((program, samples) -> {
-                ObjectNode both = programs.putObject(program);
-                put(both.putObject("first"), samples.get(0));
-                put(both.putObject("last"), last(samples));
-                both.put("restarted", samples.get(0).pid() != last(samples).pid());
+                ObjectNode course = programs.putObject(program);
+                put(course.putObject("first"), samples.get(0));
+                put(course.putObject("middle"), middle(samples));
+                put(course.putObject("last"), last(samples));
+                course.put("restarted", samples.get(0).pid() != last(samples).pid());
             });
         }
     }
@@ -101,7 +103,14 @@ public record Measures(List<Downtime> downtimes, List<Usage> usages) {
     }
 
     private static String change(List<Usage> samples, ToLongFunction<Usage> figure) {
-        return figure.applyAsLong(samples.get(0)) + " to " + figure.applyAsLong(last(samples));
+        return Stream.of(samples.get(0), middle(samples), last(samples))
+                .map(usage -> Long.toString(figure.applyAsLong(usage)))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Tells a leak, which goes on in the second half, from warming up. */
+    private static Usage middle(List<Usage> samples) {
+        return samples.get(samples.size() / 2);
     }
 
     private static Usage last(List<Usage> samples) {
