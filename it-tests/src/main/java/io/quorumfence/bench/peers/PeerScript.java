@@ -4,11 +4,9 @@ import io.quorumfence.lab.ground.Box;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
 import io.quorumfence.lab.ground.Lab;
-import io.quorumfence.lab.ground.LabException;
+import io.quorumfence.lab.ground.LabBoot;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** One of the lab's scripts that run another HA system inside the hosts. */
 record PeerScript(Lab lab, String name) {
@@ -19,19 +17,10 @@ record PeerScript(Lab lab, String name) {
     /** Gives every host the definition of every VM, and starts the system on all hosts at once. */
     void start(String input, Object... arguments) {
         lab.plan().hosts().forEach(host -> lab.plan().vms().forEach(vm -> lab.domain(vm, host)));
-        try {
-            CompletableFuture.allOf(lab.boxes().stream()
-                            .map(box -> CompletableFuture.runAsync(
-                                    () -> on(box, "start")
-                                            .with(arguments)
-                                            .input(input)
-                                            .check(name + " does not start on " + box.name()),
-                                    task -> new Thread(task, "peer-start").start()))
-                            .toArray(CompletableFuture[]::new))
-                    .join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof LabException cause ? cause : e;
-        }
+        LabBoot.together(lab.boxes().stream()
+                .<Runnable>map(box -> () ->
+                        on(box, "start").with(arguments).input(input).check(name + " does not start on " + box.name()))
+                .toList());
     }
 
     boolean isReady() {

@@ -67,7 +67,7 @@ public final class LabBoot {
             return lab;
         } catch (RuntimeException e) {
             lab.close();
-            throw e instanceof CompletionException c && c.getCause() instanceof LabException cause ? cause : e;
+            throw unwrapped(e);
         }
     }
 
@@ -148,9 +148,18 @@ public final class LabBoot {
         return CompletableFuture.runAsync(work, task -> new Thread(task, "lab-boot").start());
     }
 
-    private static void together(List<Runnable> works) {
-        CompletableFuture.allOf(works.stream().map(LabBoot::async).toArray(CompletableFuture[]::new))
-                .join();
+    /** Runs each on a thread of its own and waits for all. A {@link LabException} of one is thrown as it is. */
+    public static void together(List<Runnable> works) {
+        try {
+            CompletableFuture.allOf(works.stream().map(LabBoot::async).toArray(CompletableFuture[]::new))
+                    .join();
+        } catch (CompletionException e) {
+            throw unwrapped(e);
+        }
+    }
+
+    private static RuntimeException unwrapped(RuntimeException e) {
+        return e instanceof CompletionException && e.getCause() instanceof LabException cause ? cause : e;
     }
 
     static void until(BooleanSupplier condition, Duration limit, String otherwise) {
