@@ -58,7 +58,7 @@ public final class Alerts {
                                     ? ""
                                     : ": " + s.watchdog.reported().trouble())));
         }
-        if (settled && !s.inventory.isComplete()) {
+        if (settled && !s.inventory.isComplete() && s.alerting.listMissingNs(nowNs) > window) {
             alerts.add(new StandingAlert(
                     "vm-list-incomplete", "the VMs of host " + s.context.self() + " could not be listed in full"));
         }

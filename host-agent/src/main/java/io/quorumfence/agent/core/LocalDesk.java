@@ -10,6 +10,7 @@ final class LocalDesk {
     static void take(AgentState s, LocalObservation observation, long nowNs, Out out) {
         if (observation instanceof LocalObservation.VmsListed listed) {
             s.inventory.listed(listed);
+            s.alerting.vmsListed(listed.complete(), s.permits.isStartWaiting(), nowNs);
             s.disks.vmsListed(listed, s.latch.stopsVms(), nowNs);
             s.permits.vmsListed(listed, nowNs, out);
             s.latch.listed(listed, out);

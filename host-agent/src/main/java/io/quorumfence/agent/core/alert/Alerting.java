@@ -34,6 +34,9 @@ public final class Alerting {
     /** The last alert that reached nobody; empty when the last one did. */
     private String undelivered = "";
 
+    /** When the VM list was last complete, or held up by a start that waited for this agent. */
+    private long listExpectedNs = Timing.NEVER;
+
     /** The policy's transitions at the last check. */
     private long transitions;
 
@@ -48,6 +51,7 @@ public final class Alerting {
         twin.strangeKeys.putAll(strangeKeys);
         twin.certificates = certificates;
         twin.undelivered = undelivered;
+        twin.listExpectedNs = listExpectedNs;
         twin.transitions = transitions;
         return twin;
     }
@@ -114,6 +118,18 @@ public final class Alerting {
 
     public void certificatesRead(EffectObservation.CertificatesRead read) {
         certificates = read.trouble();
+    }
+
+    /** libvirt lists no VM while a start waits for the hook, which takes seconds on slow storage. */
+    public void vmsListed(boolean complete, boolean startWaiting, long nowNs) {
+        if (complete || startWaiting) {
+            listExpectedNs = nowNs;
+        }
+    }
+
+    /** For how long the VM list has not been complete although no start waited. */
+    public long listMissingNs(long nowNs) {
+        return nowNs - listExpectedNs;
     }
 
     /** The last alert that reached nobody; empty when the last one did. */
