@@ -1,25 +1,19 @@
 package io.quorumfence.sim.mutant;
 
-import io.quorumfence.agent.core.AgentCore;
-import io.quorumfence.record.CellRecord;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
-import org.jspecify.annotations.NullMarked;
 
 /** Compiles a mutant beside the real core and loads the whole simulator anew with it. Needs a JDK and the sources. */
 public final class MutantCore extends ClassLoader {
@@ -149,10 +143,7 @@ public final class MutantCore extends ClassLoader {
         if (compiler == null) {
             throw new IllegalStateException("mutants need a JDK; this is a JRE");
         }
-        String classpath = Stream.of(AgentCore.class, CellRecord.class, NullMarked.class, MutantProbe.class)
-                .map(MutantCore::home)
-                .distinct()
-                .collect(Collectors.joining(File.pathSeparator));
+        String classpath = System.getProperty("java.class.path");
         StringWriter errors = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             List<String> options = List.of("-proc:none", "-nowarn", "-cp", classpath, "-d", into.toString());
@@ -162,18 +153,6 @@ public final class MutantCore extends ClassLoader {
             if (!ok) {
                 throw new IllegalStateException("a mutant does not compile: " + errors);
             }
-        }
-    }
-
-    private static String home(Class<?> type) {
-        try {
-            return Path.of(type.getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toURI())
-                    .toString();
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException("where is " + type + "?", e);
         }
     }
 

@@ -68,6 +68,14 @@ class MutantsTest {
         Mutants.all().forEach(mutant -> MutantCore.check(mutant, ROOT));
     }
 
+    @Test
+    void aMutantCompilesInEverySourceDirectory() {
+        Set<String> covered = new HashSet<>();
+        assertAll(Mutants.all().stream()
+                .filter(mutant -> covered.add(mutant.all().get(0).directory()))
+                .map(mutant -> () -> MutantCore.checkCompiles(mutant, ROOT)));
+    }
+
     /** After a change to the core, this finds every stale replacement without playing a script or a seed. */
     @Test
     @Nightly
