@@ -25,6 +25,12 @@ final class RecoveryMutants {
                 Mutant.of("proof-ends-no-permit-at-a-join", "I7")
                         .shared("record/JoinRules.java", "|| isProvenAbsent(permit, record)", "")
                         .shownBy("fenced-host-rejoins-first"),
+                Mutant.of("void-permit-stays", "I7")
+                        .core("PermitExpiry.java", "s.end(wanted.permit(), false, nowNs);", "")
+                        .shownBy("void-permit"),
+                Mutant.of("void-permit-of-the-hook-stays", "I7")
+                        .core("PermitExpiry.java", "permit.requestId().equals(wanted.claim())", "false")
+                        .shownBy("void-permit-hook"),
                 inCoordinator("reboot-is-no-loss", "CellFacts.java", "last.bootId() != null", "false")
                         .shownBy("recovery-after-blackout"),
                 inCoordinator(

@@ -52,6 +52,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         RecordAttacks.all(),
                         PermitAttacks.all(),
                         LeftoverAttacks.all(),
+                        VoidPermitAttacks.all(),
                         HookAttacks.all(),
                         StartAttacks.all(),
                         MoveAttacks.all(),

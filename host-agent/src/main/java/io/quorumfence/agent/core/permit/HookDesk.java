@@ -271,9 +271,8 @@ final class HookDesk {
     private static void giveBack(PermitState s, StartWait.Decided decided, long nowNs) {
         Permit late = decided.claim();
         boolean claim = late.isClaim() && decided.first();
-        if (claim && s.ending.add(late.id())) {
-            s.replica.submit(
-                    new RecordChange.EndPermit(late.id(), true), new PermitRequest.OwnEndWanted(late.id()), nowNs);
+        if (claim && !s.ending.contains(late.id())) {
+            s.end(late.id(), true, nowNs);
         } else if (late.isClaim()) {
             // In the place of a permit whose VM may be here after all: it ends like that of a VM that has.
             s.seenRunning.add(late.id());

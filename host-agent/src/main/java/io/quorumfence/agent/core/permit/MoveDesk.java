@@ -114,11 +114,8 @@ final class MoveDesk {
                             wait -> wait.vm().equals(permit.vm()) && !wait.way().equals(StartWait.Way.START));
             long sinceNs = s.moves.computeIfAbsent(permit.id(), id -> nowNs);
             boolean over = !asked && nowNs - sinceNs > RESERVED_NS;
-            if (over && s.lease.lives(nowNs) && s.ending.add(permit.id())) {
-                s.replica.submit(
-                        new RecordChange.EndPermit(permit.id(), true),
-                        new PermitRequest.OwnEndWanted(permit.id()),
-                        nowNs);
+            if (over && s.lease.lives(nowNs)) {
+                s.end(permit.id(), true, nowNs);
             }
         }
     }

@@ -39,11 +39,8 @@ final class PermitDesk {
                     && permit.lastHost().equals(s.self())
                     && !permit.destination().equals(s.self())
                     && s.inventory.runs(permit.vm());
-            if (unfounded && s.lease.lives(nowNs) && s.ending.add(permit.id())) {
-                s.replica.submit(
-                        new RecordChange.EndPermit(permit.id(), false),
-                        new PermitRequest.OwnEndWanted(permit.id()),
-                        nowNs);
+            if (unfounded && s.lease.lives(nowNs)) {
+                s.end(permit.id(), false, nowNs);
             }
         }
     }

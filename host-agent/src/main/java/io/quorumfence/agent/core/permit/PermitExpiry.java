@@ -5,7 +5,6 @@ import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.command.LocalCommand;
-import io.quorumfence.record.RecordChange;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,12 +31,24 @@ final class PermitExpiry {
                 if (s.seenRunning.add(permit.id())) {
                     out.command(new LocalCommand.ListVms(s.nextId()));
                 }
-            } else if (over && s.ending.add(permit.id())) {
-                s.replica.submit(
-                        new RecordChange.EndPermit(permit.id(), false),
-                        new PermitRequest.OwnEndWanted(permit.id()),
-                        nowNs);
+            } else if (over) {
+                s.end(permit.id(), false, nowNs);
             }
+        }
+    }
+
+    /**
+     * Ends the permit whose redemption was refused because its last host has rejoined. It can never be redeemed, and
+     * would block its VM until it expires. It does not end earlier, so that the caller learns the cause.
+     */
+    static void endVoid(PermitState s, PermitRequest refused, long nowNs) {
+        if (refused instanceof PermitRequest.RedeemWanted wanted) {
+            s.end(wanted.permit(), false, nowNs);
+        } else if (refused instanceof PermitRequest.StartWanted wanted) {
+            s.replica.ownPermits().stream()
+                    .filter(permit -> permit.vm().equals(wanted.vm())
+                            && permit.requestId().equals(wanted.claim()))
+                    .forEach(permit -> s.end(permit.id(), false, nowNs));
         }
     }
 

@@ -19,6 +19,7 @@ import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.RecordChange;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -211,5 +212,13 @@ final class PermitState {
 
     Optional<CellRecord> record() {
         return replica.known();
+    }
+
+    /** Submits the end of a permit, unless it is being ended. A redeemed one ends only if its VM is verified absent. */
+    void end(long permit, boolean verifiedAbsent, long nowNs) {
+        if (ending.add(permit)) {
+            replica.submit(
+                    new RecordChange.EndPermit(permit, verifiedAbsent), new PermitRequest.OwnEndWanted(permit), nowNs);
+        }
     }
 }

@@ -137,6 +137,9 @@ public final class Permits implements PermitsView {
     }
 
     private void refused(PermitRequest why, RegisterOutcome.Refused refused, long nowNs, Out out) {
+        if (refused.code().equals("proof-void")) {
+            PermitExpiry.endVoid(s, why, nowNs);
+        }
         if (why instanceof PermitRequest.StartWanted wanted) {
             HookDesk.refused(s, wanted, refused, nowNs, out);
         } else if (why instanceof PermitRequest.RunWanted wanted) {

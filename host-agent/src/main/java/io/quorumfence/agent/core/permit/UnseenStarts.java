@@ -3,7 +3,6 @@ package io.quorumfence.agent.core.permit;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
-import io.quorumfence.record.RecordChange;
 
 /** Redeemed permits whose VM was never seen here. Such a start may hang in libvirt, where no list shows it. */
 final class UnseenStarts {
@@ -49,9 +48,8 @@ final class UnseenStarts {
     /** A next life would say that these VMs are gone; here none comes. A start that may be under way says nothing. */
     static void endPermits(PermitState s, long nowNs) {
         for (Permit held : s.replica.ownRedeemed()) {
-            if (!mayStart(s, held) && s.ending.add(held.id())) {
-                s.replica.submit(
-                        new RecordChange.EndPermit(held.id(), true), new PermitRequest.OwnEndWanted(held.id()), nowNs);
+            if (!mayStart(s, held)) {
+                s.end(held.id(), true, nowNs);
             }
         }
     }

@@ -6,7 +6,6 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.LocalObservation.VmReleased;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
-import io.quorumfence.record.RecordChange;
 
 /**
  * The end of a redeemed permit with its VM: seen running here, gone from a complete list, then behind the start
@@ -33,12 +32,8 @@ final class VmEnds {
                     && (s.seenRunning.contains(permit.id()) || isOfClearedLife(s, permit) || isReleased(s, permit))
                     && listed.complete()
                     && !listed.unnamed()
-                    && isBarred(s, permit.vm(), listed, out)
-                    && s.ending.add(permit.id())) {
-                s.replica.submit(
-                        new RecordChange.EndPermit(permit.id(), true),
-                        new PermitRequest.OwnEndWanted(permit.id()),
-                        nowNs);
+                    && isBarred(s, permit.vm(), listed, out)) {
+                s.end(permit.id(), true, nowNs);
             }
         }
     }
