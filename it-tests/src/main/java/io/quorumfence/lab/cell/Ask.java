@@ -31,6 +31,22 @@ public record Ask(
         siblings = List.copyOf(siblings);
     }
 
+    /** The same under a new id. It asks until ALLOW, because the void permit takes a moment to end. */
+    Ask afterVoidPermit() {
+        return new Ask(
+                name,
+                vm,
+                lastHost,
+                destination,
+                siblings,
+                requestId + "-again",
+                patience,
+                coordinator,
+                start,
+                "ALLOW",
+                limit);
+    }
+
     /** An ordinary request: waits up to 20 s, starts the VM when allowed. */
     public static Ask ordinary(String name, String vm, String lastHost, String destination) {
         return new Ask(

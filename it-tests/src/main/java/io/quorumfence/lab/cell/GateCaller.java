@@ -50,8 +50,28 @@ public final class GateCaller {
         ground.plan().hosts().forEach(host -> agents.put(host, new AgentApi(ground, host)));
     }
 
-    /** Asks until there is a decision (or the wished verdict), and starts the VM if that was allowed and wanted. */
+    /**
+     * Asks until there is a decision (or the wished verdict), and starts the VM if that was allowed and wanted. If the
+     * last host rejoins before the redemption, it asks once more with a new id, as the API tells callers to.
+     */
     public Decision ask(Ask ask) {
+        Decision decision = decide(ask);
+        if (!decision.verdict().equals("ALLOW") || !ask.start()) {
+            return decision;
+        }
+        Answer redemption = redeem(decision);
+        if (!redemption.text("code").equals("proof-void")) {
+            startRedeemed(decision, redemption);
+            return decision;
+        }
+        Decision second = decide(ask.afterVoidPermit());
+        if (second.verdict().equals("ALLOW")) {
+            use(second);
+        }
+        return second;
+    }
+
+    private Decision decide(Ask ask) {
         CoordinatorApi coordinator = coordinators.get(ask.coordinator());
         if (coordinator == null) {
             throw new LabException("no coordinator " + ask.coordinator() + "; this lab has " + coordinators.size());
@@ -63,9 +83,6 @@ public final class GateCaller {
         while (!isWished(ask, decision) && System.nanoTime() < endNs) {
             pause();
             decision = once(coordinator, ask, askedNs);
-        }
-        if (decision.verdict().equals("ALLOW") && ask.start()) {
-            use(decision);
         }
         return decision;
     }
@@ -121,7 +138,8 @@ public final class GateCaller {
                     .orElse(null);
             news = before == null
                     || !before.verdict().equals(decision.verdict())
-                    || !before.reason().equals(decision.reason());
+                    || !before.reason().equals(decision.reason())
+                    || !before.permit().equals(decision.permit());
             if (news) {
                 decisions.add(decision);
             }
@@ -184,6 +202,10 @@ public final class GateCaller {
 
     /** Redeems the permit on its destination and starts the VM there. */
     public void use(Decision allowed) {
+        startRedeemed(allowed, redeem(allowed));
+    }
+
+    private Answer redeem(Decision allowed) {
         String host = allowed.destination();
         AgentApi agent = agents.get(host);
         if (agent == null) {
@@ -205,7 +227,12 @@ public final class GateCaller {
                 host,
                 host + (accepted ? " redeemed the permit" : " refused to redeem the permit"),
                 accepted ? allowed.permit() : answer.status() + " " + answer.text("detail"));
-        if (!accepted) {
+        return answer;
+    }
+
+    private void startRedeemed(Decision allowed, Answer answer) {
+        String host = allowed.destination();
+        if (answer.status() != 200) {
             throw new LabException("the permit for " + allowed.vm() + " was not redeemed on " + host + ": "
                     + answer.status() + " " + answer.text("detail"));
         }

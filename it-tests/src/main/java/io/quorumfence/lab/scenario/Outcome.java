@@ -40,10 +40,11 @@ record Outcome(Stage stage, Evidence evidence, Map<String, Finding> findings, Pa
         return List.copyOf(latest.values());
     }
 
-    /** Every permit that any record showed. */
+    /** Every permit that any record showed, except those that the caller had to replace because they became void. */
     List<PermitSeen> permits() {
         Map<String, PermitSeen> latest = new LinkedHashMap<>();
         evidence.views().forEach(view -> view.permits().forEach(permit -> latest.put(permit.id(), permit)));
+        evidence.redemptions().stream().filter(use -> !use.accepted()).forEach(use -> latest.remove(use.permit()));
         return List.copyOf(latest.values());
     }
 }
