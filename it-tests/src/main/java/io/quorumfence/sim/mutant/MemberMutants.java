@@ -48,7 +48,7 @@ final class MemberMutants {
                         .core("Membership.java", "|| waits || !hasNoVm()) {", "|| waits) {")
                         .shownBy("LEAVEIGNORED"),
                 Mutant.of("keeps-its-claims-as-it-leaves", "0120")
-                        .core("UnseenStarts.java", "if (!mayStart(s, held) &&", "if (held.id() < 0 &&")
+                        .core("UnseenStarts.java", "if (!mayStart(s, held))", "if (held.id() < 0)")
                         .shownBy("LEAVECLAIM"),
                 Mutant.of("leaves-as-a-life-that-never-was", "0120")
                         .core("Membership.java", "reborn ? next : entry.incarnation();", "next;")
