@@ -101,7 +101,7 @@ final class MemberMutants {
 
     private static Mutant endsAStartThatHangs() {
         return Mutant.of("ends-a-start-that-hangs", "0202")
-                .core("UnseenStarts.java", "!mayStart(s, held) &&", "")
+                .core("UnseenStarts.java", "!mayStart(s, held)", "true")
                 .shownBy("DOWNHUNG");
     }
 
