@@ -69,11 +69,12 @@ start() {
     PCMK_logfile=/var/log/qf/pacemaker/pacemaker.log daemon pacemakerd pacemakerd
 }
 
+# Pacemaker's tools wait for ever while corosync delivers nothing.
 ready() {
     local down='count(//node[@online="false"] | //resource[@active="false" or @pending])'
     [[ $(corosync-cfgtool -s) != *disconnected* ]]
-    [ "$(crm_mon --output-as=xml | xmllint --xpath "count(//node[@online='true']) - $down" -)" = 3 ]
-    [ "$(crmadmin --quiet --status "$(crmadmin --quiet --dc_lookup 2>&1)" 2>&1)" = S_IDLE ]
+    [ "$(timeout 5 crm_mon --output-as=xml | xmllint --xpath "count(//node[@online='true']) - $down" -)" = 3 ]
+    [ "$(timeout 5 crmadmin --quiet --status "$(timeout 5 crmadmin --quiet --dc_lookup 2>&1)" 2>&1)" = S_IDLE ]
 }
 
 case $1 in

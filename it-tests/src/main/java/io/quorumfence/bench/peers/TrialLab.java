@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plays the faults of one run against one setup. Each power loss gets a new lab. The other faults share one for as long
- * as it keeps all its hosts and VMs.
+ * as it keeps all its hosts and VMs and becomes ready again; corosync can stay stuck after packet loss.
  */
 public final class TrialLab implements AutoCloseable {
     private static final Duration READY = Duration.ofSeconds(120);
+    private static final Duration READY_AGAIN = Duration.ofSeconds(30);
     /** sanlock needs up to 160 s on its defaults. */
     private static final Duration RECOVERY = Duration.ofSeconds(240);
     /** A fence that a fault began can still come after the fault has ended. */
@@ -36,15 +37,7 @@ public final class TrialLab implements AutoCloseable {
     }
 
     public Trial play(Fault fault) {
-        if (fault.isPowerLoss()) {
-            close();
-        }
-        HaSystem system = setup.system(fault);
-        LiveCell live = cell != null ? cell : boot(system);
-        LiveCell.await(
-                () -> allWriteSince(live, System.nanoTime() - 1_000_000_000) && system.isReady(live),
-                READY,
-                setup.title() + " does not become ready; see " + logs);
+        LiveCell live = readyLab(fault);
         Fault.sleep(2);
         live.timeline().note("step", "", fault.title(), "victim " + Trial.victimOf(run));
         long faultNs = fault.play(live.lab(), Trial.victimOf(run));
@@ -57,6 +50,25 @@ public final class TrialLab implements AutoCloseable {
             close();
         }
         return trial;
+    }
+
+    private LiveCell readyLab(Fault fault) {
+        HaSystem system = setup.system(fault);
+        LiveCell used = cell;
+        if (used != null && !fault.isPowerLoss()) {
+            if (LiveCell.reached(() -> isReady(system, used), READY_AGAIN)) {
+                return used;
+            }
+            progress.accept(setup.title() + " is not ready after the last fault and gets a new lab");
+        }
+        close();
+        LiveCell live = boot(system);
+        LiveCell.await(() -> isReady(system, live), READY, setup.title() + " does not become ready; see " + logs);
+        return live;
+    }
+
+    private static boolean isReady(HaSystem system, LiveCell live) {
+        return allWriteSince(live, System.nanoTime() - 1_000_000_000) && system.isReady(live);
     }
 
     private LiveCell boot(HaSystem system) {
