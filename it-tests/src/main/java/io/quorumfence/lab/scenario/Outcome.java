@@ -40,7 +40,7 @@ record Outcome(Stage stage, Evidence evidence, Map<String, Finding> findings, Pa
         return List.copyOf(latest.values());
     }
 
-    /** Every permit that any record showed, except those that the caller had to replace because they became void. */
+    /** Every permit that any record showed, except those whose redemption was refused. */
     List<PermitSeen> permits() {
         Map<String, PermitSeen> latest = new LinkedHashMap<>();
         evidence.views().forEach(view -> view.permits().forEach(permit -> latest.put(permit.id(), permit)));
