@@ -51,7 +51,7 @@ final class HookAttacks {
                 new Attack("HUNGSTART", "libvirt hangs between a start's question and its process", HookAttacks::hung));
     }
 
-    private static Stage enforcing(boolean shells) {
+    static Stage enforcing(boolean shells) {
         return enforcing(3, shells);
     }
 

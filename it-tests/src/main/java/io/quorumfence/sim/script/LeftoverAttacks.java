@@ -126,7 +126,7 @@ final class LeftoverAttacks {
 
     /** Libvirt has said that it is done with the VM before the record tells of the claim. */
     private static String halfClaimed() {
-        Stage stage = Stage.enforcing(Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 3, false));
+        Stage stage = HookAttacks.enforcing(false);
         stage.h(1).vms.heardEnds = 1;
         stage.slow(1, 0);
         stage.h(1).vms.start(Stage.VM, SimCell.MILLI, 0);

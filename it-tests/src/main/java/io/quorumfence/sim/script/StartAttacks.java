@@ -173,7 +173,7 @@ final class StartAttacks {
     }
 
     private static Stage shells() {
-        return Stage.enforcing(Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), SelfFenceAction.STOP_VMS, 3, true));
+        return HookAttacks.enforcing(true);
     }
 
     private static void start(Stage stage, long execMs) {

@@ -1,12 +1,10 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.config.Profile;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation.RedeemAsked;
 import io.quorumfence.record.PermitBasis;
-import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import java.util.List;
 
@@ -36,8 +34,7 @@ final class VoidPermitAttacks {
     }
 
     private static String redeemedByHook() {
-        Stage stage = Stage.enforcing(
-                Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), SelfFenceAction.STOP_VMS, 3, false));
+        Stage stage = HookAttacks.enforcing(false);
         voidPermit(stage);
         stage.must(!startsOnSecond(stage), "I2", "h2 starts the VM under a void permit");
         stage.must(startsOnSecond(stage), "I7", "a void permit blocks its VM");
