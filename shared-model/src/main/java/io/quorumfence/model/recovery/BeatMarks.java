@@ -1,0 +1,35 @@
+package io.quorumfence.model.recovery;
+
+import io.quorumfence.model.VmId;
+import java.util.List;
+
+/**
+ * The catalog changes of one host that some other host has not confirmed. The host writes them into its beats, so
+ * that the survivors of its failure can tell which of their entries are behind. No fencing decision reads them.
+ *
+ * @param newest the newest change first
+ * @param omitted the stamp of the newest unconfirmed change that is not listed; 0 if all are listed
+ */
+public record BeatMarks(List<Mark> newest, long omitted) {
+    public static final BeatMarks NONE = new BeatMarks(List.of(), 0);
+
+    public BeatMarks {
+        newest = List.copyOf(newest);
+    }
+
+    /** The version that a change gave to a VM's entry. */
+    public record Mark(VmId vm, long run, long edit) {
+        public long stamp() {
+            return Math.max(run, edit);
+        }
+    }
+
+    /** These marks with at most so many listed. */
+    public BeatMarks limitedTo(int count) {
+        if (newest.size() <= count) {
+            return this;
+        }
+        return new BeatMarks(
+                newest.subList(0, count), Math.max(omitted, newest.get(count).stamp()));
+    }
+}
