@@ -7,10 +7,12 @@ import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.Slot;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -35,7 +37,7 @@ public final class StorageBlocks {
         frame = new BlockFrame(keys);
         this.header = header;
         layout = header.layout();
-        beats = new BeatCodec(layout.beatVms());
+        beats = new BeatCodec(layout.beatVms(), layout.beatBlock());
         start = BlockFrame.Place.of(header);
     }
 
@@ -45,14 +47,25 @@ public final class StorageBlocks {
 
     /** One copy of a host's beat; a list of too many VMs is cut and says so. */
     public BlockWrite sealBeat(int host, int copy, long writeSequence, Beat beat) {
-        return seal(BlockKind.BEAT, layout.beat(host), copy, writeSequence, bytes(beats, beat));
+        return sealBeat(host, copy, writeSequence, beat, BeatMarks.NONE);
+    }
+
+    /** The same with as many marks as the VMs leave room for. */
+    public BlockWrite sealBeat(int host, int copy, long writeSequence, Beat beat, BeatMarks marks) {
+        byte[] payload = bytes(beats, new BeatCodec.Marked(beat, marks));
+        return seal(BlockKind.BEAT, layout.beat(host), copy, writeSequence, payload);
     }
 
     /** The same from the host's own agent, which also says what formats it speaks. */
     public BlockWrite sealOwnBeat(int host, int copy, long writeSequence, Beat beat) {
+        return sealOwnBeat(host, copy, writeSequence, beat, BeatMarks.NONE);
+    }
+
+    /** The same with as many marks as the VMs leave room for. */
+    public BlockWrite sealOwnBeat(int host, int copy, long writeSequence, Beat beat, BeatMarks marks) {
         BlockFrame.Place place = place(layout.beat(host), copy);
-        return frame.seal(
-                BlockKind.BEAT, place, layout.beatBlock(), writeSequence, bytes(beats, beat), BlockFrame.FORMAT);
+        byte[] payload = bytes(beats, new BeatCodec.Marked(beat, marks));
+        return frame.seal(BlockKind.BEAT, place, layout.beatBlock(), writeSequence, payload, BlockFrame.FORMAT);
     }
 
     /** Whether the newest copy of a beat was written by an agent that speaks format 2. */
@@ -161,12 +174,21 @@ public final class StorageBlocks {
 
     /** A beat of another host than the member at this place is unknown: the member lists differ. */
     public Entry<Beat> openBeat(int host, HostId member, ByteBuffer pair) {
-        return open(
+        return openBeat(host, member, pair, marks -> {});
+    }
+
+    /** @param marks is given the marks of a valid beat that has any, before this returns */
+    public Entry<Beat> openBeat(int host, HostId member, ByteBuffer pair, Consumer<BeatMarks> marks) {
+        Entry<BeatCodec.Marked> entry = open(
                 BlockKind.BEAT,
                 layout.beat(host),
                 pair,
                 beats,
-                beat -> beat.host().equals(member));
+                marked -> marked.beat().host().equals(member));
+        Optional<BeatCodec.Marked> found = entry.slot().value();
+        found.map(BeatCodec.Marked::marks).filter(any -> !any.equals(BeatMarks.NONE)).ifPresent(marks);
+        return new Entry<>(
+                new Slot<>(found.map(BeatCodec.Marked::beat), entry.slot().unknown()), entry.copies(), entry.detail());
     }
 
     public Entry<MailEntry> openMail(

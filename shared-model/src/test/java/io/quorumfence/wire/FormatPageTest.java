@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.Beat;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.Exemption;
@@ -18,6 +19,7 @@ import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.Ballot;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
@@ -64,7 +66,9 @@ class FormatPageTest {
             CellRecord decided = samples.record(samples.below(6) + 1, samples.below(4), samples.below(5));
             agree("ballot", new BallotCodec(), samples.ballot(decided));
             agree("ballot", new BallotCodec(), samples.ballot(otherForm(decided, samples)));
-            agree("beat", new BeatCodec(), samples.beat(A, samples.below(BeatCodec.VMS_MAX)));
+            Beat beat = samples.beat(A, samples.below(BeatCodec.VMS_MAX));
+            byte[] payload = StorageBlocks.bytes(new BeatCodec(), new BeatCodec.Marked(beat, BeatMarks.NONE));
+            assertThat(new PageReader(page, payload).read("beat")).isEqualTo(Plain.of(beat));
             agree("mail", new MailCodec(), samples.mail(A, B));
             agreeOnDatagram("request", samples.request(), seed);
             agreeOnDatagram("answer", samples.ack(), seed);

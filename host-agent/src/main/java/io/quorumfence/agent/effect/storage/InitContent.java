@@ -3,6 +3,7 @@ package io.quorumfence.agent.effect.storage;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.MailEntry;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.wire.Ballots;
@@ -23,12 +24,14 @@ import java.util.stream.IntStream;
  *
  * @param first what a host's ballot block says that has no other
  * @param beats the hosts' last ones, taken over from the other storages, by host index; empty for a new cell
+ * @param marks what those beats carry besides: a host that is down cannot write them again
  * @param ballots taken over likewise
  * @param mails taken over likewise
  */
 record InitContent(
         CellRecord first,
         Map<Integer, Beat> beats,
+        Map<Beat, BeatMarks> marks,
         Map<Integer, BallotBlock> ballots,
         Map<StorageSurvey.MailPlace, MailEntry> mails) {
 
@@ -46,7 +49,7 @@ record InitContent(
                 first.claims(),
                 first.permits(),
                 firstNumber);
-        return new InitContent(numbered, Map.of(), Map.of(), Map.of());
+        return new InitContent(numbered, Map.of(), Map.of(), Map.of(), Map.of());
     }
 
     /**
@@ -57,6 +60,7 @@ record InitContent(
         return new InitContent(
                 CellRecord.first(config.cell(), config.hosts(), config.storageIds()),
                 StorageSurvey.newestBeats(others),
+                StorageSurvey.allMarks(others),
                 StorageSurvey.newestBallots(others),
                 StorageSurvey.newestMails(others));
     }
@@ -71,7 +75,7 @@ record InitContent(
         for (int host = 0; host < layout.capacity(); host++) {
             for (int copy = 0; copy < Layout.COPIES; copy++) {
                 Beat beat = beats.get(host);
-                writes.accept(beat == null ? to.sealEmptyBeat(host, copy) : to.sealBeat(host, copy, 1, beat));
+                writes.accept(beat == null ? to.sealEmptyBeat(host, copy) : to.sealBeat(host, copy, 1, beat, marks.getOrDefault(beat, BeatMarks.NONE)));
             }
         }
         for (int suspect = 0; suspect < layout.capacity(); suspect++) {

@@ -37,6 +37,9 @@ final class Lane implements Runnable {
     private final Runnable replaced;
     private final Thread thread;
 
+    /** Written before the thread starts. */
+    private MarkExchange marks = MarkExchange.NONE;
+
     private int capacity = Integer.MAX_VALUE;
     private boolean open;
     private boolean closed;
@@ -56,7 +59,8 @@ final class Lane implements Runnable {
         thread.setDaemon(true);
     }
 
-    void start() {
+    void start(MarkExchange exchange) {
+        marks = exchange;
         thread.start();
     }
 
@@ -178,6 +182,7 @@ final class Lane implements Runnable {
     private LaneSession open() throws LaneGoneException, LaneShutException, InterruptedException {
         StorageLink started = startProcess();
         LaneSession session = new LaneOpening(scope, this::pause).open(started);
+        session.exchange(marks);
         synchronized (this) {
             open = true;
             capacity = session.capacity();

@@ -9,6 +9,7 @@ import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.StorageObservation;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.wire.Ballots;
 import io.quorumfence.wire.CeilingException;
@@ -42,6 +43,8 @@ final class LaneSession {
     private final LaneMemory memory;
     private final OwnSlots own;
 
+    private MarkExchange marks = MarkExchange.NONE;
+
     LaneSession(LaneScope scope, LaneIo io, StorageBlocks blocks, LaneMemory memory, OwnSlots own) {
         ballots = own.ballots;
         this.scope = scope;
@@ -50,6 +53,11 @@ final class LaneSession {
         layout = blocks.layout();
         this.memory = memory;
         this.own = own;
+    }
+
+    /** Called before the first command. */
+    void exchange(MarkExchange with) {
+        marks = with;
     }
 
     /** Bytes that a ballot block of this storage holds. */
@@ -132,8 +140,9 @@ final class LaneSession {
     }
 
     private StorageObservation beatRound(StorageCommand.BeatRound c) throws LaneGoneException, LaneShutException {
+        BeatMarks ownMarks = marks.own();
         List<OwnWrite> write = LaneIo.alternating(
-                own.beat, (copy, number) -> blocks.sealOwnBeat(scope.selfIndex(), copy, number, c.beat()));
+                own.beat, (copy, number) -> blocks.sealOwnBeat(scope.selfIndex(), copy, number, c.beat(), ownMarks));
         long number = write.get(0).number();
         memory.beat(memory.beat().trying(number));
         int hosts = scope.members().size();
@@ -183,7 +192,7 @@ final class LaneSession {
             return StorageFailures.of(c, done.io());
         }
         judgeOwnBeat(beatOf(scope.selfIndex(), done.beats()));
-        Entry<Beat> entry = blocks.openBeat(suspect, c.suspect(), beatOf(suspect, done.beats()));
+        Entry<Beat> entry = openBeat(suspect, done.beats());
         List<String> notes = new ArrayList<>();
         note(notes, "beat of " + c.suspect(), entry);
         return new StorageObservation.MailRoundDone(c.storage(), c.op(), noted(done.io(), notes), entry.slot());
@@ -261,7 +270,7 @@ final class LaneSession {
         Map<HostId, Slot<Beat>> beats = new LinkedHashMap<>();
         for (int host = 0; host < scope.members().size(); host++) {
             HostId member = scope.members().get(host);
-            Entry<Beat> entry = blocks.openBeat(host, member, beatOf(host, pairs));
+            Entry<Beat> entry = openBeat(host, pairs);
             if (host == scope.selfIndex()) {
                 judge("beat", own.beat, entry);
             }
@@ -269,6 +278,16 @@ final class LaneSession {
             beats.put(member, entry.slot());
         }
         return Collections.unmodifiableMap(beats);
+    }
+
+    /** Recovery has another host's marks before the core sees that beat, and so before any proof that rests on it. */
+    private Entry<Beat> openBeat(int host, ByteBuffer pairs) {
+        HostId member = scope.members().get(host);
+        return blocks.openBeat(host, member, beatOf(host, pairs), found -> {
+            if (host != scope.selfIndex()) {
+                marks.read(member, found);
+            }
+        });
     }
 
     private ByteBuffer beatOf(int host, ByteBuffer pairs) {

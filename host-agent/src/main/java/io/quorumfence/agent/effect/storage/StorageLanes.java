@@ -2,17 +2,21 @@ package io.quorumfence.agent.effect.storage;
 
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.StorageSpec;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.wire.MacKeys;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The quorum storages of this host, each on a process and a thread of its own, so that one that hangs holds up none of
@@ -22,6 +26,8 @@ import java.util.function.LongSupplier;
 public final class StorageLanes implements AutoCloseable {
     private final Map<StorageId, Lane> lanes = new LinkedHashMap<>();
     private final AtomicInteger replaced = new AtomicInteger();
+
+    private MarkExchange marks = MarkExchange.NONE;
 
     /**
      * @param natives directory of the native programs
@@ -50,9 +56,21 @@ public final class StorageLanes implements AutoCloseable {
         }
     }
 
+    /**
+     * Lets recovery's marks travel in the beats. Call it once, before {@link #start}. Both functions run on the lanes'
+     * threads, several at a time, and must not block.
+     *
+     * @param own asked for each beat that this host writes
+     * @param read given the marks of each valid beat of another host that has any, before the observation of that read
+     *     goes to the sink; it sees the same marks many times, and from a lagging storage older ones
+     */
+    public void exchangeMarks(Supplier<BeatMarks> own, BiConsumer<HostId, BeatMarks> read) {
+        marks = new MarkExchange(own, read);
+    }
+
     /** Starts all lanes; each reports {@code LaneOpened} or {@code LaneShut} when it knows. */
     public void start() {
-        lanes.values().forEach(Lane::start);
+        lanes.values().forEach(lane -> lane.start(marks));
     }
 
     /** How many hosts the smallest storage has room for, as far as is known. */

@@ -5,6 +5,7 @@ import io.quorumfence.model.Beat;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.wire.Ballots;
@@ -16,6 +17,7 @@ import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StorageBlocks;
 import io.quorumfence.wire.StorageHeader;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.stream.Stream;
  *
  * @param header what lies where the header belongs; alien also when other data lies behind a blank one
  * @param beats the readable last beats, by host index
+ * @param marks what those beats carry besides, where they do
  * @param ballots the readable ballot blocks, likewise
  * @param mails the readable mail, by suspect and claimer
  * @param torn blocks that could not be read
@@ -37,6 +40,7 @@ record StorageSurvey(
         StorageSpec storage,
         HeaderRead header,
         Map<Integer, Beat> beats,
+        Map<Beat, BeatMarks> marks,
         Map<Integer, BallotBlock> ballots,
         Map<MailPlace, MailEntry> mails,
         int torn) {
@@ -55,6 +59,7 @@ record StorageSurvey(
                     Map.of(),
                     Map.of(),
                     Map.of(),
+                    Map.of(),
                     0);
         }
         ByteBuffer pair = read(process, storage, Layout.header()).get(0);
@@ -66,7 +71,7 @@ record StorageSurvey(
         ByteBuffer head = read(process, storage, new Layout.Range(0, length)).get(0);
         boolean empty = head.equals(ByteBuffer.allocate(length));
         boolean alien = header instanceof HeaderRead.Blank && !empty;
-        return new StorageSurvey(storage, alien ? new HeaderRead.Alien() : header, Map.of(), Map.of(), Map.of(), 0);
+        return new StorageSurvey(storage, alien ? new HeaderRead.Alien() : header, Map.of(), Map.of(), Map.of(), Map.of(), 0);
     }
 
     private static StorageSurvey ofOurs(
@@ -77,10 +82,13 @@ record StorageSurvey(
         int hosts = Math.min(members.size(), layout.capacity());
         int torn = 0;
         Map<Integer, Beat> beats = new HashMap<>();
+        Map<Beat, BeatMarks> marks = new HashMap<>();
         ByteBuffer last = read(process, storage, layout.beats(hosts)).get(0);
         for (int host = 0; host < hosts; host++) {
-            Entry<Beat> entry =
-                    blocks.openBeat(host, members.get(host), last.slice(host * layout.beatPair(), layout.beatPair()));
+            ByteBuffer pair = last.slice(host * layout.beatPair(), layout.beatPair());
+            List<BeatMarks> carried = new ArrayList<>();
+            Entry<Beat> entry = blocks.openBeat(host, members.get(host), pair, carried::add);
+            carried.forEach(found -> marks.put(entry.slot().value().orElseThrow(), found));
             entry.slot().value().ifPresent(put(beats, host));
             torn += entry.slot().unknown() ? 1 : 0;
         }
@@ -107,7 +115,7 @@ record StorageSurvey(
                 torn += entry.slot().unknown() ? 1 : 0;
             }
         }
-        return new StorageSurvey(storage, new HeaderRead.Found(header), beats, ballots, mails, torn);
+        return new StorageSurvey(storage, new HeaderRead.Found(header), beats, marks, ballots, mails, torn);
     }
 
     private static <K, V> Consumer<V> put(Map<K, V> map, K key) {
@@ -184,6 +192,12 @@ record StorageSurvey(
         surveys.forEach(survey -> survey.ballots.forEach(
                 (host, block) -> newest.merge(host, block, (a, b) -> a.compareTo(b) >= 0 ? a : b)));
         return newest;
+    }
+
+    static Map<Beat, BeatMarks> allMarks(List<StorageSurvey> surveys) {
+        Map<Beat, BeatMarks> all = new HashMap<>();
+        surveys.forEach(survey -> all.putAll(survey.marks));
+        return all;
     }
 
     /** The last beat of each host over several storages: a promise that it took back must not come to light again. */

@@ -26,6 +26,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import io.quorumfence.model.recovery.BeatMarks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,23 @@ class CopiedBeatsTest {
         Map<HostId, Slot<Beat>> beats = bench.agent(H3, S1).opened(S1).scan(S1).beats();
         assertThat(of(H1, beats)).isEqualTo(Slot.of(StorageBench.beat(H1, 2)));
         assertThat(of(H2, beats)).isEqualTo(Slot.of(StorageBench.beat(H2, 2)));
+    }
+
+    @Test
+    void theMarksOfAHostThatIsDownAreCopiedWithItsBeat() throws Exception {
+        BeatMarks marks = new BeatMarks(List.of(), 9);
+        try (StorageAgent agent = bench.agent(H1, S2).opened(S2)) {
+            agent.ownMarks = () -> marks;
+            agent.goodBeat(S2);
+        }
+
+        makeFirstAnew();
+
+        Map<HostId, BeatMarks> read = new ConcurrentHashMap<>();
+        StorageAgent reader = bench.agent(H3, S1).opened(S1);
+        reader.marksRead = read::put;
+        reader.scan(S1);
+        assertThat(read).isEqualTo(Map.of(H1, marks));
     }
 
     @Test

@@ -17,7 +17,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import io.quorumfence.model.recovery.BeatMarks;
 
 /** The lanes of one agent, and the observations they posted. */
 final class StorageAgent implements AutoCloseable {
@@ -31,12 +34,15 @@ final class StorageAgent implements AutoCloseable {
     private long op = 100;
     private long sequence;
     volatile boolean isStranger;
+    volatile Supplier<BeatMarks> ownMarks = () -> BeatMarks.NONE;
+    volatile BiConsumer<HostId, BeatMarks> marksRead = (host, marks) -> {};
 
     StorageAgent(CellConfig config, MacKeys keys, Path run, String boot) {
         this.boot = boot;
         self = config.host();
         lanes = new StorageLanes(
                 config, keys, StorageBench.NATIVES, run, System::nanoTime, this::post, () -> isStranger = true);
+        lanes.exchangeMarks(() -> ownMarks.get(), (host, marks) -> marksRead.accept(host, marks));
         lanes.start();
     }
 
