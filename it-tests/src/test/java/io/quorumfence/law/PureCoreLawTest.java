@@ -1,5 +1,7 @@
 package io.quorumfence.law;
 
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.Definition;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -37,6 +39,7 @@ class PureCoreLawTest {
         "io.quorumfence.quorum..",
         "io.quorumfence.record..",
         "io.quorumfence.agent.core..",
+        "io.quorumfence.agent.recovery.core..",
         "io.quorumfence.coordinator.core.."
     };
 
@@ -61,6 +64,10 @@ class PureCoreLawTest {
     private static final DescribedPredicate<JavaClass> ALLOWED_TYPES = type(java.time.Duration.class)
             .or(type(java.util.concurrent.TimeUnit.class))
             .as("Duration or TimeUnit");
+
+    /** Released values that live beside their adapters. */
+    private static final DescribedPredicate<JavaClass> RECOVERY_VALUES = belongToAnyOf(Definition.class, Hypervisor.class)
+            .and(DescribedPredicate.describe("records and enums", type -> type.isRecord() || type.isEnum()));
 
     private static final DescribedPredicate<JavaClass> BANNED_TYPES = belongToAnyOf(
                     Thread.class,
@@ -95,7 +102,8 @@ class PureCoreLawTest {
                 .should()
                 .onlyDependOnClassesThat(not(resideInAnyPackage("io.quorumfence.."))
                         .or(resideInAnyPackage(PURE))
-                        .or(resideInAnyPackage("io.quorumfence.wire..", "io.quorumfence.config.."))));
+                        .or(resideInAnyPackage("io.quorumfence.wire..", "io.quorumfence.config.."))
+                        .or(RECOVERY_VALUES)));
     }
 
     @Test

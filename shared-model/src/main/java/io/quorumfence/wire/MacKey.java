@@ -60,6 +60,11 @@ public final class MacKey {
         }
     }
 
+    /** A 32-byte key for another purpose, which tells nothing of this one. */
+    byte[] derive(String purpose) {
+        return newMac().doFinal(("quorumfence derived key " + purpose).getBytes(StandardCharsets.UTF_8));
+    }
+
     /** The id for people. */
     public String name() {
         return name(id);

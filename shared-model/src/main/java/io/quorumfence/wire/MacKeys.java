@@ -49,6 +49,11 @@ public record MacKeys(MacKey writing, List<MacKey> accepted) {
         return all().anyMatch(mine -> mine.id() == key.id());
     }
 
+    /** A key for another purpose from each of these, that of the writing key first. */
+    public List<byte[]> derive(String purpose) {
+        return all().map(key -> key.derive(purpose)).toList();
+    }
+
     Stream<MacKey> all() {
         return Stream.concat(Stream.of(writing), accepted.stream());
     }

@@ -189,6 +189,9 @@ public final class RecoveryLoop implements GateListener {
         if (command instanceof RecoveryCommand.DropPermit drop) {
             return gate.endPermit(cell, drop.agent(), drop.permit(), "recovery did not use it", false);
         }
+        if (command instanceof RecoveryCommand.EndReservation end) {
+            return gate.endPermit(cell, end.agent(), end.permit(), "the migration failed", true);
+        }
         return gate.cancel(((RecoveryCommand.CancelRequest) command).id());
     }
 

@@ -112,6 +112,11 @@ public final class AgentFacts {
         return state.fencing.stage(host);
     }
 
+    /** Whether the hook is set to enforce, and libvirt calls it. */
+    public static boolean hookEnforces(AgentState state) {
+        return state.context.asksForEachStart();
+    }
+
     public static boolean isSuspect(AgentState state, HostId host) {
         return state.detector.isSuspected(host);
     }

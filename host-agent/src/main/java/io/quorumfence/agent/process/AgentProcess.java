@@ -133,7 +133,8 @@ public final class AgentProcess {
         TlsFiles tls = tls(config.security());
         PeerCalls calls = new PeerCalls(PeerSettings.of(cell, config.ports().http(), tls), inbox);
         LocalEffects local = effects(keeper, tmpfs, memory, inbox);
-        Callers callers = callers(boot.bootId(), tls, inbox, local);
+        Callers callers = callers(boot.bootId(), tls, keys, inbox, local);
+        lanes.exchangeMarks(callers.recovery()::marks, callers.recovery()::heard);
         JournalLog journal =
                 new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))), withheld);
         journal.started(new JournalStart(held, facts), processStartNs);
@@ -178,12 +179,13 @@ public final class AgentProcess {
         }
     }
 
-    private Callers callers(UUID bootId, TlsFiles tls, Consumer<Observation> core, LocalEffects local) {
+    private Callers callers(UUID bootId, TlsFiles tls, MacKeys keys, Consumer<Observation> core, LocalEffects local) {
         BlocklistGuard guard =
                 new BlocklistGuard(config, () -> requireLoop().state(), core, clock::nowNs, local::execute);
         Consumer<Observation> inbox = guard::request;
-        HookServer hook = new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, clock::nowNs);
-        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, inbox, this::requireLoop, local);
+        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, inbox, this::requireLoop, local);
+        HookServer hook =
+                new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, recovery::refusal, clock::nowNs);
         ApiSources sources = recovery.extend(apiSources(hook, local, guard));
         return new Callers(new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard);
     }

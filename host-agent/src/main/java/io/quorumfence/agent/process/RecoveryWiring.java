@@ -3,19 +3,22 @@ package io.quorumfence.agent.process;
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.recovery.CorePermits;
 import io.quorumfence.agent.recovery.RecoveryAgent;
+import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.LibvirtHypervisor;
 import io.quorumfence.agent.recovery.host.ProcessHypervisor;
 import io.quorumfence.agent.shell.AgentLoop;
 import io.quorumfence.config.CellConfig;
-import io.quorumfence.config.HookMode;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.wire.MacKeys;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Builds the agent's part of automatic recovery from its configuration. */
 final class RecoveryWiring {
@@ -25,6 +28,7 @@ final class RecoveryWiring {
             AgentConfig config,
             UUID bootId,
             TlsFiles tls,
+            MacKeys keys,
             Consumer<Observation> inbox,
             Supplier<AgentLoop> loop,
             LocalEffects local) {
@@ -43,9 +47,24 @@ final class RecoveryWiring {
                         PeerSettings.of(cell, config.ports().http(), tls),
                         changed -> vms.driver() == AgentConfig.Driver.PROCESS
                                 ? new ProcessHypervisor(vms.program())
-                                : new LibvirtHypervisor(vms.uri(), cell.hook().mode() == HookMode.ENFORCE, changed)),
+                                : new LibvirtHypervisor(
+                                        vms.uri(),
+                                        () -> AgentFacts.hookEnforces(loop.get().state()),
+                                        changed,
+                                        catalog.resolve("backup"),
+                                        keys.derive("firmware state"))),
                 new CorePermits(
                         cell.host(), inbox, () -> AgentFacts.known(loop.get().state())),
-                local::execute);
+                local::execute,
+                () -> view(cell, loop.get().state()));
+    }
+
+    private static Scan.Cell view(CellConfig cell, AgentState state) {
+        return new Scan.Cell(
+                AgentFacts.known(state),
+                cell.hosts().stream()
+                        .filter(host -> AgentFacts.isSuspect(state, host))
+                        .collect(Collectors.toSet()),
+                AgentFacts.hookEnforces(state));
     }
 }

@@ -1,24 +1,23 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
-import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.record.CellRecord;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Puts recovery's permit calls to the core, as the HTTP API does for any other caller. Thread-safe. */
 public final class CorePermits implements OwnPermits {
@@ -69,13 +68,13 @@ public final class CorePermits implements OwnPermits {
         inbox.accept(new RequestObservation.EndAsked(new ReplyId(ids.getAndIncrement()), permit, idle));
     }
 
-    @Override
+    /** The newest record that the agent knows. */
+    Optional<CellRecord> record() {
+        return record.get();
+    }
+
+    /** The redeemed ones, by that record. */
     public Map<Long, VmId> redeemed() {
-        return record.get().stream()
-                .flatMap(known -> known.permits().stream())
-                .filter(permit -> permit.stage() == PermitStage.REDEEMED
-                        && permit.destination().equals(self)
-                        && permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX))
-                .collect(Collectors.toMap(Permit::id, Permit::vm));
+        return new Scan.Cell(record(), Set.of(), false).redeemed(self);
     }
 }

@@ -1,51 +1,48 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that scans the hypervisor, each second and after its events, and knows what this host can take. */
+/** The thread that scans the hypervisor for the recovery core, each second and after its events. */
 final class HostWatch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
-    private static final long SILENT_NS = TimeUnit.SECONDS.toNanos(8);
-    private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(3);
-    private static final long PROBE_PER_NEED_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    private final Host host;
     private final Hypervisor hypervisor;
     private final Replica replica;
-    private final VmTracker tracker;
-    private final VmStarter starter;
+    private final ForcedEnds forced;
     private final HostResources resources;
+    private final HostSurvey survey;
+    private final HostActions actions;
+    private final ImageChains chains;
     private final Semaphore events;
-    private volatile HostResources.Memory memory = new HostResources.Memory(0, 0);
-    private volatile long answeredNs = System.nanoTime() - SILENT_NS;
     private volatile String trouble = "";
-    private long answeringSinceNs;
-    private long probedNs;
-    private Set<String> probed = Set.of();
+    private volatile long scannedFromNs = System.nanoTime();
 
-    HostWatch(
-            Hypervisor hypervisor,
-            Replica replica,
-            VmTracker tracker,
-            VmStarter starter,
-            HostResources resources,
-            Semaphore events) {
-        this.hypervisor = hypervisor;
-        this.replica = replica;
-        this.tracker = tracker;
-        this.starter = starter;
-        this.resources = resources;
+    HostWatch(Host host, HostSurvey survey, Semaphore events) {
+        this.host = host;
+        this.survey = survey;
         this.events = events;
+        hypervisor = host.hypervisor();
+        replica = host.replica();
+        forced = host.forced();
+        resources = host.resources();
+        actions = new HostActions(host);
+        chains = new ImageChains(resources, host.threads(), events::release);
     }
 
     @Override
@@ -65,35 +62,29 @@ final class HostWatch implements Runnable {
         }
     }
 
-    /** Does not block. */
-    RecoveryCalls.Capacity capacity(boolean isShuttingDown, List<RecoveryCalls.Migrate> migrations) {
-        String why = trouble.isEmpty() && System.nanoTime() - answeredNs >= SILENT_NS
-                ? "gets no answer from libvirt"
-                : trouble;
-        return new RecoveryCalls.Capacity(
-                isShuttingDown ? "is shutting down" : why,
-                memory.totalMiB(),
-                memory.availableMiB(),
-                needs().stream().filter(need -> !resources.has(need)).toList(),
-                migrations);
+    /** Why the latest scan failed; empty if it did not. Any thread. */
+    String trouble() {
+        return trouble;
     }
 
-    private void look() {
+    /** Blocks until the core has a description of the VM from after this call. Any other thread. */
+    boolean awaitFresh(VmId vm, long limitMs) throws InterruptedException {
+        hypervisor.invalidate(vm);
+        long askedNs = System.nanoTime();
+        events.release();
+        return replica.await(core -> scannedFromNs - askedNs > 0, limitMs);
+    }
+
+    void look() {
         try {
-            Set<VmId> active = tracker.scan(System.nanoTime());
-            long nowNs = System.nanoTime();
-            if (!trouble.isEmpty() || nowNs - answeredNs >= SILENT_NS) {
-                answeringSinceNs = nowNs;
-            }
-            starter.endUnused(active, nowNs - answeringSinceNs);
-            memory = HostResources.memory();
-            Set<String> needs = needs();
-            if (!probed.containsAll(needs) || nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS) {
-                resources.probe(needs, hypervisor.resources());
-                probed = needs;
-                probedNs = nowNs;
-            }
-            answeredNs = nowNs;
+            Scan scan = scan();
+            replica.call(core -> {
+                        scannedFromNs = scan.begunNs();
+                        return core.scanned(scan, System.nanoTime());
+                    })
+                    .forEach(actions::carryOut);
+            replica.updateMarks();
+            survey.renew();
             trouble = "";
         } catch (IOException | RuntimeException e) {
             String now = "cannot list its VMs: " + e.getMessage();
@@ -101,12 +92,59 @@ final class HostWatch implements Runnable {
                 LOG.warn("recovery: this host {}", now);
             }
             trouble = now;
+            replica.run(RecoveryCore::scanFailed);
         }
     }
 
-    private Set<String> needs() {
-        return replica.wanted().stream()
-                .flatMap(entry -> entry.profile().needs().stream())
-                .collect(Collectors.toSet());
+    private Scan scan() throws IOException {
+        long begunNs = System.nanoTime();
+        Scan.Cell cell = host.cell().get();
+        Map<VmId, String> expected = replica.call(RecoveryCore::expected);
+        Map<VmId, Hypervisor.Active> active = hypervisor.list();
+        Map<VmId, Hypervisor.Stored> stored = hypervisor.stored();
+        chains.retain(active.keySet(), stored.keySet());
+        Map<VmId, Scan.Described> described = new HashMap<>();
+        for (Map.Entry<VmId, Hypervisor.Active> vm : active.entrySet()) {
+            if (vm.getValue().settled()) {
+                describeActive(vm.getKey(), vm.getValue()).ifPresent(found -> described.put(vm.getKey(), found));
+            }
+        }
+        for (VmId vm : replica.call(core -> stored.keySet().stream()
+                .filter(id -> !active.containsKey(id) && core.isDown(id, cell))
+                .toList())) {
+            hypervisor
+                    .describe(vm)
+                    .flatMap(found -> chains.withBackingFiles(vm, found))
+                    .ifPresent(found ->
+                            described.put(vm, new Scan.Described(found, resources.identify(found.parts()), List.of())));
+        }
+        Map<VmId, Scan.Ending> ended = new HashMap<>();
+        expected.forEach((vm, name) -> {
+            if (!active.containsKey(vm)) {
+                ended.put(vm, ending(vm, name));
+            }
+        });
+        return new Scan(begunNs, cell, active, stored, described, ended);
+    }
+
+    private Optional<Scan.Described> describeActive(VmId vm, Hypervisor.Active active) throws IOException {
+        VmEntry.Location at = new VmEntry.Location(host.self(), host.bootId(), active.id());
+        if (replica.call(core -> core.catalog().entries().vm(vm))
+                .filter(entry -> entry.at().equals(at))
+                .isEmpty()) {
+            forced.forget(vm);
+        }
+        return hypervisor
+                .describe(vm)
+                .map(found ->
+                        new Scan.Described(found, resources.identify(found.parts()), chains.leftovers(vm, found)));
+    }
+
+    private Scan.Ending ending(VmId vm, String name) {
+        Optional<Hypervisor.End> end = hypervisor.endOf(vm, name);
+        boolean isFenced = forced.isFenced(vm);
+        boolean mayBeShutdown =
+                !isFenced && end.filter(how -> how != Hypervisor.End.MOVED).isPresent();
+        return new Scan.Ending(end, isFenced, mayBeShutdown && forced.checkShutdown());
     }
 }

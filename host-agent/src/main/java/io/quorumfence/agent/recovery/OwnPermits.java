@@ -2,7 +2,6 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
-import java.util.Map;
 import java.util.Optional;
 
 /** The agent core's permit calls, for permits that the gate granted to recovery on this host. */
@@ -16,7 +15,4 @@ interface OwnPermits {
      * @param idle nobody is starting its VM, so it may end although it was redeemed
      */
     void end(long permit, boolean idle);
-
-    /** The redeemed ones, by the newest record that the agent knows. */
-    Map<Long, VmId> redeemed();
 }

@@ -1,13 +1,13 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Feed;
-import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -16,6 +16,7 @@ import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.client.WebClient;
 import io.vertx.ext.web.client.WebClientOptions;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ final class PeerFeed {
     private final HostId peer;
     private final List<SocketAddress> addresses;
     private final Replica replica;
+    private final CompletableFuture<Boolean> tried = new CompletableFuture<>();
 
     private PeerFeed(Vertx vertx, WebClient client, HostId peer, List<SocketAddress> addresses, Replica replica) {
         this.vertx = vertx;
@@ -46,8 +48,12 @@ final class PeerFeed {
         this.replica = replica;
     }
 
-    /** Uses a Vert.x of its own, so that a large catalog never delays a heartbeat. */
-    static void followAll(PeerSettings peers, Replica replica) {
+    /**
+     * Uses a Vert.x of its own, so that a large catalog never delays a heartbeat.
+     *
+     * @return completes when each peer's catalog has been fetched once, or that has failed
+     */
+    static CompletableFuture<Void> followAll(PeerSettings peers, Replica replica) {
         Vertx vertx = Vertx.vertx(LoopOptions.small());
         WebClient client = WebClient.create(
                 vertx,
@@ -57,25 +63,26 @@ final class PeerFeed {
                         .setKeyCertOptions(peers.tls().identity())
                         .setFollowRedirects(false)
                         .setConnectTimeout((int) WAIT_MS));
-        peers.doors()
-                .forEach((peer, doors) -> new PeerFeed(
-                                vertx,
-                                client,
-                                peer,
-                                doors.stream()
-                                        .map(door -> SocketAddress.inetSocketAddress(peers.port(), door.address()))
-                                        .toList(),
-                                replica)
-                        .follow(Cursor.START, 0));
+        List<PeerFeed> feeds = peers.doors().entrySet().stream()
+                .map(peer -> new PeerFeed(
+                        vertx,
+                        client,
+                        peer.getKey(),
+                        peer.getValue().stream()
+                                .map(door -> SocketAddress.inetSocketAddress(peers.port(), door.address()))
+                                .toList(),
+                        replica))
+                .toList();
+        feeds.forEach(feed -> feed.follow(Cursor.START, 0));
+        return CompletableFuture.allOf(feeds.stream().map(feed -> feed.tried).toArray(CompletableFuture<?>[]::new));
     }
 
     private void follow(Cursor cursor, int plane) {
         post(plane, CHANGES, cursor)
                 .compose(body ->
                         vertx.executeBlocking(() -> Messages.readResponse(Messages.parse(body), Feed.class), false))
-                .compose(feed -> vertx.executeBlocking(() -> absorb(feed.changes()), false)
-                        .compose(lacking -> fetch(plane, lacking))
-                        .map(feed.next()))
+                .compose(feed -> absorb(plane, feed.changes()).map(feed.next()))
+                .onComplete(result -> tried.complete(result.succeeded()))
                 .onSuccess(next -> vertx.setTimer(BATCH_MS, id -> follow(next, plane)))
                 .onFailure(cause -> {
                     LOG.debug("no catalog from {}: {}", peer, cause.getMessage());
@@ -83,14 +90,16 @@ final class PeerFeed {
                 });
     }
 
-    /** Returns the VMs to fetch: an entry is merged only together with its definition. */
-    private List<VmId> absorb(Catalog.Changes changes) {
-        List<Bundle.Vm> stopped = changes.vms().stream()
-                .filter(entry -> entry.state() == VmEntry.State.STOPPED)
-                .map(entry -> new Bundle.Vm(entry, null))
-                .toList();
-        replica.merge(new Bundle(stopped, changes.policies(), changes.drains()));
-        return changes.vms().stream().filter(replica::lacks).map(VmEntry::vm).toList();
+    /** An entry is merged only together with its definition. */
+    private Future<Catalog.Changes> absorb(int plane, Catalog.Changes changes) {
+        return vertx.executeBlocking(() -> replica.call(core -> core.catalog().fed(peer, changes)), false)
+                .compose(lacking -> fetch(plane, lacking))
+                .compose(done -> vertx.executeBlocking(
+                        () -> {
+                            replica.run(core -> core.catalog().fetched(changes));
+                            return changes;
+                        },
+                        false));
     }
 
     private Future<Void> fetch(int plane, List<VmId> vms) {
@@ -101,7 +110,8 @@ final class PeerFeed {
         return post(plane, DEFINITIONS, new Bundle.Request(vms.subList(0, count)))
                 .compose(body -> vertx.executeBlocking(
                         () -> {
-                            replica.merge(Bundle.read(body));
+                            Bundle bundle = ReplicaFiles.read(body, Bundle.class);
+                            replica.run(core -> core.catalog().merge(bundle));
                             return vms.subList(count, vms.size());
                         },
                         false))

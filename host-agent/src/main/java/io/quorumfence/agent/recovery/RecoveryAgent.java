@@ -3,21 +3,27 @@ package io.quorumfence.agent.recovery;
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
-import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -28,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,14 +50,18 @@ public final class RecoveryAgent {
 
     private final Spec spec;
     private final CorePermits permits;
-    private final Replica replica = new Replica();
+    private final Replica replica;
     private final Executor threads = Executors.newCachedThreadPool(RecoveryAgent::daemon);
     private final Executor calls = Executors.newSingleThreadExecutor(RecoveryAgent::daemon);
     private final AtomicBoolean isEnabled = new AtomicBoolean();
     private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> known = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> synced = new CompletableFuture<>();
     private final RelayedAlerts alerts;
-    private final ForcedEnds forced;
-    private final VmStarter starter;
+    private final Supplier<Scan.Cell> cell;
+    private final StartRunner starter;
+    private final StartGuard guard;
+    private final HostSurvey survey;
     private final VmMigrator migrator;
     private final HostWatch watch;
 
@@ -69,25 +80,61 @@ public final class RecoveryAgent {
             Function<Runnable, Hypervisor> hypervisor) {}
 
     public RecoveryAgent(Spec spec, CorePermits permits, Consumer<LocalCommand> deliverAlert) {
+        this(spec, permits, deliverAlert, () -> new Scan.Cell(permits.record(), Set.of(), false));
+    }
+
+    /** @param cell must not block */
+    public RecoveryAgent(
+            Spec spec, CorePermits permits, Consumer<LocalCommand> deliverAlert, Supplier<Scan.Cell> cell) {
         this.spec = spec;
         this.permits = permits;
+        this.cell = cell;
+        replica = new Replica(new RecoveryCore(
+                spec.self(), spec.bootId(), List.copyOf(spec.peers().doors().keySet())));
         Semaphore events = new Semaphore(0);
-        Hypervisor hypervisor = spec.hypervisor().apply(events::release);
+        Host host = new Host(
+                spec.self(),
+                spec.bootId(),
+                replica,
+                spec.hypervisor().apply(events::release),
+                new HostResources(threads, events::release),
+                new ForcedEnds(spec.run(), List.of("timeout", "2", "systemctl", "is-system-running")),
+                permits,
+                cell,
+                threads);
         alerts = new RelayedAlerts(deliverAlert);
-        forced = new ForcedEnds(spec.run(), List.of("timeout", "2", "systemctl", "is-system-running"));
-        VmTracker tracker = new VmTracker(spec.self(), spec.bootId(), hypervisor, forced, replica);
-        starter = new VmStarter(spec.self(), replica, hypervisor, tracker, permits, threads);
-        migrator = new VmMigrator(spec.self(), spec.peers().doors(), replica, hypervisor, threads);
-        watch = new HostWatch(hypervisor, replica, tracker, starter, new HostResources(threads), events);
+        starter = new StartRunner(host);
+        guard = new StartGuard(host, known, synced);
+        survey = new HostSurvey(host);
+        watch = new HostWatch(host, survey, events);
+        migrator = new VmMigrator(host, watch, spec.peers().doors());
     }
 
     /** Returns at once. */
     public void start() {
+        known.completeOnTimeout(false, LOAD_WAIT_MS, TimeUnit.MILLISECONDS);
         threads.execute(() -> {
             if (Files.isDirectory(spec.catalog())) {
                 enable();
+            } else {
+                known.complete(false);
             }
         });
+    }
+
+    /** What this host's beats shall say about its catalog. Does not block. */
+    public BeatMarks marks() {
+        return replica.marks();
+    }
+
+    /** Takes what another host's beat says about its catalog. Does not block. */
+    public void heard(HostId host, BeatMarks marks) {
+        replica.heard(host, marks);
+    }
+
+    /** Refuses a start from a definition that is out of date. May block for some seconds after the agent's start. */
+    public Optional<ReplyCommand> refusal(RequestObservation.StartAsked asked) {
+        return guard.refusal(asked);
     }
 
     /** Takes the core's replies to recovery and passes the others on. */
@@ -123,9 +170,9 @@ public final class RecoveryAgent {
                         PeerFeed.DEFINITIONS,
                         true,
                         Bundle.Request.class,
-                        request -> Bundle.of(request.vms().stream()
-                                .flatMap(vm -> replica.find(vm).stream())
-                                .toList())));
+                        request -> replica.call(core -> Bundle.of(request.vms().stream()
+                                .flatMap(vm -> core.catalog().find(vm).stream())
+                                .toList()))));
     }
 
     private <T extends Record> ApiCall<T> immediate(
@@ -140,15 +187,12 @@ public final class RecoveryAgent {
         return loaded.thenCompose(done -> replica.changed(poll.cursor(), POLL_WAIT_MS))
                 .thenApplyAsync(
                         news -> new RecoveryCalls.Report(
-                                replica.since(poll.cursor()),
-                                watch.capacity(forced.isShuttingDown(), migrator.underWay())),
+                                replica.since(poll.cursor()), survey.capacity(watch.trouble())),
                         calls);
     }
 
     private Receipt edit(RecoveryCalls.Edit edit) {
-        edit.retries()
-                .forEach(vm -> replica.find(vm).ifPresent(known -> replica.edit(known.entry(), VmEntry::cleared)));
-        replica.merge(new Bundle(List.of(), edit.policies(), edit.drains()));
+        replica.run(core -> core.edit(edit, cell.get()));
         return Receipt.ACCEPTED;
     }
 
@@ -160,7 +204,10 @@ public final class RecoveryAgent {
         threads.execute(this::keepOnDisk);
         threads.execute(() -> {
             loaded.completeOnTimeout(false, LOAD_WAIT_MS, TimeUnit.MILLISECONDS).join();
-            PeerFeed.followAll(spec.peers(), replica);
+            known.complete(true);
+            var unused = PeerFeed.followAll(spec.peers(), replica).thenRun(() -> synced.complete(true));
+            // An old catalog would make an old definition look like its owner's edit.
+            guard.awaitNews();
             watch.run();
         });
     }
@@ -180,6 +227,9 @@ public final class RecoveryAgent {
                         spec.catalog(),
                         e.toString());
                 LockSupport.parkNanos(SAVE_RETRY_NS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
             }
         }
     }

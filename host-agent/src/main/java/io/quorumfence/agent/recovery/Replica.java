@@ -1,86 +1,109 @@
 package io.quorumfence.agent.recovery;
 
-import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.model.VmId;
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Feed;
-import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** This agent's copy of the catalog, with the definitions. Thread-safe, and does no I/O. */
+/** Lets the agent's threads take turns at the recovery core, and wakes those that wait for its catalog. No I/O. */
 final class Replica {
     private final String process = UUID.randomUUID().toString();
-    private final Catalog catalog = new Catalog();
-    private final Map<VmId, Definition> definitions = new HashMap<>();
+    private final RecoveryCore core;
+    private final Catalog catalog;
+    private final Map<HostId, BeatMarks> heard = new ConcurrentHashMap<>();
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
+    private volatile BeatMarks marks = BeatMarks.NONE;
 
-    synchronized void merge(Bundle bundle) {
+    Replica(RecoveryCore core) {
+        this.core = core;
+        catalog = core.catalog().entries();
+    }
+
+    synchronized <T> T call(Function<RecoveryCore, T> step) {
         long before = catalog.sequence();
-        for (Bundle.Vm vm : bundle.vms()) {
-            VmEntry entry = vm.entry();
-            if (catalog.lacks(entry)) {
-                catalog.merge(entry);
-                definitions.compute(
-                        entry.vm(), (id, old) -> entry.state() == VmEntry.State.STOPPED ? null : vm.definition());
+        heard.forEach((host, said) -> {
+            heard.remove(host, said);
+            core.catalog().merge(Bundle.of(Catalog.Sync.of(host, said)));
+        });
+        try {
+            return step.apply(core);
+        } finally {
+            if (catalog.sequence() != before) {
+                waiting.forEach(reader -> reader.complete(true));
+                waiting.clear();
             }
+            notifyAll();
         }
-        catalog.merge(new Catalog.Changes(List.of(), bundle.policies(), bundle.drains()));
-        if (catalog.sequence() != before) {
-            waiting.forEach(reader -> reader.complete(true));
-            waiting.clear();
+    }
+
+    void run(Consumer<RecoveryCore> step) {
+        call(locked -> {
+            step.accept(locked);
+            return locked;
+        });
+    }
+
+    /** Blocks until the condition holds, and returns false if it does not within the limit. */
+    synchronized boolean await(Predicate<RecoveryCore> condition, long limitMs) throws InterruptedException {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
+        while (!condition.test(core)) {
+            long leftNs = endNs - System.nanoTime();
+            if (leftNs <= 0) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
         }
+        return true;
+    }
+
+    /** Takes no lock, so that a heartbeat never waits for recovery. The next call merges the marks. */
+    void heard(HostId host, BeatMarks said) {
+        heard.put(host, said);
+    }
+
+    /** As of the latest {@link #updateMarks}. Takes no lock. */
+    BeatMarks marks() {
+        return marks;
+    }
+
+    void updateMarks() {
+        run(locked -> marks = locked.catalog().marks());
     }
 
     /** Merges what the disk holds. Returns the cursor after which changes are not on the disk. */
     synchronized Cursor restore(List<Bundle> stored) {
-        boolean wasEmpty = catalog.sequence() == 0;
-        stored.forEach(this::merge);
+        boolean wasEmpty = catalog.sequence() == 0 && heard.isEmpty();
+        run(locked -> stored.forEach(locked.catalog()::merge));
         return new Cursor(process, wasEmpty ? catalog.sequence() : 0);
     }
 
-    void put(VmEntry entry, @Nullable Definition definition) {
-        merge(Bundle.of(List.of(new Bundle.Vm(entry, definition))));
-    }
-
-    /** Changes the VM's current entry, unless another run has begun since the given one. */
-    synchronized void edit(VmEntry of, UnaryOperator<VmEntry> change) {
-        find(of.vm())
-                .filter(vm -> vm.entry().run() == of.run() && vm.entry().at().equals(of.at()))
-                .ifPresent(vm -> put(change.apply(vm.entry()), vm.definition()));
-    }
-
-    synchronized Optional<Bundle.Vm> find(VmId vm) {
-        return catalog.vm(vm).map(entry -> new Bundle.Vm(entry, definitions.get(vm)));
-    }
-
-    synchronized List<VmEntry> wanted() {
-        return catalog.wanted();
-    }
-
-    synchronized boolean lacks(VmEntry entry) {
-        return catalog.lacks(entry);
-    }
-
     /** A cursor of an earlier agent process gets everything. */
-    synchronized Feed since(Cursor cursor) {
-        return new Feed(
+    Feed since(Cursor cursor) {
+        return call(locked -> new Feed(
                 new Cursor(process, catalog.sequence()),
-                catalog.since(cursor.process().equals(process) ? cursor.sequence() : 0));
+                catalog.since(cursor.process().equals(process) ? cursor.sequence() : 0)));
+    }
+
+    synchronized boolean isAt(Cursor cursor) {
+        return cursor.equals(new Cursor(process, catalog.sequence()));
     }
 
     /** Completes on a change after the cursor, or at the limit. Dependent stages must be asynchronous. */
     synchronized CompletableFuture<Boolean> changed(Cursor cursor, long limitMs) {
-        if (!cursor.equals(new Cursor(process, catalog.sequence()))) {
+        if (!isAt(cursor)) {
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Boolean> reader = new CompletableFuture<>();

@@ -3,67 +3,50 @@ package io.quorumfence.agent.recovery;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
-import io.quorumfence.model.recovery.VmEntry;
-import io.quorumfence.model.recovery.VmFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Live-migrates VMs of this host. The destination's address comes from the agent's own member list. Thread-safe. */
 final class VmMigrator {
     private static final Logger LOG = LoggerFactory.getLogger(VmMigrator.class);
-    private static final int JOBS_MAX = 2;
+    private static final long HANDOVER_MS = 10_000;
 
-    private final HostId self;
+    private final Host host;
+    private final HostWatch watch;
     private final Map<HostId, List<PeerSettings.Door>> peers;
-    private final Replica replica;
-    private final Hypervisor hypervisor;
-    private final Executor threads;
-    private final Map<VmId, Migrate> jobs = new ConcurrentHashMap<>();
 
-    VmMigrator(
-            HostId self,
-            Map<HostId, List<PeerSettings.Door>> peers,
-            Replica replica,
-            Hypervisor hypervisor,
-            Executor threads) {
-        this.self = self;
+    VmMigrator(Host host, HostWatch watch, Map<HostId, List<PeerSettings.Door>> peers) {
+        this.host = host;
+        this.watch = watch;
         this.peers = peers;
-        this.replica = replica;
-        this.hypervisor = hypervisor;
-        this.threads = threads;
     }
 
-    List<Migrate> underWay() {
-        return List.copyOf(jobs.values());
-    }
-
-    synchronized Receipt migrate(Migrate order) {
-        Optional<VmEntry> here = replica.find(order.vm())
-                .map(Bundle.Vm::entry)
-                .filter(entry -> entry.state() == VmEntry.State.RUNNING
-                        && entry.at().host().equals(self));
-        if (here.isEmpty()) {
-            return new Receipt(false, "the VM does not run here");
+    Receipt migrate(Migrate order) {
+        Receipt receipt = host.replica().call(core -> core.mover().order(order));
+        if (receipt.accepted()) {
+            host.threads().execute(() -> {
+                Optional<String> failure = run(order);
+                host.replica().run(core -> core.mover().ended(order, failure, System.nanoTime()));
+                host.hypervisor().invalidate(order.vm());
+            });
         }
-        if (jobs.size() >= JOBS_MAX || jobs.putIfAbsent(order.vm(), order) != null) {
-            return new Receipt(false, "migrations are under way");
-        }
-        threads.execute(() -> run(order, here.get()));
-        return Receipt.ACCEPTED;
+        return receipt;
     }
 
-    private void run(Migrate order, VmEntry entry) {
-        try (Hypervisor.Session session = hypervisor.connect()) {
+    private Optional<String> run(Migrate order) {
+        String name = host.replica()
+                .call(core -> core.catalog().entries().vm(order.vm()))
+                .map(entry -> entry.profile().name())
+                .orElse("");
+        try (Hypervisor.Session session = host.hypervisor().connect()) {
             String address = address(order);
+            handOver(order);
             session.migrate(
                     order.vm(),
                     switch (order.transport()) {
@@ -74,15 +57,26 @@ final class VmMigrator {
                     },
                     address,
                     order.unsafe());
-            LOG.info("migrated VM {} ({}) to {}", entry.profile().name(), entry.vm(), order.destination());
-        } catch (IOException e) {
-            LOG.warn("could not migrate VM {} to {}: {}", entry.profile().name(), order.destination(), e.getMessage());
-            replica.edit(
-                    entry,
-                    current -> current.failed(
-                            order.destination(), VmFailure.Kind.MIGRATION, String.valueOf(e.getMessage())));
-        } finally {
-            jobs.remove(order.vm());
+            LOG.info("migrated VM {} ({}) to {}", name, order.vm(), order.destination());
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("could not migrate VM {} to {}: {}", name, order.destination(), e.getMessage());
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void handOver(Migrate order) throws IOException {
+        try {
+            if (!watch.awaitFresh(order.vm(), HANDOVER_MS)) {
+                throw new IOException("libvirt on " + host.self() + " did not describe the VM");
+            }
+            host.replica().run(core -> core.mover().send(order));
+            if (!host.replica().await(core -> core.mover().isReceived(order), HANDOVER_MS)) {
+                throw new IOException(order.destination() + " did not confirm the VM's autostart and snapshots");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the agent is stopping", e);
         }
     }
 
@@ -91,7 +85,7 @@ final class VmMigrator {
                 .filter(door -> order.plane().isEmpty() || door.plane().value().equals(order.plane()))
                 .map(door -> door.address().contains(":") ? "[" + door.address() + "]" : door.address())
                 .findFirst()
-                .orElseThrow(() -> new IOException("agent.yaml of " + self + " has no address of " + order.destination()
-                        + " on plane '" + order.plane() + "'"));
+                .orElseThrow(() -> new IOException("agent.yaml of " + host.self() + " has no address of "
+                        + order.destination() + " on plane '" + order.plane() + "'"));
     }
 }

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One replica of the cell's VMs, policies and drained hosts. Replicas that have merged the same changes are equal, in
@@ -15,9 +17,19 @@ import java.util.function.Function;
  */
 public final class Catalog {
     private final Table<VmId, VmEntry> vms = new Table<>(VmEntry::vm, VmEntry.ORDER);
-    private final Table<VmId, Policy> policies = new Table<>(Policy::vm, Comparator.comparingLong(Policy::revision));
+    private final Table<VmId, Policy> policies = new Table<>(
+            Policy::vm,
+            // An older agent passes a policy on without the fields that it does not know.
+            Comparator.comparingLong(Policy::revision)
+                    .thenComparing(set -> set.policy().acceptRisk() != null));
     private final Table<HostId, Drain> drains = new Table<>(Drain::host, Comparator.comparingLong(Drain::revision));
+    private final Table<VmId, Change> announced =
+            new Table<>(Change::vm, Comparator.comparingLong(Change::run).thenComparingLong(Change::edit));
+    private final Table<HostId, Progress> reached = progress();
+    private final Table<HostId, Progress> omitted = progress();
     private long sequence;
+    private @Nullable DiskUsers diskUsers;
+    private long diskUsersSequence;
 
     /** An operator's policy for a VM. */
     public record Policy(VmId vm, long revision, VmPolicy policy) {}
@@ -25,8 +37,54 @@ public final class Catalog {
     /** An operator's latest drain or resume of a host. */
     public record Drain(HostId host, long revision, boolean drained, String by, String why) {}
 
-    /** Some entries of a catalog. */
-    public record Changes(List<VmEntry> vms, List<Policy> policies, List<Drain> drains) {
+    /** The newest version of a VM's entry that is known to exist, which this replica may lack. */
+    public record Change(VmId vm, long run, long edit, HostId by) {
+        public long stamp() {
+            return Math.max(run, edit);
+        }
+    }
+
+    /** A point in the changes that one host has made. */
+    public record Progress(HostId host, long stamp) {}
+
+    /**
+     * What tells a replica whether it is behind.
+     *
+     * @param reached the replica has all changes of these hosts up to here
+     * @param omitted the beats of these hosts spoke of changes up to here without naming their VMs
+     */
+    public record Sync(List<Change> announced, List<Progress> reached, List<Progress> omitted) {
+        public Sync {
+            announced = List.copyOf(announced);
+            reached = List.copyOf(reached);
+            omitted = List.copyOf(omitted);
+        }
+
+        /** What a host's beat says. */
+        public static Sync of(HostId host, BeatMarks marks) {
+            return new Sync(
+                    marks.newest().stream()
+                            .map(mark -> new Change(mark.vm(), mark.run(), mark.edit(), host))
+                            .toList(),
+                    List.of(),
+                    marks.omitted() == 0 ? List.of() : List.of(new Progress(host, marks.omitted())));
+        }
+    }
+
+    /**
+     * Some entries of a catalog.
+     *
+     * @param sync null from an older agent
+     */
+    public record Changes(
+            List<VmEntry> vms,
+            List<Policy> policies,
+            List<Drain> drains,
+            @Nullable Sync sync) {
+        public Changes(List<VmEntry> vms, List<Policy> policies, List<Drain> drains) {
+            this(vms, policies, drains, null);
+        }
+
         public Changes {
             vms = List.copyOf(vms);
             policies = List.copyOf(policies);
@@ -40,13 +98,78 @@ public final class Catalog {
     }
 
     public Changes since(long seen) {
-        return new Changes(vms.since(seen), policies.since(seen), drains.since(seen));
+        return new Changes(
+                vms.since(seen),
+                policies.since(seen),
+                drains.since(seen),
+                new Sync(announced.since(seen), reached.since(seen), omitted.since(seen)));
     }
 
     public void merge(Changes changes) {
         changes.vms().forEach(vms::merge);
         changes.policies().forEach(policies::merge);
         changes.drains().forEach(drains::merge);
+        Optional.ofNullable(changes.sync()).ifPresent(this::merge);
+    }
+
+    public void merge(Sync sync) {
+        sync.announced().forEach(announced::merge);
+        sync.reached().forEach(reached::merge);
+        sync.omitted().forEach(omitted::merge);
+    }
+
+    public Optional<Change> latestChange(VmId vm) {
+        return announced.find(vm);
+    }
+
+    public List<Change> latestChanges() {
+        return announced.since(0);
+    }
+
+    /** The stamp up to which this replica has all changes of the host. */
+    public long reached(HostId host) {
+        return reached.find(host).map(Progress::stamp).orElse(0L);
+    }
+
+    /** The host that has changed the VM, or may have, in a way that this replica does not know. */
+    public Optional<HostId> isBehind(VmId vm) {
+        long run = vm(vm).map(VmEntry::run).orElse(0L);
+        long edit = vm(vm).map(VmEntry::edit).orElse(0L);
+        return announced
+                .find(vm)
+                .filter(change -> change.run() > run || (change.run() == run && change.edit() > edit))
+                .map(Change::by)
+                .or(() -> omitted.since(0).stream()
+                        .filter(gap -> gap.stamp() > reached(gap.host()) && gap.stamp() > Math.max(run, edit))
+                        .map(Progress::host)
+                        .findFirst());
+    }
+
+    /** Why the entry may not describe the VM as it last was. */
+    public Optional<Machine.Hold> hold(VmEntry entry) {
+        return isBehind(entry.vm())
+                .map(host -> new Machine.Hold(
+                        Machine.Hold.BEHIND,
+                        "the heartbeat of " + host + " shows a change that has not reached the other hosts"))
+                .or(() -> Optional.ofNullable(entry.machine()).map(Machine::hold));
+    }
+
+    /** A stamp that no known change of the VM exceeds, nor any that it may have missed. */
+    public long newestStamp(VmId vm) {
+        return Stream.of(
+                        vm(vm).map(VmEntry::stamp).stream(),
+                        announced.find(vm).map(Change::stamp).stream(),
+                        omitted.since(0).stream().map(Progress::stamp))
+                .flatMap(Function.identity())
+                .reduce(0L, Math::max);
+    }
+
+    public DiskUsers diskUsers() {
+        if (diskUsers == null || diskUsersSequence != sequence) {
+            diskUsers = new DiskUsers(vms.since(0));
+            diskUsersSequence = sequence;
+        }
+        return diskUsers;
     }
 
     public void merge(VmEntry entry) {
@@ -85,6 +208,10 @@ public final class Catalog {
 
     public boolean isDrained(HostId host) {
         return drain(host).filter(Drain::drained).isPresent();
+    }
+
+    private Table<HostId, Progress> progress() {
+        return new Table<>(Progress::host, Comparator.comparingLong(Progress::stamp));
     }
 
     private record Row<V>(V value, long sequence) {}

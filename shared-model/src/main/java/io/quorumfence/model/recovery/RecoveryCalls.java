@@ -3,6 +3,7 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a coordinator posts to an agent for recovery. None of these messages carries a VM's definition. */
 public final class RecoveryCalls {
@@ -39,12 +40,43 @@ public final class RecoveryCalls {
      * @param trouble why it takes no VM now; empty if it does
      * @param missing needs of the cell's VMs that it does not meet
      * @param migrations its outgoing migrations
+     * @param survey null from an older agent
      */
     public record Capacity(
-            String trouble, long totalMiB, long availableMiB, List<String> missing, List<Migrate> migrations) {}
+            String trouble,
+            long totalMiB,
+            long availableMiB,
+            List<String> missing,
+            List<Migrate> migrations,
+            @Nullable Survey survey) {
+        public Capacity(
+                String trouble, long totalMiB, long availableMiB, List<String> missing, List<Migrate> migrations) {
+            this(trouble, totalMiB, availableMiB, missing, migrations, null);
+        }
+    }
 
-    /** Redeem the permit and start the VM, if its latest run is still this one. May be repeated. */
-    public record Start(VmId vm, long run, long permit) {}
+    /**
+     * How a host's files and devices compare with those of the cell's VMs.
+     *
+     * @param findings the parts that have a flaw here
+     * @param shutOff names of the VMs that are defined here and do not run; listed only while the host is drained
+     */
+    public record Survey(List<Finding> findings, List<String> shutOff) {}
+
+    /** The flaw of the part with this {@link Part#key}. */
+    public record Finding(String part, Part.Flaw flaw) {}
+
+    /**
+     * Redeem the permit and start the VM, if its latest run is still this one. May be repeated.
+     *
+     * @param edit the agent's entry must be at least this new; null for an older agent
+     */
+    public record Start(
+            VmId vm, long run, long permit, @Nullable Long edit) {
+        public Start(VmId vm, long run, long permit) {
+            this(vm, run, permit, null);
+        }
+    }
 
     /**
      * Live-migrate the VM to another member. May be repeated.
@@ -65,8 +97,22 @@ public final class RecoveryCalls {
      * An operator's changes.
      *
      * @param retries VMs whose crashes and failures are forgotten
+     * @param force a VM that may start from its entry although that may be out of date
+     * @param forget a VM that is down and shall stay so
      */
-    public record Edit(List<Catalog.Policy> policies, List<Catalog.Drain> drains, List<VmId> retries) {}
+    public record Edit(
+            List<Catalog.Policy> policies,
+            List<Catalog.Drain> drains,
+            List<VmId> retries,
+            @Nullable Run force,
+            @Nullable Run forget) {
+        public Edit(List<Catalog.Policy> policies, List<Catalog.Drain> drains, List<VmId> retries) {
+            this(policies, drains, retries, null, null);
+        }
+    }
+
+    /** One run of a VM. */
+    public record Run(VmId vm, long run) {}
 
     /** Whether the agent took an order. The result appears in the catalog. */
     public record Receipt(boolean accepted, String detail) {

@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest run of one VM. Entries only say what to try: the gate alone decides whether a VM may start.
  *
- * @param run rises whenever a host sees the VM start or arrive
- * @param edit rises with each change within the run
+ * @param run a stamp from when a host saw the VM start or arrive. Stamps rise with the cell record's version
+ * @param edit rises with each change within the run, to a new stamp if the change bears on what is started
  * @param crashes crashes since the VM last ran for a long time
  * @param failures failed starts and migrations since the run began, the latest last
+ * @param machine null in an entry that an older agent wrote or passed on
  */
 public record VmEntry(
         VmId vm,
@@ -25,7 +27,8 @@ public record VmEntry(
         State state,
         VmProfile profile,
         int crashes,
-        List<VmFailure> failures) {
+        List<VmFailure> failures,
+        @Nullable Machine machine) {
     /**
      * No clock takes part. A host that returns with an old catalog can only edit an old run, so it cannot revive a VM
      * that has since been restarted and shut down.
@@ -33,7 +36,8 @@ public record VmEntry(
     static final Comparator<VmEntry> ORDER = Comparator.comparingLong(VmEntry::run)
             .thenComparing(entry -> entry.at.host())
             .thenComparing(VmEntry::state)
-            .thenComparingLong(VmEntry::edit);
+            .thenComparingLong(VmEntry::edit)
+            .thenComparing(entry -> entry.machine != null);
 
     private static final int REASON_MAX = 1_000;
 
@@ -43,6 +47,18 @@ public record VmEntry(
         Objects.requireNonNull(state, "state");
         Objects.requireNonNull(profile, "profile");
         failures = List.copyOf(failures);
+    }
+
+    public VmEntry(
+            VmId vm,
+            long run,
+            long edit,
+            Location at,
+            State state,
+            VmProfile profile,
+            int crashes,
+            List<VmFailure> failures) {
+        this(vm, run, edit, at, state, profile, crashes, failures, null);
     }
 
     /** Identifies a run: libvirt gives a domain a new id at each start. */
@@ -69,12 +85,38 @@ public record VmEntry(
     }
 
     public VmEntry redefined(VmProfile described) {
-        return new VmEntry(vm, run, edit + 1, at, state, described, crashes, failures);
+        return new VmEntry(vm, run, edit + 1, at, state, described, crashes, failures, machine);
+    }
+
+    public VmEntry described(VmProfile described, @Nullable Machine madeOf) {
+        return new VmEntry(vm, run, edit + 1, at, state, described, crashes, failures, madeOf);
+    }
+
+    public VmEntry numbered(long newRun, long newEdit) {
+        return new VmEntry(vm, newRun, newEdit, at, state, profile, crashes, failures, machine);
+    }
+
+    /** When it last changed. */
+    public long stamp() {
+        return Math.max(run, edit);
+    }
+
+    /** The host whose stored definition of the VM counts. */
+    public HostId home() {
+        return machine == null ? at.host() : machine.home();
+    }
+
+    /** Why it restarts only at its {@link #home}. Naming hosts in its policy says that they have its local parts. */
+    public Optional<String> tie(VmPolicy inForce) {
+        if (machine == null || profile.startsAtBoot()) {
+            return profile.tie(inForce);
+        }
+        return inForce.hostsOrDefault().isEmpty() ? machine.tie() : Optional.empty();
     }
 
     public VmEntry ended(State how) {
         int count = how == State.STOPPED ? 0 : crashes + (how == State.CRASHED ? 1 : 0);
-        return new VmEntry(vm, run, edit + 1, at, how, profile, count, List.of());
+        return new VmEntry(vm, run, edit + 1, at, how, profile, count, List.of(), machine);
     }
 
     public VmEntry failed(HostId destination, VmFailure.Kind kind, String reason) {
@@ -86,12 +128,13 @@ public record VmEntry(
                 kind,
                 failuresOn(destination, kind) + 1,
                 line.substring(0, Math.min(line.length(), REASON_MAX))));
-        return new VmEntry(vm, run, edit + 1, at, state, profile, crashes, next);
+        return new VmEntry(vm, run, edit + 1, at, state, profile, crashes, next, machine);
     }
 
     /** Without crashes and failures, so that a held VM is tried again. */
     public VmEntry cleared() {
-        return new VmEntry(vm, run, edit + 1, at, state == State.VANISHED ? State.LOST : state, profile, 0, List.of());
+        return new VmEntry(
+                vm, run, edit + 1, at, state == State.VANISHED ? State.LOST : state, profile, 0, List.of(), machine);
     }
 
     public int failuresOn(HostId destination, VmFailure.Kind kind) {

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param hosts where the VM may be placed; empty for any host
  * @param apart keep-apart groups: two VMs of one group are never placed on one host
  * @param maxRestarts how many crashes in a row are followed by a restart
+ * @param acceptRisk raise no alert when the VM would not come back after the loss of its host
  */
 public record VmPolicy(
         @Nullable Boolean restart,
         @Nullable Integer priority,
         @Nullable List<HostId> hosts,
         @Nullable List<String> apart,
-        @Nullable Integer maxRestarts) {
+        @Nullable Integer maxRestarts,
+        @Nullable Boolean acceptRisk) {
     public static final VmPolicy UNSET = new VmPolicy(null, null, null, null, null);
 
     private static final int LIMIT = 1_000;
@@ -37,6 +39,15 @@ public record VmPolicy(
         apart = apart == null ? null : List.copyOf(apart);
     }
 
+    public VmPolicy(
+            @Nullable Boolean restart,
+            @Nullable Integer priority,
+            @Nullable List<HostId> hosts,
+            @Nullable List<String> apart,
+            @Nullable Integer maxRestarts) {
+        this(restart, priority, hosts, apart, maxRestarts, null);
+    }
+
     /** This policy, with its unset fields taken from the other one. */
     public VmPolicy over(VmPolicy base) {
         return new VmPolicy(
@@ -44,7 +55,8 @@ public record VmPolicy(
                 priority == null ? base.priority : priority,
                 hosts == null ? base.hosts : hosts,
                 apart == null ? base.apart : apart,
-                maxRestarts == null ? base.maxRestarts : maxRestarts);
+                maxRestarts == null ? base.maxRestarts : maxRestarts,
+                acceptRisk == null ? base.acceptRisk : acceptRisk);
     }
 
     public boolean restartOrDefault() {
@@ -61,6 +73,10 @@ public record VmPolicy(
 
     public List<String> apartOrDefault() {
         return apart == null ? List.of() : apart;
+    }
+
+    public boolean acceptRiskOrDefault() {
+        return acceptRisk != null && acceptRisk;
     }
 
     public int maxRestartsOrDefault() {

@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param needs what a host must have to run it, such as {@code path /srv/a.qcow2} or {@code bridge br0}
  * @param policy the policy in its libvirt metadata
- * @param pinned why a restart on another host is unsafe; empty if it is safe
+ * @param pinned why a restart on another host is unsafe for an agent that does not know {@link Machine}; else empty
  * @param startsAtBoot its host may start it at the next boot, and no hook would stop that
  * @param warnings what may hinder its recovery
  */

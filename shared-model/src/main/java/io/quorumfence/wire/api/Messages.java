@@ -1,5 +1,6 @@
 package io.quorumfence.wire.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -8,6 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmPolicy;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +24,9 @@ public final class Messages {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .addMixIn(HostId.class, AsItsValue.class)
             .addMixIn(VmId.class, AsItsValue.class)
+            .addMixIn(RecoveryCalls.Start.class, WithoutNulls.class)
+            .addMixIn(RecoveryCalls.Edit.class, WithoutNulls.class)
+            .addMixIn(VmPolicy.class, WithoutNulls.class)
             .build();
     private static final TypeReference<Map<String, @Nullable Object>> MAP = new TypeReference<>() {};
 
@@ -29,6 +35,10 @@ public final class Messages {
         @JsonValue
         Object value();
     }
+
+    /** An older agent refuses a request with a field that it does not know, even if that is null. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    interface WithoutNulls {}
 
     private Messages() {}
 

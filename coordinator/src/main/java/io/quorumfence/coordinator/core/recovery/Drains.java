@@ -1,8 +1,12 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Confirmations;
+import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -21,12 +25,13 @@ final class Drains {
     private record Sent(Migrate order, long atNs) {}
 
     private final Map<VmId, Sent> sent = new TreeMap<>();
+    private final Map<Long, Long> endedNs = new TreeMap<>();
 
     /** Reserves the destinations of migrations under way, before anything else is placed. */
     void reserve(Pass pass) {
         sent.values().removeIf(order -> pass.nowNs - order.atNs() > ORDER_NS);
         Stream.concat(
-                        pass.capacities.values().stream().flatMap(host -> host.migrations().stream()),
+                        pass.reports.values().stream().flatMap(host -> host.capacity.migrations().stream()),
                         sent.values().stream().map(Sent::order))
                 .forEach(order -> pass.catalog
                         .vm(order.vm())
@@ -34,7 +39,8 @@ final class Drains {
                         .ifPresent(entry -> underWay(pass, entry, order.destination())));
     }
 
-    void step(Pass pass) {
+    void step(Pass pass, Confirmations confirmations) {
+        endedNs.values().removeIf(atNs -> pass.nowNs - atNs > ORDER_NS);
         for (VmEntry entry :
                 pass.inOrder(entry -> pass.catalog.isDrained(entry.at().host())
                         && runs(pass, entry)
@@ -44,7 +50,13 @@ final class Drains {
                     .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(source))
                     .count();
             Optional<HostId> destination = pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of());
-            if (!pass.capacities.containsKey(source)) {
+            Optional<PermitView> open = pass.facts.permits().stream()
+                    .filter(permit -> permit.vm().equals(entry.vm())
+                            && !permit.destination().equals(source))
+                    .findFirst();
+            if (open.isPresent()) {
+                awaitEnd(pass, entry, open.get());
+            } else if (!pass.reports.containsKey(source)) {
                 pass.show(VmOutlook.of(
                         entry, Phase.WAITING, "agent-silent", "the agent of " + source + " does not answer"));
             } else if (destination.isEmpty()) {
@@ -52,6 +64,9 @@ final class Drains {
                         entry, Phase.BLOCKED, "not-migrated", pass.placer.objections(entry, VmFailure.Kind.MIGRATION)));
             } else if (moving >= AT_ONCE) {
                 pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
+            } else if (!knows(confirmations, pass, destination.get(), entry)) {
+                pass.show(VmOutlook.of(
+                        entry, Phase.WAITING, "agent-silent", destination.get() + " has not checked the VM yet"));
             } else {
                 // libvirt must keep refusing a VM whose disk is known to be local.
                 Migrate order = new Migrate(
@@ -60,12 +75,35 @@ final class Drains {
                         pass.settings.migrationTransport(),
                         pass.settings.migrationPlane(),
                         pass.settings.migrationUnsafe()
-                                && entry.profile().pinned().isEmpty());
+                                && Optional.ofNullable(entry.machine())
+                                        .map(Machine::sharesDisks)
+                                        .orElse(entry.profile().pinned().isEmpty()));
                 sent.put(entry.vm(), new Sent(order, pass.nowNs));
                 pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
                 underWay(pass, entry, destination.get());
             }
         }
+    }
+
+    /** The hook would refuse every other destination while one that has failed still holds its reservation. */
+    private void awaitEnd(Pass pass, VmEntry entry, PermitView permit) {
+        if (permit.requestId().startsWith(Permit.MOVE_CLAIM)
+                && entry.failuresOn(permit.destination(), VmFailure.Kind.MIGRATION) > 0
+                && endedNs.putIfAbsent(permit.id(), pass.nowNs) == null) {
+            pass.commands.add(new RecoveryCommand.EndReservation(permit.destination(), permit.id()));
+        }
+        pass.show(Restarts.outlook(
+                entry, Phase.WAITING, "permit-open", permit.destination() + " still has permit " + permit.id()));
+    }
+
+    /** A host reports no flaw in a part that it has not heard of, and unlike a start, a migration is not checked again. */
+    private static boolean knows(Confirmations confirmations, Pass pass, HostId host, VmEntry entry) {
+        return pass.isOlder(host)
+                || entry.machine() == null
+                || pass.catalog
+                        .latestChange(entry.vm())
+                        .filter(change -> !confirmations.has(host, change))
+                        .isEmpty();
     }
 
     private static boolean runs(Pass pass, VmEntry entry) {

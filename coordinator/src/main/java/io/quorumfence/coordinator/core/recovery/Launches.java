@@ -69,7 +69,7 @@ final class Launches {
         }
         HostId destination = permit.destination();
         // Another coordinator may reach a destination that this one does not.
-        boolean canJudge = permit.requestId().startsWith(ownPrefix) || pass.capacities.containsKey(destination);
+        boolean canJudge = permit.requestId().startsWith(ownPrefix) || pass.reports.containsKey(destination);
         if (canJudge && pass.nowNs - sinceNs > UNUSED_NS) {
             pass.facts.having(CellFacts.Health.FIT).stream()
                     .findFirst()
@@ -80,8 +80,9 @@ final class Launches {
                 && pass.placer
                         .objection(down.get(), VmFailure.Kind.START, destination)
                         .isEmpty()) {
+            Long edit = pass.isOlder(destination) ? null : down.get().edit();
             pass.commands.add(new RecoveryCommand.StartVm(
-                    destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id())));
+                    destination, new RecoveryCalls.Start(permit.vm(), down.get().run(), permit.id(), edit)));
             repeatNs.put(permit.id(), pass.nowNs + REPEAT_NS);
         }
     }

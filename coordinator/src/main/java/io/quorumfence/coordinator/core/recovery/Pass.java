@@ -4,7 +4,7 @@ import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
-import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -23,24 +23,19 @@ final class Pass {
     final RecoverySettings settings;
     final Catalog catalog;
     final CellFacts facts;
-    final Map<HostId, RecoveryCalls.Capacity> capacities;
+    final Map<HostId, HostFindings> reports;
     final Placer placer;
     final long nowNs;
     final List<RecoveryCommand> commands = new ArrayList<>();
     final Map<VmId, VmOutlook> outlooks = new LinkedHashMap<>();
 
-    Pass(
-            RecoverySettings settings,
-            Catalog catalog,
-            CellFacts facts,
-            Map<HostId, RecoveryCalls.Capacity> capacities,
-            long nowNs) {
+    Pass(RecoverySettings settings, Catalog catalog, CellFacts facts, Map<HostId, HostFindings> reports, long nowNs) {
         this.settings = settings;
         this.catalog = catalog;
         this.facts = facts;
-        this.capacities = capacities;
+        this.reports = reports;
         this.nowNs = nowNs;
-        placer = new Placer(settings, catalog, facts, capacities);
+        placer = new Placer(settings, catalog, facts, reports);
     }
 
     /** Protected VMs first, then by priority, then the larger one, which is harder to fit. */
@@ -59,6 +54,21 @@ final class Pass {
         outlooks.putIfAbsent(outlook.vm(), outlook);
     }
 
+    boolean isOlder(HostId host) {
+        return Optional.ofNullable(reports.get(host))
+                .filter(HostFindings::isOlder)
+                .isPresent();
+    }
+
+    boolean isLeftAlone(VmEntry entry) {
+        return facts.ignored().contains(entry.vm()) || !catalog.policy(entry).restartOrDefault();
+    }
+
+    /** Whether the cell survives a failure only if this VM comes back. */
+    boolean counts(VmEntry entry) {
+        return !isLeftAlone(entry) && !catalog.policy(entry).acceptRiskOrDefault();
+    }
+
     /** Why the VM is not restarted, whatever room there is. */
     Optional<VmOutlook> exclusion(VmEntry entry) {
         VmPolicy policy = catalog.policy(entry);
@@ -67,6 +77,10 @@ final class Pass {
         }
         if (!policy.restartOrDefault()) {
             return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, "restart-off", "its policy turns restarts off"));
+        }
+        Optional<Machine.Hold> hold = catalog.hold(entry);
+        if (hold.isPresent()) {
+            return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), explained(hold.get(), entry)));
         }
         if (entry.state() == VmEntry.State.VANISHED) {
             return Optional.of(
@@ -85,19 +99,36 @@ final class Pass {
                 : VmOutlook.of(entry, Phase.BLOCKED, "no-host", why);
     }
 
-    /** Names the VMs of a lost or drained host that its agent never described. */
+    /** Names the VMs of a lost or drained host whose present run its agent has not published. */
     void showUnknown(HostId host) {
         facts.host(host).vms().stream()
-                .filter(vm -> catalog.vm(vm).isEmpty() && !facts.ignored().contains(vm))
+                .filter(vm -> !facts.ignored().contains(vm)
+                        && catalog.vm(vm)
+                                .filter(entry -> entry.state() != VmEntry.State.STOPPED
+                                        || catalog.isBehind(vm).isEmpty())
+                                .isEmpty())
                 .sorted()
-                .forEach(vm -> show(new VmOutlook(
-                        vm,
-                        vm.toString(),
-                        host,
-                        Phase.BLOCKED,
-                        null,
-                        "no-definition",
-                        "the agent of " + host + " has not published its definition")));
+                .forEach(vm -> show(unknown(vm, host, Phase.BLOCKED, "no-definition")));
+    }
+
+    VmOutlook unknown(VmId vm, HostId host, Phase phase, String code) {
+        String name = catalog.vm(vm).map(entry -> entry.profile().name()).orElse(vm.toString());
+        return new VmOutlook(
+                vm, name, host, phase, null, code, "the agent of " + host + " has not published its definition");
+    }
+
+    private String explained(Machine.Hold hold, VmEntry entry) {
+        String wayOut = switch (hold.code()) {
+            case Machine.Hold.OVERLAY ->
+                "If the VM last wrote that file, define the VM with it on any host. If not, move it away and run qf vm"
+                        + " retry";
+            case Machine.Hold.UNDEFINED -> "Run qf vm forget, or qf vm retry --force to start it";
+            default ->
+                "Boot " + catalog.isBehind(entry.vm()).orElse(entry.home())
+                        + ", or define the VM as it last was on any host, or run qf vm retry --force to start it as"
+                        + " the catalog has it";
+        };
+        return hold.why() + ". " + wayOut;
     }
 
     private static long hostsGivenUp(VmEntry entry) {

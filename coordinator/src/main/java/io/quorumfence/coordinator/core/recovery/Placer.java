@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
@@ -25,9 +26,10 @@ final class Placer {
     private final RecoverySettings settings;
     private final Catalog catalog;
     private final CellFacts facts;
-    private final Map<HostId, Capacity> capacities;
+    private final Map<HostId, HostFindings> reports;
     private final Map<HostId, Load> loads = new HashMap<>();
-    private final Map<HostId, Set<String>> missing = new HashMap<>();
+    /** The VMs that run, or are placed in this pass. */
+    private final Set<VmId> active = new HashSet<>();
 
     private static final class Load {
         private final Set<VmId> vms = new HashSet<>();
@@ -36,28 +38,33 @@ final class Placer {
         private long arrivingMiB;
     }
 
-    Placer(RecoverySettings settings, Catalog catalog, CellFacts facts, Map<HostId, Capacity> capacities) {
+    Placer(RecoverySettings settings, Catalog catalog, CellFacts facts, Map<HostId, HostFindings> reports) {
         this.settings = settings;
         this.catalog = catalog;
         this.facts = facts;
-        this.capacities = capacities;
+        this.reports = reports;
         facts.hosts()
                 .forEach((id, host) -> host.vms().forEach(vm -> catalog.vm(vm).ifPresent(entry -> count(entry, id))));
         // The catalog shows a start sooner than the host's status does.
         catalog.wanted().stream()
                 .filter(entry -> entry.state() == VmEntry.State.RUNNING && !facts.isDown(entry))
-                .forEach(entry -> count(entry, entry.at().host()));
+                .forEach(entry -> {
+                    count(entry, entry.at().host());
+                    active.add(entry.vm());
+                });
     }
 
     /** Reserves room for a VM that is on its way to the host. */
     void reserve(VmEntry entry, HostId host) {
+        active.add(entry.vm());
         if (count(entry, host)) {
             load(host).arrivingMiB += entry.profile().memoryMiB();
         }
     }
 
     /**
-     * Prefers a host that has not refused, then the one to retry, then the VM's own, then the emptiest.
+     * Prefers a host that has not refused, then one whose storage answers, then the one to retry, then the VM's own,
+     * then one that has everything, then the emptiest.
      *
      * @param move START or MIGRATION
      * @param refusals how often each host has refused this coordinator
@@ -67,21 +74,48 @@ final class Placer {
                 .filter(host -> objection(entry, move, host).isEmpty())
                 .min(Comparator.<HostId>comparingInt(
                                 host -> refusals.getOrDefault(host, 0) + entry.failuresOn(host, Kind.REFUSED))
+                        .thenComparing(host -> isSlowFor(entry, host))
                         .thenComparing(
                                 host -> entry.failuresOn(host, move) + entry.failuresOn(host, Kind.IMAGE_LOCK) == 0)
-                        .thenComparing(host -> !host.equals(entry.at().host()))
+                        .thenComparing(host -> !host.equals(entry.home()))
+                        .thenComparing(host -> report(host).isSecondBest(entry))
                         .thenComparingLong(host -> -uncommittedMiB(host)));
     }
 
-    /** Every host's objection to the VM. */
+    /** Every host's objection to the VM, but for the host that it has to leave. */
     String objections(VmEntry entry, Kind move) {
+        HostId own = entry.at().host();
+        boolean leaves = move == Kind.MIGRATION || facts.host(own).health() == CellFacts.Health.GONE;
         return facts.hosts().keySet().stream()
+                .filter(host -> !(leaves && host.equals(own)))
                 .flatMap(host -> objection(entry, move, host).map(why -> host + " " + why).stream())
                 .collect(Collectors.joining("; "));
     }
 
     Optional<String> objection(VmEntry entry, Kind move, HostId host) {
-        return unavailable(host).or(() -> forbidden(entry, move, host)).or(() -> lacking(entry, host));
+        return unavailable(host)
+                .or(() -> forbidden(entry, move, host))
+                .or(() -> unequipped(entry, move, host))
+                .or(() -> crowded(entry, host));
+    }
+
+    boolean isSlowFor(VmEntry entry, HostId host) {
+        return report(host).isSlowFor(entry);
+    }
+
+    /** How many hosts could take the VM if they had the memory. */
+    int spareHosts(VmEntry entry) {
+        return (int) facts.hosts().keySet().stream()
+                .filter(host -> unavailable(host)
+                        .or(() -> forbidden(entry, Kind.START, host))
+                        .or(() -> unequipped(entry, Kind.START, host))
+                        .isEmpty())
+                .count();
+    }
+
+    /** What the host can give to VMs of other hosts. */
+    long freeMiB(HostId host) {
+        return unavailable(host).isPresent() ? 0 : Math.max(0, Math.min(availableMiB(host), uncommittedMiB(host)));
     }
 
     private Optional<String> unavailable(HostId host) {
@@ -92,7 +126,7 @@ final class Placer {
         if (catalog.isDrained(host)) {
             return Optional.of("is drained");
         }
-        if (!capacities.containsKey(host)) {
+        if (!reports.containsKey(host)) {
             return Optional.of("sends no recovery report (its agent is silent or too old)");
         }
         return Optional.of(capacity(host).trouble()).filter(trouble -> !trouble.isEmpty());
@@ -104,8 +138,13 @@ final class Placer {
         if (!allowed.isEmpty() && !allowed.contains(host)) {
             return Optional.of("is not an allowed host");
         }
-        Optional<String> tie = entry.profile().tie(policy);
-        if (move == Kind.START && tie.isPresent() && !host.equals(entry.at().host())) {
+        // A migration leaves no definition behind, and libvirt judges the disks of an older agent's VM.
+        Optional<String> tie = move == Kind.START
+                ? entry.tie(policy)
+                : Optional.ofNullable(entry.machine())
+                        .filter(machine -> allowed.isEmpty())
+                        .flatMap(Machine::tie);
+        if (tie.isPresent() && !host.equals(entry.home())) {
             return Optional.of("is not its own host, and " + tie.get());
         }
         for (String group : policy.apartOrDefault()) {
@@ -121,20 +160,29 @@ final class Placer {
                 .findFirst();
     }
 
-    private Optional<String> lacking(VmEntry entry, HostId host) {
-        long availableMiB = capacity(host).availableMiB() - load(host).arrivingMiB;
+    private Optional<String> unequipped(VmEntry entry, Kind move, HostId host) {
+        Optional<String> conflict = move == Kind.START
+                ? catalog.diskUsers().conflict(entry, host, other -> active.contains(other.vm()))
+                : Optional.empty();
+        return conflict.map(why -> "must not start it: " + why)
+                .or(() -> report(host)
+                        .objection(
+                                entry,
+                                move,
+                                catalog.policy(entry).hostsOrDefault().contains(host)));
+    }
+
+    private Optional<String> crowded(VmEntry entry, HostId host) {
         // A host that its owner overcommitted takes its own VMs back.
-        long freeMiB = host.equals(entry.at().host()) ? availableMiB : Math.min(availableMiB, uncommittedMiB(host));
-        if (freeMiB < entry.profile().memoryMiB()) {
-            return Optional.of("has " + Math.max(0, freeMiB) + " MiB of memory free, "
-                    + entry.profile().memoryMiB() + " MiB are needed");
-        }
-        Set<String> unmet =
-                missing.computeIfAbsent(host, id -> Set.copyOf(capacity(host).missing()));
-        return entry.profile().needs().stream()
-                .filter(unmet::contains)
-                .map(need -> "does not see " + need)
-                .findFirst();
+        long freeMiB = host.equals(entry.at().host()) ? Math.max(0, availableMiB(host)) : freeMiB(host);
+        return freeMiB >= entry.profile().memoryMiB()
+                ? Optional.empty()
+                : Optional.of("has " + freeMiB + " MiB of memory free, "
+                        + entry.profile().memoryMiB() + " MiB are needed");
+    }
+
+    private long availableMiB(HostId host) {
+        return capacity(host).availableMiB() - load(host).arrivingMiB;
     }
 
     private long uncommittedMiB(HostId host) {
@@ -153,7 +201,11 @@ final class Placer {
     }
 
     private Capacity capacity(HostId host) {
-        return Objects.requireNonNull(capacities.get(host));
+        return report(host).capacity;
+    }
+
+    private HostFindings report(HostId host) {
+        return Objects.requireNonNull(reports.get(host));
     }
 
     private Load load(HostId host) {

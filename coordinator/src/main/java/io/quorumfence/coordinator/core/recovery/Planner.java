@@ -5,11 +5,9 @@ import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.RecoveryCalls;
-import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
-import io.quorumfence.model.recovery.VmFailure;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +24,14 @@ public final class Planner {
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long CATALOG_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private record Heard(Capacity capacity, long atNs) {}
+    private record Heard(HostFindings findings, long atNs) {}
 
     private final RecoverySettings settings;
     private final Catalog catalog = new Catalog();
     private final Restarts restarts;
     private final Drains drains = new Drains();
+    private final LossPlans losses = new LossPlans();
+    private final Confirmations confirmations = new Confirmations();
     private final RecoveryAlerts summary = new RecoveryAlerts();
     private final Map<HostId, Heard> reports = new TreeMap<>();
     private final Map<HostId, Long> unheardSinceNs = new HashMap<>();
@@ -50,7 +50,8 @@ public final class Planner {
 
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
         catalog.merge(report.feed().changes());
-        reports.put(host, new Heard(report.capacity(), nowNs));
+        reports.put(host, new Heard(new HostFindings(host, report.capacity()), nowNs));
+        confirmations.note(host, report.feed().changes());
         unheardSinceNs.remove(host);
     }
 
@@ -79,8 +80,9 @@ public final class Planner {
             restarts.step(pass, verdicts);
             facts.having(CellFacts.Health.GONE).forEach(pass::showUnknown);
         }
-        drains.step(pass);
+        drains.step(pass, confirmations);
         facts.hosts().keySet().stream().filter(catalog::isDrained).forEach(pass::showUnknown);
+        losses.step(pass, assumed -> pass(assumed, nowNs));
         catalog.wanted().forEach(entry -> pass.show(atRest(pass, entry)));
         outlooks = List.copyOf(pass.outlooks.values());
         alerts = summary.of(pass);
@@ -89,24 +91,7 @@ public final class Planner {
 
     /** Where the VMs of a host would go if it were lost now, in start order. Changes nothing. */
     public List<VmOutlook> planLoss(HostId lost, CellFacts facts, long nowNs) {
-        Pass pass = pass(facts.without(lost), nowNs);
-        for (VmEntry entry : pass.inOrder(pass.facts::isDown)) {
-            pass.exclusion(entry).ifPresentOrElse(pass::show, () -> {
-                Optional<HostId> destination = pass.placer.choose(entry, VmFailure.Kind.START, Map.of());
-                destination.ifPresent(host -> pass.placer.reserve(entry, host));
-                pass.show(destination
-                        .map(VmOutlook.of(
-                                entry,
-                                Phase.STARTING,
-                                "",
-                                String.join("; ", entry.profile().warnings()))::to)
-                        .orElseGet(() -> pass.unplaced(entry)));
-            });
-        }
-        pass.showUnknown(lost);
-        return pass.outlooks.values().stream()
-                .filter(vm -> vm.host().equals(lost))
-                .toList();
+        return LossPlans.plan(pass(facts.without(lost), nowNs), lost);
     }
 
     public RecoverySettings settings() {
@@ -131,6 +116,30 @@ public final class Planner {
         return List.copyOf(reports.keySet());
     }
 
+    /** Those of {@link #reporting} that know all fields of an edit. */
+    public List<HostId> reportingCurrent() {
+        return reports.entrySet().stream()
+                .filter(host -> !host.getValue().findings().isOlder())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The names of the VMs that are defined on a drained host and do not run, so that they stay behind. */
+    public List<String> shutOff(HostId host) {
+        return Optional.ofNullable(reports.get(host))
+                .map(heard -> heard.findings().capacity.survey())
+                .map(RecoveryCalls.Survey::shutOff)
+                .orElse(List.of());
+    }
+
+    /**
+     * How many more hosts may fail with a place left for every VM, but for those whose risk is accepted. It is exact
+     * for one failure and an estimate for more. {@link Integer#MAX_VALUE} if no VM needs a place.
+     */
+    public int survives() {
+        return losses.survives();
+    }
+
     /** One agent raises the cell's alerts, so that each is delivered once. */
     public List<RecoveryCalls.Notice> alertsFor(HostId host) {
         return reporting().indexOf(host) == 0 ? alerts : List.of();
@@ -148,9 +157,9 @@ public final class Planner {
     }
 
     private Pass pass(CellFacts facts, long nowNs) {
-        Map<HostId, Capacity> capacities = new TreeMap<>();
-        reports.forEach((host, heard) -> capacities.put(host, heard.capacity()));
-        return new Pass(settings, catalog, facts, capacities, nowNs);
+        Map<HostId, HostFindings> findings = new TreeMap<>();
+        reports.forEach((host, heard) -> findings.put(host, heard.findings()));
+        return new Pass(settings, catalog, facts, findings, nowNs);
     }
 
     private VmOutlook atRest(Pass pass, VmEntry entry) {
@@ -162,12 +171,6 @@ public final class Planner {
             return Restarts.outlook(
                     entry, Phase.WAITING, "vm-listed", "a host lists it, and has not reported it running");
         }
-        List<String> risks = new ArrayList<>(entry.profile().warnings());
-        entry.profile()
-                .tie(catalog.policy(entry))
-                .ifPresent(why -> risks.add("it restarts only on its own host: " + why));
-        return risks.isEmpty() || pass.exclusion(entry).isPresent()
-                ? VmOutlook.of(entry, Phase.RUNNING, "", "")
-                : VmOutlook.of(entry, Phase.RUNNING, "at-risk", String.join("; ", risks));
+        return losses.running(pass, entry);
     }
 }

@@ -20,15 +20,28 @@ final class RecoveryAlerts {
     /** Longer than an NFSv4 lease. */
     private static final long OVERDUE_NS = TimeUnit.MINUTES.toNanos(3);
 
+    /** The hosts need a moment to look for the parts of a new VM. */
+    private static final long RISK_NS = TimeUnit.SECONDS.toNanos(3);
+
     private final Map<VmId, Long> sinceNs = new HashMap<>();
+    private final Map<VmId, Long> riskSinceNs = new HashMap<>();
 
     List<Notice> of(Pass pass) {
         Map<String, List<String>> names = new TreeMap<>();
         Set<VmId> waiting = new HashSet<>();
+        Set<VmId> atRisk = new HashSet<>();
         for (VmOutlook vm : pass.outlooks.values()) {
             String alert = switch (vm.phase()) {
                 case HELD -> "recovery-held";
-                case RUNNING -> vm.code().isEmpty() ? "" : "recovery-at-risk";
+                case RUNNING -> {
+                    if (!vm.code().equals(VmOutlook.AT_RISK)) {
+                        yield "";
+                    }
+                    atRisk.add(vm.vm());
+                    yield pass.nowNs - riskSinceNs.computeIfAbsent(vm.vm(), id -> pass.nowNs) >= RISK_NS
+                            ? "recovery-at-risk"
+                            : "";
+                }
                 case MIGRATING, LEFT_ALONE -> "";
                 case BLOCKED, WAITING, STARTING -> {
                     waiting.add(vm.vm());
@@ -44,6 +57,7 @@ final class RecoveryAlerts {
             }
         }
         sinceNs.keySet().retainAll(waiting);
+        riskSinceNs.keySet().retainAll(atRisk);
         return names.entrySet().stream()
                 .map(kind -> new Notice(kind.getKey(), text(kind.getKey(), kind.getValue())))
                 .toList();
@@ -52,7 +66,7 @@ final class RecoveryAlerts {
     /** Reasons change from pass to pass, and each new text would be delivered as a new alert. */
     private static String text(String code, List<String> names) {
         String what = switch (code) {
-            case "recovery-held" -> "VMs wait for qf vm retry: ";
+            case "recovery-held" -> "VMs are held and wait for an operator: ";
             case "recovery-blocked" -> "VMs cannot be restarted or migrated: ";
             default -> "VMs may not come back after the loss of their host: ";
         };

@@ -18,6 +18,9 @@ public sealed interface RecoveryCommand {
     /** End a permit unless it has been redeemed. */
     record DropPermit(HostId agent, long permit) implements RecoveryCommand {}
 
+    /** End the reservation that a failed migration left at its destination. */
+    record EndReservation(HostId agent, long permit) implements RecoveryCommand {}
+
     /** Send the order to the host that runs the VM. */
     record MigrateVm(HostId agent, RecoveryCalls.Migrate order) implements RecoveryCommand {}
 }

@@ -96,7 +96,8 @@ final class Restarts {
     private VmOutlook place(Pass pass, VmEntry entry, Attempt attempt) {
         Optional<HostId> chosen = attempt.pendingDestination()
                 .filter(host ->
-                        pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty());
+                        pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty())
+                .filter(host -> pass.facts.isDown(entry) || !hasBetter(pass, entry, host, attempt));
         if (chosen.isEmpty()) {
             attempt.cancel(pass);
             if (isOwnHostBooting(pass, entry) && attempt.waitsForOwnHost(pass.nowNs)) {
@@ -120,6 +121,16 @@ final class Restarts {
             ask(pass, entry, attempt, destination);
         }
         return outlook(entry, Phase.WAITING, attempt.code, attempt.detail).to(destination);
+    }
+
+    /** A mount may begin to hang while the request waits for the proof. */
+    private boolean hasBetter(Pass pass, VmEntry entry, HostId host, Attempt attempt) {
+        return pass.placer.isSlowFor(entry, host)
+                && !pace.isSlow(pass.nowNs)
+                && pass.placer
+                        .choose(entry, VmFailure.Kind.START, attempt.refusals)
+                        .filter(other -> !pass.placer.isSlowFor(entry, other))
+                        .isPresent();
     }
 
     /** After a power loss of the cell, the first host to be ready must not get the VMs of all the others. */

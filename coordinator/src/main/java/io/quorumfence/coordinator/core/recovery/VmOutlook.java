@@ -19,6 +19,13 @@ public record VmOutlook(
         @Nullable HostId destination,
         String code,
         String detail) {
+    /** A running VM that would not come back after the loss of its host, or may not. */
+    public static final String AT_RISK = "at-risk";
+    /** The same, but its policy accepts that. */
+    public static final String RISK_ACCEPTED = "risk-accepted";
+    /** A running VM that is placed by the rule of older agents. */
+    public static final String OLDER_AGENT = "older-agent";
+
     /** Where the VM stands. */
     public enum Phase {
         RUNNING,

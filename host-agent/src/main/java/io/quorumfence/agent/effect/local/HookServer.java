@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -59,6 +60,7 @@ public final class HookServer implements AutoCloseable {
     private final Path file;
     private final Hook hook;
     private final Consumer<Observation> inbox;
+    private final Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard;
     private final LongSupplier nowNs;
     private final ReleaseNotes released;
     private final AtomicLong lastId = new AtomicLong();
@@ -77,6 +79,18 @@ public final class HookServer implements AutoCloseable {
      * @param file on the local disk: what the hook has to know while no agent runs, in the next boot too
      */
     public HookServer(Path run, Path file, Hook hook, Consumer<Observation> inbox, LongSupplier nowNs) {
+        this(run, file, hook, inbox, asked -> Optional.empty(), nowNs);
+    }
+
+    /** @param guard may refuse a start before the core hears of it, and may block meanwhile */
+    public HookServer(
+            Path run,
+            Path file,
+            Hook hook,
+            Consumer<Observation> inbox,
+            Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
+            LongSupplier nowNs) {
+        this.guard = guard;
         this.run = run;
         this.file = file;
         this.hook = hook;
@@ -212,6 +226,11 @@ public final class HookServer implements AutoCloseable {
         Optional<RequestObservation> asked = HookLine.question(line, id);
         if (asked.isEmpty()) {
             return HookLine.NOT_UNDERSTOOD;
+        }
+        Optional<ReplyCommand> refusal =
+                asked.get() instanceof RequestObservation.StartAsked start ? guard.apply(start) : Optional.empty();
+        if (refusal.isPresent()) {
+            return noted(asked.get(), HookLine.of(refusal.get(), asked.get()));
         }
         CompletableFuture<ReplyCommand> call = new CompletableFuture<>();
         waiting.put(id, call);

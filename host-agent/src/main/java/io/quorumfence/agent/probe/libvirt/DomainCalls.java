@@ -37,5 +37,25 @@ interface DomainCalls extends Library {
     @Nullable
     Pointer virDomainGetXMLDesc(Pointer domain, int flags);
 
+    /** For the caller to free; null if the hypervisor has no such machine. */
+    @Nullable
+    Pointer virConnectGetDomainCapabilities(
+            ConnectionPointer connection,
+            @Nullable String emulator,
+            String arch,
+            String machine,
+            String type,
+            int flags);
+
+    /** Above 0 if the hypervisor can provide the CPU, 0 if not, and below 0 if it cannot tell. */
+    int virConnectCompareHypervisorCPU(
+            ConnectionPointer connection,
+            @Nullable String emulator,
+            String arch,
+            String machine,
+            String type,
+            String cpu,
+            int flags);
+
     int virDomainFree(Pointer domain);
 }

@@ -56,6 +56,25 @@ public final class LibvirtConnection extends Connect {
         return vcp;
     }
 
+    /**
+     * Whether this host can run such a machine.
+     *
+     * @param type kvm or qemu
+     * @param emulator empty for the default one
+     * @param cpu the XML of its CPU; empty if any will do
+     */
+    public boolean canRun(String type, String arch, String machine, String emulator, String cpu)
+            throws LibvirtException {
+        DomainCalls calls = LibvirtRuntime.get().calls();
+        String binary = emulator.isEmpty() ? null : emulator;
+        Pointer capabilities = calls.virConnectGetDomainCapabilities(vcp, binary, arch, machine, type, 0);
+        if (capabilities == null) {
+            return false;
+        }
+        Native.free(Pointer.nativeValue(capabilities));
+        return cpu.isEmpty() || calls.virConnectCompareHypervisorCPU(vcp, binary, arch, machine, type, cpu, 0) != 0;
+    }
+
     /** All domains, active or not. One whose state cannot be read has state 0. */
     public List<DomainState> states() throws LibvirtException, IOException {
         DomainCalls calls = LibvirtRuntime.get().calls();

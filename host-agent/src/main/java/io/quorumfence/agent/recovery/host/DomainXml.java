@@ -1,162 +1,119 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilder;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
-import org.w3c.dom.NodeList;
-import org.xml.sax.InputSource;
-import org.xml.sax.SAXException;
-import org.xml.sax.helpers.DefaultHandler;
 
-/** Reads what placement needs from a domain's XML, as libvirt prints it. */
+/** Reads a domain's XML as libvirt prints it, and adapts it for a start. */
 final class DomainXml {
     private static final String CLASS_NAMESPACE = "urn:quorumfence:vm:1";
     private static final Pattern ARRIVAL =
             Pattern.compile("\\s*<qf:arrival xmlns:qf=\"urn:quorumfence:hook:1\"[^>]*/>");
     private static final Pattern EMPTY_METADATA = Pattern.compile("\\s*<metadata>\\s*</metadata>");
+    /** The needs that older agents can look for. */
+    private static final Pattern OLDER_NEED = Pattern.compile("(path|network|interface|pool) .*|secret \\S+");
 
-    private final Mounts mounts;
-    private final Set<String> needs = new TreeSet<>();
-    private final List<String> warnings = new ArrayList<>();
-    private String pinned = "";
-
-    private DomainXml(Mounts mounts) {
-        this.mounts = mounts;
-    }
+    private DomainXml() {}
 
     /** The hook's migration mark is good for one arrival, so a restart must not carry it. */
     static String withoutArrivalMark(String xml) {
         return EMPTY_METADATA.matcher(ARRIVAL.matcher(xml).replaceAll("")).replaceAll("");
     }
 
-    static VmProfile profile(Definition definition, Mounts mounts) throws IOException {
-        Element live = parse(definition.live());
-        DomainXml found = new DomainXml(mounts);
-        children(live, "devices").forEach(found::devices);
-        children(live, "os")
-                .flatMap(os -> Stream.of("kernel", "initrd", "loader").flatMap(name -> children(os, name)))
-                .forEach(file -> found.path(file.getTextContent()));
-        VmPolicy policy = found.policy(live);
+    static VmProfile profile(Definition definition, List<Part> parts, Mounts mounts) throws IOException {
+        Element live = Xml.parse(definition.live());
+        List<String> warnings = new ArrayList<>();
+        VmPolicy policy = policy(live, warnings);
         if (!definition.persistent().isEmpty()) {
-            policy = policy.over(found.policy(parse(definition.persistent())));
+            policy = policy.over(policy(Xml.parse(definition.persistent()), warnings));
         }
-        boolean bestEffort = elements(live.getElementsByTagNameNS(CLASS_NAMESPACE, "vm"))
+        parts.stream()
+                .filter(part -> part.use().writesDisk() && part.need().startsWith(Part.PATH))
+                .map(part -> mounts.of(part.need().substring(Part.PATH.length())))
+                .filter(Mounts.Mount::keepsLocksOfDeadHosts)
+                .forEach(mount -> warnings.add(
+                        mount.point() + " is NFSv3 with locks: a dead host's image lock stays until that host boots"));
+        boolean bestEffort = Xml.elements(live.getElementsByTagNameNS(CLASS_NAMESPACE, "vm"))
                 .anyMatch(vm -> vm.getAttribute("class").equals("best-effort"));
-        long memoryKiB = children(live, "memory")
+        long memoryKiB = Xml.all(live, "memory")
                 .mapToLong(memory -> Long.parseLong(memory.getTextContent()))
                 .sum();
         return new VmProfile(
-                children(live, "name").map(Element::getTextContent).collect(Collectors.joining()),
+                Xml.text(live, "name"),
                 memoryKiB / 1024,
-                List.copyOf(found.needs),
+                parts.stream()
+                        .map(Part::need)
+                        .filter(OLDER_NEED.asMatchPredicate())
+                        .distinct()
+                        .sorted()
+                        .toList(),
                 policy,
                 bestEffort,
-                found.pinned,
+                "",
                 false,
-                found.warnings.stream().distinct().toList());
+                warnings.stream().distinct().toList());
     }
 
-    private VmPolicy policy(Element domain) {
-        return elements(domain.getElementsByTagNameNS(PolicyMetadata.NAMESPACE, "*"))
+    /** The XML with these removable media ejected. */
+    static String without(String xml, Set<String> media) throws IOException {
+        if (media.isEmpty()) {
+            return xml;
+        }
+        Element domain = Xml.parse(xml);
+        for (Element disk :
+                Xml.all(domain, "devices", "disk").filter(DiskXml::isRemovable).toList()) {
+            if (Xml.first(disk, "source")
+                    .flatMap(source -> DiskXml.source(source, Part.Use.OPTIONAL))
+                    .filter(medium -> media.contains(medium.need()))
+                    .isPresent()) {
+                Stream.concat(Xml.all(disk, "source"), Xml.all(disk, "backingStore"))
+                        .toList()
+                        .forEach(disk::removeChild);
+                disk.setAttribute("type", "file");
+            }
+        }
+        return Xml.print(domain);
+    }
+
+    /** Otherwise libvirt deletes the TPM's state with the domain, also after a failed start or migration. */
+    static String keepingTpmState(String xml) throws IOException {
+        if (!xml.contains("<tpm")) {
+            return xml;
+        }
+        Element domain = Xml.parse(xml);
+        emulatedTpms(domain).forEach(backend -> backend.setAttribute("persistent_state", "yes"));
+        return Xml.print(domain);
+    }
+
+    /** The XML for the destination of a migration, which may lack removable media; empty if the domain's own will do. */
+    static Optional<String> forMigration(String xml, boolean sharesTpm) throws IOException {
+        Element domain = Xml.parse(sharesTpm ? keepingTpmState(xml) : xml);
+        List<Element> media = Xml.all(domain, "devices", "disk")
+                .filter(disk -> DiskXml.use(domain, disk) == Part.Use.OPTIONAL)
+                .flatMap(disk -> Xml.all(disk, "source"))
+                .filter(source -> source.hasAttribute("file") || source.hasAttribute("volume"))
+                .toList();
+        media.forEach(source -> source.setAttribute("startupPolicy", "optional"));
+        return sharesTpm || !media.isEmpty() ? Optional.of(Xml.print(domain)) : Optional.empty();
+    }
+
+    static Stream<Element> emulatedTpms(Element domain) {
+        return Xml.all(domain, "devices", "tpm", "backend")
+                .filter(backend -> backend.getAttribute("type").equals("emulator"));
+    }
+
+    private static VmPolicy policy(Element domain, List<String> warnings) {
+        return Xml.elements(domain.getElementsByTagNameNS(PolicyMetadata.NAMESPACE, "*"))
                 .findFirst()
                 .map(element -> PolicyMetadata.read(element, warnings::add))
                 .orElse(VmPolicy.UNSET);
-    }
-
-    private void devices(Element devices) {
-        children(devices, "disk").forEach(this::disk);
-        children(devices, "filesystem")
-                .flatMap(share -> children(share, "source"))
-                .forEach(source -> path(source.getAttribute("dir")));
-        children(devices, "interface").flatMap(nic -> children(nic, "source")).forEach(source -> {
-            if (source.hasAttribute("network")) {
-                need("network ", source.getAttribute("network"));
-            } else {
-                need(HostResources.INTERFACE, source.getAttribute("bridge") + source.getAttribute("dev"));
-            }
-        });
-        elements(devices.getElementsByTagName("secret"))
-                .forEach(secret -> need("secret ", secret.getAttribute("uuid")));
-        if (children(devices, "hostdev").findAny().isPresent()) {
-            pinned = "it uses a device of that host";
-        }
-        if (children(devices, "tpm").findAny().isPresent()) {
-            warnings.add("its TPM state is not copied to other hosts");
-        }
-    }
-
-    private void disk(Element disk) {
-        image(disk);
-        if (children(disk, "readonly").findAny().isPresent()) {
-            return;
-        }
-        children(disk, "source")
-                .map(source -> source.getAttribute("file"))
-                .filter(file -> file.startsWith("/"))
-                .forEach(file -> {
-                    Mounts.Mount mount = mounts.of(file);
-                    if (mount.isLocal()) {
-                        // A file of the same name on another host is another disk, perhaps an old copy.
-                        pinned = "its disk " + file + " is on a local file system";
-                    } else if (mount.keepsLocksOfDeadHosts()) {
-                        warnings.add(mount.point()
-                                + " is NFSv3 with locks: a dead host's image lock stays until that host boots");
-                    }
-                });
-    }
-
-    private void image(Element layer) {
-        children(layer, "source").forEach(source -> {
-            path(source.getAttribute("file") + source.getAttribute("dev"));
-            need("pool ", source.getAttribute("pool"));
-        });
-        children(layer, "backingStore").forEach(this::image);
-    }
-
-    private void path(String path) {
-        need(HostResources.PATH, path.startsWith("/") ? path : "");
-    }
-
-    private void need(String kind, String name) {
-        if (!name.isEmpty()) {
-            needs.add(kind + name);
-        }
-    }
-
-    private static Stream<Element> children(Element parent, String name) {
-        return elements(parent.getChildNodes())
-                .filter(child -> child.getTagName().equals(name));
-    }
-
-    private static Stream<Element> elements(NodeList nodes) {
-        return IntStream.range(0, nodes.getLength())
-                .mapToObj(nodes::item)
-                .filter(Element.class::isInstance)
-                .map(Element.class::cast);
-    }
-
-    private static Element parse(String xml) throws IOException {
-        try {
-            DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultNSInstance();
-            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
-            DocumentBuilder builder = factory.newDocumentBuilder();
-            builder.setErrorHandler(new DefaultHandler());
-            return builder.parse(new InputSource(new StringReader(xml))).getDocumentElement();
-        } catch (ParserConfigurationException | SAXException e) {
-            throw new IOException("the domain's XML is not well-formed", e);
-        }
     }
 }

@@ -1,46 +1,55 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.Part.Flaw;
+import io.quorumfence.model.recovery.Part.Sight;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Which paths and network interfaces this host has, and its memory. Child processes look at the paths, one for each
- * mount: a hung mount must neither hold a thread of the agent in the kernel nor hide the disks on other mounts.
+ * What this host has under the names of the VMs' parts, and its memory. Each mount is probed by itself, so one that
+ * hangs does not hide the disks on the others. Thread-safe.
  */
 public final class HostResources {
-    static final String PATH = "path ";
     static final String INTERFACE = "interface ";
 
-    private static final Logger LOG = LoggerFactory.getLogger(HostResources.class);
-    private static final long HUNG_NS = TimeUnit.SECONDS.toNanos(30);
     private static final Pattern MEMINFO = Pattern.compile("(?m)^(\\w+): +(\\d+)");
 
     private final Executor threads;
-    private final Map<Path, Long> busySinceNs = new ConcurrentHashMap<>();
-    private final Map<Path, Set<String>> visible = new ConcurrentHashMap<>();
+    private final Runnable changed;
+    private final Checksums checksums;
+    private final Map<Path, MountProbe> probes = new ConcurrentHashMap<>();
+    private volatile Map<String, MountProbe> probeOfPath = Map.of();
     private volatile Set<String> others = Set.of();
+    private volatile Map<String, Optional<Place>> places = Map.of();
+    private volatile Identities identities = new Identities(new Mounts(List.of()), BlockDevices.OF_HOST);
 
     /** Memory in MiB. Free huge pages count as available. */
     public record Memory(long totalMiB, long availableMiB) {}
 
     /** @param threads must give each task a thread */
     public HostResources(Executor threads) {
+        this(threads, () -> {});
+    }
+
+    /** @param changed called when something has been identified for the first time */
+    public HostResources(Executor threads, Runnable changed) {
         this.threads = threads;
+        this.changed = changed;
+        checksums = new Checksums(threads, changed);
     }
 
     public static Memory memory() throws IOException {
@@ -52,9 +61,62 @@ public final class HostResources {
                 kiB.getOrDefault("MemTotal", 0L) / 1024, (kiB.getOrDefault("MemAvailable", 0L) + huge) / 1024);
     }
 
+    /** Whether only {@link Hypervisor.Session#locate} can find it. */
+    public static boolean needsLocating(String need) {
+        return Stream.of(DiskXml.VOLUME, Part.CPU, DeviceXml.FILTER, DeviceXml.SECRET_USAGE)
+                .anyMatch(need::startsWith);
+    }
+
     /** Whether the latest probe found it. Does not block. */
     public boolean has(String need) {
-        return others.contains(need) || visible.values().stream().anyMatch(paths -> paths.contains(need));
+        return sight(Part.of(need, Part.Use.PRESENT))
+                .flaw()
+                .filter(flaw -> flaw != Flaw.SLOW)
+                .isEmpty();
+    }
+
+    /** What the latest probe found, for comparing it with the part. Does not block. */
+    public Sight sight(Part part) {
+        return sight(part, false);
+    }
+
+    /** The same for the parts of a VM of this host, by need. A checksum is of use only if its disks are shared. */
+    public Map<String, Sight> identify(List<Part> parts) {
+        boolean canMove = parts.stream()
+                .filter(part -> part.use().writesDisk())
+                .noneMatch(part -> part.ids().isEmpty() && sight(part).ids().isEmpty());
+        Map<String, Sight> sights = new HashMap<>();
+        for (Part part : parts) {
+            Sight sight = sight(part, canMove);
+            List<String> ids = sight.ids().isEmpty() && sight.flaw().isPresent()
+                    ? path(part.need()).map(identities::byName).orElse(List.of())
+                    : sight.ids();
+            sights.put(part.need(), new Sight(sight.flaw(), ids));
+        }
+        return sights;
+    }
+
+    /** The file or device behind a need, if that is known. Does not block. */
+    public Optional<String> path(String need) {
+        return path(need, places.getOrDefault(need, Optional.empty()));
+    }
+
+    /** Takes the result of {@link Hypervisor.Session#locate} for these needs. */
+    public void located(Set<String> needs, Map<String, Place> found) {
+        Map<String, Optional<Place>> now =
+                needs.stream().collect(Collectors.toMap(need -> need, need -> Optional.ofNullable(found.get(need))));
+        if (!now.equals(places)) {
+            places = now;
+            changed.run();
+        }
+    }
+
+    /** Whether the probes so far have covered these needs. */
+    public boolean covers(Collection<String> needs) {
+        Map<String, MountProbe> known = probeOfPath;
+        return needs.stream()
+                .flatMap(need -> path(need).stream())
+                .allMatch(path -> known.containsKey(path) && known.get(path).covers(path));
     }
 
     /** Begins to look for these needs. */
@@ -64,35 +126,68 @@ public final class HostResources {
                     .collect(Collectors.toSet());
         }
         Mounts mounts = Mounts.read();
-        Map<Path, List<String>> byMount = needs.stream()
-                .filter(need -> need.startsWith(PATH))
-                .map(need -> need.substring(PATH.length()))
-                .collect(Collectors.groupingBy(path -> mounts.of(path).point()));
-        visible.keySet().retainAll(byMount.keySet());
+        identities = new Identities(mounts, BlockDevices.OF_HOST);
+        Map<Path, List<String>> byMount = byMount(mounts, needs.stream().flatMap(need -> path(need).stream()));
+        probes.keySet().retainAll(byMount.keySet());
+        Map<String, MountProbe> index = new HashMap<>();
         byMount.forEach((mount, paths) -> {
-            Long sinceNs = busySinceNs.putIfAbsent(mount, System.nanoTime());
-            if (sinceNs == null) {
-                threads.execute(() -> look(mount, paths));
-            } else if (System.nanoTime() - sinceNs > HUNG_NS) {
-                visible.remove(mount);
-            }
+            MountProbe probe = probes.computeIfAbsent(mount, MountProbe::new);
+            paths.forEach(path -> index.put(path, probe));
         });
+        probeOfPath = index;
+        byMount.forEach(
+                (mount, paths) -> probes.computeIfAbsent(mount, MountProbe::new).begin(paths, threads, changed));
     }
 
-    private void look(Path mount, List<String> paths) {
-        List<String> command = new ArrayList<>(List.of("stat", "-L", "--printf", PATH + "%n\\0", "--"));
-        command.addAll(paths);
-        try (InputStream out = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .getInputStream()) {
-            visible.put(
-                    mount, Set.copyOf(List.of(new String(out.readAllBytes(), StandardCharsets.UTF_8).split("\0", -1))));
-        } catch (IOException e) {
-            LOG.warn("cannot look for VM disks on {}: {}", mount, e.getMessage());
-            visible.remove(mount);
-        } finally {
-            busySinceNs.remove(mount);
+    /** The local file systems go together. */
+    static Map<Path, List<String>> byMount(Mounts mounts, Stream<String> paths) {
+        return paths.distinct().collect(Collectors.groupingBy(path -> {
+            Mounts.Mount mount = mounts.of(path);
+            return mount.isLocal() ? Path.of("/") : mount.point();
+        }));
+    }
+
+    static Optional<String> path(String need, Optional<Place> place) {
+        return need.startsWith(Part.PATH)
+                ? Optional.of(need.substring(Part.PATH.length()))
+                : place.map(Place::path).filter(path -> !path.isEmpty());
+    }
+
+    /** For a part that is no file or device. */
+    Sight named(Part part, Optional<Place> place) {
+        if (part.need().startsWith(DiskXml.DEVICE)) {
+            return Sight.present(part.ids());
         }
+        return place.map(found -> Sight.present(found.ids()))
+                .orElse(others.contains(part.need()) ? Sight.present(List.of()) : Sight.of(Flaw.MISSING));
+    }
+
+    /** A backing file without another id is read only if that can settle something. */
+    Sight ofFile(Part part, MountProbe.Found file, Optional<Flaw> flaw, boolean isOwn) {
+        boolean isCompared = part.ids().stream().anyMatch(id -> id.startsWith(Checksums.prefix(file.look())));
+        if (part.use() != Part.Use.BACKING
+                || !file.look().isFile()
+                || !(isCompared || (isOwn && file.ids().isEmpty()))) {
+            return new Sight(flaw, file.ids());
+        }
+        return checksums.ids(file.look()).map(ids -> new Sight(flaw, ids)).orElse(Sight.of(Flaw.UNCHECKED));
+    }
+
+    private Sight sight(Part part, boolean isOwn) {
+        if (!places.containsKey(part.need()) && needsLocating(part.need())) {
+            return Sight.of(Flaw.UNCHECKED);
+        }
+        Optional<String> path = path(part.need());
+        if (path.isEmpty()) {
+            return named(part, places.getOrDefault(part.need(), Optional.empty()));
+        }
+        MountProbe probe = probeOfPath.get(path.get());
+        if (probe == null) {
+            return Sight.of(Flaw.UNCHECKED);
+        }
+        Optional<Flaw> flaw = probe.flaw(path.get());
+        return probe.find(path.get())
+                .map(file -> ofFile(part, file, flaw, isOwn))
+                .orElse(Sight.of(flaw.orElse(Flaw.MISSING)));
     }
 }

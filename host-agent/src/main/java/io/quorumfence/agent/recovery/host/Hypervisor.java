@@ -1,13 +1,18 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs the VMs of this host. One thread makes all calls but {@link #connect}. */
+/**
+ * Runs the VMs of this host. One thread makes all calls but {@link #connect}. The defaults suit a hypervisor that
+ * stores no definitions.
+ */
 public interface Hypervisor {
     /**
      * An active VM.
@@ -17,8 +22,58 @@ public interface Hypervisor {
      */
     record Active(long id, boolean settled) {}
 
-    /** A VM's definition, and the part of it that is no secret. */
-    record Description(Definition definition, VmProfile profile) {}
+    /**
+     * A definition that this host has stored.
+     *
+     * @param disks the needs of the disks that it writes
+     * @param saved whether the host also has a saved image of the VM's memory
+     */
+    record Stored(String name, String digest, List<String> disks, boolean saved) {}
+
+    /**
+     * A VM's definition, and the part of it that is no secret.
+     *
+     * @param parts with only those ids that the definition itself gives
+     * @param stored the digest of its stored definition; empty for a transient VM
+     * @param blockJob a copy or commit that may switch a disk; empty if there is none
+     */
+    record Description(Definition definition, VmProfile profile, List<Part> parts, String stored, String blockJob) {
+        public Description(Definition definition, VmProfile profile) {
+            this(definition, profile, List.of(), "", "");
+        }
+    }
+
+    /**
+     * One start by recovery.
+     *
+     * @param stored the digest that this host's stored definition must still have; empty if it must have none
+     * @param keepsStored leave that definition as it is. Otherwise it is backed up and replaced
+     * @param keepsFirmware the VM last ran here, so the host's own firmware state is the newest
+     * @param ejected the needs of removable media to leave out
+     */
+    record Launch(
+            VmId vm,
+            Definition definition,
+            String stored,
+            boolean keepsStored,
+            boolean keepsFirmware,
+            Set<String> ejected) {}
+
+    /**
+     * Where the hypervisor has something.
+     *
+     * @param path empty unless it is a file or device
+     */
+    record Place(String path, List<String> ids) {}
+
+    /** The host was not ready for a start, which says nothing about the VM. */
+    final class NotReady extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public NotReady(String reason) {
+            super(reason);
+        }
+    }
 
     /** Why a VM ended. */
     enum End {
@@ -34,8 +89,31 @@ public interface Hypervisor {
         /** Returns the id of the new run. */
         long start(Definition definition) throws IOException;
 
+        /** Returns the id of the new run. A start that fails deletes nothing that the VM needs. */
+        default long start(Launch launch) throws IOException {
+            return start(launch.definition());
+        }
+
         /** Live-migrates to the libvirt daemon at the URI, and sends the guest's memory to the address. */
         void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException;
+
+        /**
+         * Finds volumes, CPU models and whatever else only the hypervisor knows. What it lacks is left out.
+         *
+         * @param refresh refresh a pool that does not list a volume
+         */
+        default Map<String, Place> locate(Set<String> needs, boolean refresh) {
+            return Map.of();
+        }
+
+        /** Backs up and removes the stored definition and saved image of an inactive VM, if it has that digest. */
+        default void remove(VmId vm, String digest) throws IOException {}
+
+        /** Gives an active VM its autostart, and the snapshots and checkpoints that it lacks. */
+        default void restore(VmId vm, Definition.Extras extras) throws IOException {}
+
+        /** Ends this run of the VM if it is still waiting for an incoming migration. */
+        default void abortArrival(VmId vm, long id) throws IOException {}
 
         @Override
         void close();
@@ -43,8 +121,16 @@ public interface Hypervisor {
 
     Map<VmId, Active> list() throws IOException;
 
-    /** Empty if it has ended since it was listed. */
+    /** The stored definitions as of the latest list. */
+    default Map<VmId, Stored> stored() throws IOException {
+        return Map.of();
+    }
+
+    /** Describes an active VM as it runs, and another one as it is stored. Empty if it has gone since it was listed. */
     Optional<Description> describe(VmId vm);
+
+    /** Makes the next description of the VM a fresh one. Any thread. */
+    default void invalidate(VmId vm) {}
 
     /** Why a VM that was missing from the latest list ended, if that is known yet. */
     Optional<End> endOf(VmId vm, String name);

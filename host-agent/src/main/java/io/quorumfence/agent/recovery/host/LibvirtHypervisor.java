@@ -4,16 +4,19 @@ import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection.DomainState;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +24,7 @@ import net.schmizz.sshj.connection.channel.direct.Session;
 import org.jspecify.annotations.Nullable;
 import org.libvirt.Connect;
 import org.libvirt.Domain;
+import org.libvirt.Error.ErrorNumber;
 import org.libvirt.LibvirtException;
 import org.libvirt.event.DomainEvent;
 import org.libvirt.event.DomainEventType;
@@ -33,25 +37,61 @@ import org.slf4j.LoggerFactory;
 public final class LibvirtHypervisor implements Hypervisor {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtHypervisor.class);
     private static final Path LOGS = Path.of("/var/log/libvirt/qemu");
-    private static final int XML_SECURE = 1;
-    private static final int XML_INACTIVE = 2;
-    private static final int XML_MIGRATABLE = 8;
+    /** In case neither an event nor {@link LibvirtFiles} tells of a change. */
+    private static final long POLL_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long INACTIVE_POLL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int PAUSED = 3;
     private static final int PAUSED_BY_USER = 1;
     private static final int SHUT_OFF = 5;
 
     private final String uri;
-    private final boolean hookEnforces;
+    private final BooleanSupplier hookEnforces;
+    private final Backups backups;
+    private final FileSeal seal;
+    private final Map<VmId, Known> domains = new HashMap<>();
+    private final Map<String, VmId> vmOfName = new ConcurrentHashMap<>();
+    private final Set<VmId> stale = ConcurrentHashMap.newKeySet();
+    private final LibvirtFiles files =
+            new LibvirtFiles(name -> Optional.ofNullable(vmOfName.get(name)).ifPresent(this::invalidate));
     private final Runnable changed;
     private final LifecycleListener listener = this::onEvent;
     private final Map<VmId, End> ends = new ConcurrentHashMap<>();
     private Map<VmId, DomainState> states = Map.of();
-    private Mounts mounts = new Mounts(List.of());
+    private Identities identities = new Identities(new Mounts(List.of()), BlockDevices.OF_HOST);
     private @Nullable LibvirtConnection connection;
 
-    /** @param changed called on libvirt's event thread when a domain has started or ended */
+    private static final class Known {
+        final DomainReader reader;
+
+        @Nullable
+        DomainState state;
+
+        long readNs;
+        boolean isDescribed;
+
+        Known(FileSeal seal) {
+            reader = new DomainReader(seal);
+        }
+    }
+
+    /** Without a key, so UEFI variables and TPM state tie a VM to its host. */
     public LibvirtHypervisor(String uri, boolean hookEnforces, Runnable changed) {
+        this(uri, () -> hookEnforces, changed, Path.of("/var/lib/quorumfence/vm-catalog/backup"), List.of());
+    }
+
+    /**
+     * Connects at the first call.
+     *
+     * @param changed called on another thread when a domain has started, ended or changed
+     * @param backups the directory for definitions that recovery removes
+     * @param keys the first one encrypts firmware state, and all of them decrypt it
+     */
+    public LibvirtHypervisor(
+            String uri, BooleanSupplier hookEnforces, Runnable changed, Path backups, List<byte[]> keys) {
         this.uri = uri;
+        this.backups = new Backups(backups);
+        seal = new FileSeal(keys);
         this.hookEnforces = hookEnforces;
         this.changed = changed;
     }
@@ -64,7 +104,11 @@ public final class LibvirtHypervisor implements Hypervisor {
             disconnect();
             throw new IOException(e.getMessage(), e);
         }
-        mounts = Mounts.read();
+        identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
+        files.renew();
+        domains.keySet().retainAll(states.keySet());
+        vmOfName.values().retainAll(states.keySet());
+        stale.retainAll(states.keySet());
         return states.values().stream()
                 .filter(state -> state.id() >= 0)
                 .collect(Collectors.toMap(
@@ -74,25 +118,79 @@ public final class LibvirtHypervisor implements Hypervisor {
     }
 
     @Override
+    public Map<VmId, Stored> stored() throws IOException {
+        Map<VmId, Stored> all = new HashMap<>();
+        for (DomainState state : states.values()) {
+            Known domain = domains.computeIfAbsent(state.vm(), vm -> new Known(seal));
+            long ageNs = System.nanoTime() - domain.readNs;
+            if (stale.remove(state.vm())
+                    || !state.equals(domain.state)
+                    || ageNs >= (state.id() >= 0 ? POLL_NS : INACTIVE_POLL_NS)) {
+                domain.state = null;
+                domain.isDescribed = false;
+                if (read(state, found -> domain.reader.readStored(found, state.id() >= 0))) {
+                    domain.state = state;
+                    domain.readNs = System.nanoTime();
+                }
+            }
+            domain.reader.stored().ifPresent(stored -> all.put(state.vm(), stored));
+        }
+        return all;
+    }
+
+    @Override
     public Optional<Description> describe(VmId vm) {
         DomainState state = Objects.requireNonNull(states.get(vm), "only listed VMs are described");
+        Known domain = domains.computeIfAbsent(vm, id -> new Known(seal));
+        boolean isActive = state.id() >= 0;
         try {
-            Domain domain = connected().domainLookupByUUIDString(vm.toString());
-            try {
-                boolean persistent = domain.isPersistent() == 1;
-                Definition definition = new Definition(
-                        xml(domain, 0),
-                        persistent ? xml(domain, XML_INACTIVE) : "",
-                        state.state() == PAUSED && state.reason() == PAUSED_BY_USER);
-                VmProfile profile = DomainXml.profile(definition, mounts);
-                boolean startsAtBoot = persistent && !hookEnforces && domain.getAutostart();
-                return Optional.of(new Description(definition, startsAtBoot ? profile.startingAtBoot() : profile));
-            } finally {
-                domain.free();
-            }
-        } catch (LibvirtException | IOException e) {
+            domain.isDescribed = (domain.isDescribed && state.equals(domain.state))
+                    || read(state, found -> {
+                        domain.reader.readStored(found, isActive);
+                        domain.reader.readDescription(found, isActive, identities.mounts());
+                    });
+        } catch (IOException | InvalidPathException e) {
             LOG.debug("cannot describe VM {}: {}", vm, e.getMessage());
-            return Optional.empty();
+            domain.isDescribed = false;
+        }
+        boolean startsAtBoot = domain.reader.autostart() && !hookEnforces.getAsBoolean();
+        return domain.reader
+                .describe(isActive, state.state() == PAUSED && state.reason() == PAUSED_BY_USER, identities)
+                .filter(found -> domain.isDescribed)
+                .map(found -> !startsAtBoot
+                        ? found
+                        : new Description(
+                                found.definition(),
+                                found.profile().startingAtBoot(),
+                                found.parts(),
+                                found.stored(),
+                                found.blockJob()));
+    }
+
+    @Override
+    public void invalidate(VmId vm) {
+        stale.add(vm);
+        changed.run();
+    }
+
+    private interface Reading {
+        void from(Domain domain) throws LibvirtException, IOException;
+    }
+
+    /** False if the domain has gone, started or ended since it was listed. */
+    private boolean read(DomainState state, Reading reading) throws IOException {
+        try {
+            return DomainStart.with(connected(), state.vm(), domain -> {
+                        vmOfName.put(domain.getName(), state.vm());
+                        reading.from(domain);
+                        return domain.getID() == state.id() && (domain.isActive() == 1) == (state.id() >= 0);
+                    })
+                    .orElse(false);
+        } catch (LibvirtException e) {
+            if (e.getError().getCode() == ErrorNumber.VIR_ERR_NO_DOMAIN) {
+                return false;
+            }
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -117,12 +215,12 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public Session connect() throws IOException {
-        return LibvirtSession.open(uri);
+        return LibvirtSession.open(uri, backups, seal);
     }
 
     @Override
     public boolean gatesEveryStart() {
-        return hookEnforces;
+        return hookEnforces.getAsBoolean();
     }
 
     private interface Listing {
@@ -137,13 +235,10 @@ public final class LibvirtHypervisor implements Hypervisor {
         }
     }
 
-    private static String xml(Domain domain, int flags) throws LibvirtException {
-        return DomainXml.withoutArrivalMark(domain.getXMLDesc(XML_SECURE | XML_MIGRATABLE | flags));
-    }
-
     private int onEvent(Domain domain, DomainEvent event) {
         try {
             VmId vm = VmId.of(domain.getUUIDString());
+            stale.add(vm);
             if (event.getType() == DomainEventType.STARTED) {
                 ends.remove(vm);
             } else if (event.getType() == DomainEventType.STOPPED) {

@@ -3,6 +3,9 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.libvirt.Connect;
 import org.libvirt.Domain;
 import org.libvirt.LibvirtException;
@@ -10,12 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts or migrates one VM. The connection has no keepalive on purpose: a hung daemon would still carry out a start
+ * Does one job with libvirt. The connection has no keepalive on purpose: a hung daemon would still carry out a start
  * that the caller had given up, after the permit had ended.
  */
 final class LibvirtSession implements Hypervisor.Session {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtSession.class);
-    private static final int START_PAUSED = 1;
     private static final long LIVE = 1;
     private static final long PEER_TO_PEER = 1 << 1;
     private static final long PERSIST_DESTINATION = 1 << 3;
@@ -23,64 +25,109 @@ final class LibvirtSession implements Hypervisor.Session {
     private static final long UNSAFE = 1 << 9;
     private static final long ABORT_ON_IO_ERROR = 1 << 12;
     private static final long AUTO_CONVERGE = 1 << 13;
+    private static final int PAUSED = 3;
+    private static final int PAUSED_FOR_MIGRATION = 2;
 
-    private final Connect connection;
+    private final LibvirtConnection connection;
+    private final Backups backups;
+    private final DomainStart starts;
 
-    private LibvirtSession(Connect connection) {
-        this.connection = connection;
+    private interface Call<T> {
+        T run() throws LibvirtException, IOException;
     }
 
-    static LibvirtSession open(String uri) throws IOException {
-        try {
-            return new LibvirtSession(LibvirtConnection.open(uri));
-        } catch (LibvirtException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+    private LibvirtSession(LibvirtConnection connection, Backups backups, FileSeal seal) {
+        this.connection = connection;
+        this.backups = backups;
+        starts = new DomainStart(connection, backups, seal);
+    }
+
+    static LibvirtSession open(String uri, Backups backups, FileSeal seal) throws IOException {
+        return call(() -> new LibvirtSession(LibvirtConnection.open(uri), backups, seal));
     }
 
     @Override
     public long start(Definition definition) throws IOException {
-        try {
-            Domain domain = connection.domainCreateXML(definition.live(), definition.paused() ? START_PAUSED : 0);
-            try {
-                if (!definition.persistent().isEmpty()) {
-                    define(domain.getName(), definition.persistent());
-                }
-                return domain.getID();
-            } finally {
-                domain.free();
+        if (!definition.persistent().isEmpty()) {
+            call(() -> connection.domainDefineXML(definition.persistent()).free());
+        }
+        return call(() -> starts.create(definition.live(), definition.paused()));
+    }
+
+    @Override
+    public long start(Hypervisor.Launch launch) throws IOException {
+        return call(() -> starts.start(launch));
+    }
+
+    @Override
+    public Map<String, Hypervisor.Place> locate(Set<String> needs, boolean refresh) {
+        return LibvirtPlaces.locate(connection, needs, refresh);
+    }
+
+    @Override
+    public void remove(VmId vm, String digest) throws IOException {
+        call(() -> {
+            starts.remove(vm, digest);
+            return vm;
+        });
+    }
+
+    @Override
+    public void restore(VmId vm, Definition.Extras extras) throws IOException {
+        List<String> refused = with(vm, domain -> {
+            if (extras.autostart() && domain.isPersistent() == 1) {
+                domain.setAutostart(true);
             }
-        } catch (LibvirtException e) {
-            throw new IOException(e.getMessage(), e);
+            return Snapshots.define(domain, extras);
+        });
+        if (!refused.isEmpty()) {
+            throw new IOException(String.join("; ", refused) + "; the metadata is in " + backups.keep(vm, "", extras));
         }
     }
 
-    /** Otherwise the VM would vanish from libvirt when its owner next shuts it down. */
-    private void define(String name, String xml) {
-        try {
-            connection.domainDefineXML(xml).free();
-        } catch (LibvirtException e) {
-            LOG.warn("VM {} runs as a transient domain, because libvirt did not define it: {}", name, e.getMessage());
+    @Override
+    public void abortArrival(VmId vm, long id) throws IOException {
+        if (call(connection::states)
+                .contains(new LibvirtConnection.DomainState(vm, (int) id, PAUSED, PAUSED_FOR_MIGRATION))) {
+            LOG.info("ending the half-received migration of VM {}, whose source is gone", vm);
+            with(vm, domain -> {
+                domain.destroy();
+                return domain;
+            });
         }
     }
 
     @Override
     public void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException {
-        try {
-            Domain domain = connection.domainLookupByUUIDString(vm.toString());
-            try {
-                long flags = LIVE
-                        | PEER_TO_PEER
-                        | ABORT_ON_IO_ERROR
-                        | AUTO_CONVERGE
-                        | (unsafe ? UNSAFE : 0)
-                        | (domain.isPersistent() == 1 ? PERSIST_DESTINATION | UNDEFINE_SOURCE : 0);
-                domain.migrateToURI(uri, "tcp://" + address, null, flags, null, 0);
-            } finally {
-                domain.free();
-            }
-        } catch (LibvirtException e) {
-            throw new IOException(e.getMessage(), e);
+        with(vm, domain -> {
+            migrate(vm, domain, uri, address, unsafe);
+            return domain;
+        });
+    }
+
+    /** libvirt deletes the TPM's state on the host that loses the domain, even from a directory that both share. */
+    private void migrate(VmId vm, Domain domain, String uri, String address, boolean unsafe)
+            throws LibvirtException, IOException {
+        String live = DomainReader.liveXml(domain);
+        Identities identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
+        boolean sharesTpm = FirmwareState.tpmStates(Xml.parse(live)).anyMatch(identities::isShared);
+        boolean isPersistent = domain.isPersistent() == 1;
+        Snapshots.Names history = Snapshots.names(domain);
+        if (!history.snapshots().isEmpty() || !history.checkpoints().isEmpty()) {
+            backups.keep(vm, DomainReader.storedXml(domain), Snapshots.read(domain, history));
+            Snapshots.forget(domain, history);
+        }
+        long flags = LIVE
+                | PEER_TO_PEER
+                | ABORT_ON_IO_ERROR
+                | AUTO_CONVERGE
+                | (unsafe ? UNSAFE : 0)
+                | (isPersistent ? PERSIST_DESTINATION : 0)
+                | (isPersistent && !sharesTpm ? UNDEFINE_SOURCE : 0);
+        domain.migrateToURI(
+                uri, "tcp://" + address, DomainXml.forMigration(live, sharesTpm).orElse(null), flags, null, 0);
+        if (isPersistent && sharesTpm) {
+            starts.undefine(domain);
         }
     }
 
@@ -94,6 +141,19 @@ final class LibvirtSession implements Hypervisor.Session {
             connection.close();
         } catch (LibvirtException e) {
             LOG.debug("cannot close a libvirt connection: {}", e.getMessage());
+        }
+    }
+
+    private <T> T with(VmId vm, DomainStart.Use<T> use) throws IOException {
+        return call(() -> DomainStart.with(connection, vm, use))
+                .orElseThrow(() -> new IOException("libvirt has no VM " + vm));
+    }
+
+    private static <T> T call(Call<T> call) throws IOException {
+        try {
+            return call.run();
+        } catch (LibvirtException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 }

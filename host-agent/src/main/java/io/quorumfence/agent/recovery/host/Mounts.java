@@ -7,13 +7,25 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The mount table of this host. Looking a path up does not touch its file system. */
 record Mounts(List<Mount> all) {
-    private static final Set<String> LOCAL = Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "tmpfs");
-    private static final Mount UNKNOWN = new Mount(Path.of("/"), "", List.of());
+    /** File systems that do not wait for another machine. */
+    private static final Set<String> LOCAL =
+            Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "devtmpfs", "overlay");
 
-    record Mount(Path point, String type, List<String> options) {
+    private static final Mount UNKNOWN = new Mount(Path.of("/"), "", "", "/", "", List.of());
+    private static final Pattern LINE =
+            Pattern.compile("(?m)^\\d+ \\d+ (\\S+) (\\S+) (\\S+) .*? - (\\S+) (\\S*) (\\S+)$");
+    private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+
+    /**
+     * @param root the directory of the file system that is mounted here
+     * @param device major and minor number
+     */
+    record Mount(Path point, String type, String source, String root, String device, List<String> options) {
         boolean isLocal() {
             return LOCAL.contains(type);
         }
@@ -23,42 +35,63 @@ record Mounts(List<Mount> all) {
             return type.equals("nfs")
                     && Collections.disjoint(options, Set.of("nolock", "local_lock=all", "local_lock=posix"));
         }
+
+        /** Where a file below this mount is in its file system. */
+        Path inside(Path file) {
+            return Path.of(root).resolve(point.relativize(file)).normalize();
+        }
     }
 
     static Mounts read() throws IOException {
-        return parse(new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8));
+        return parse(new String(Files.readAllBytes(Path.of("/proc/self/mountinfo")), StandardCharsets.UTF_8));
     }
 
-    static Mounts parse(String table) {
-        return new Mounts(table.lines()
-                .map(line -> line.split(" ", -1))
-                .filter(words -> words.length > 3)
-                .map(words ->
-                        new Mount(Path.of(words[1].replace("\\040", " ")), words[2], List.of(words[3].split(",", -1))))
+    static Mounts parse(String mountinfo) {
+        return new Mounts(LINE.matcher(mountinfo)
+                .results()
+                .map(line -> new Mount(
+                        Path.of(unescaped(line.group(3))),
+                        line.group(4),
+                        unescaped(line.group(5)),
+                        unescaped(line.group(2)),
+                        line.group(1),
+                        List.of(line.group(6).split(",", -1))))
                 .toList());
     }
 
-    /** Follows symbolic links as long as the path stays on local file systems, which do not hang. */
     Mount of(String file) {
-        Path path = Path.of(file);
-        Path at = Path.of("/");
-        for (Path name : path) {
-            at = at.resolve(name);
-            for (int links = 0; links < 8 && covering(at).isLocal() && Files.isSymbolicLink(at); links++) {
-                try {
-                    at = at.resolveSibling(Files.readSymbolicLink(at)).normalize();
-                } catch (IOException e) {
-                    return UNKNOWN;
-                }
-            }
-        }
-        return covering(at);
+        return covering(resolve(file));
     }
 
-    private Mount covering(Path path) {
+    /** Follows symbolic links as long as the path stays on local file systems, which do not hang. */
+    Path resolve(String file) {
+        Path path = Path.of(file).normalize();
+        for (int links = 0, names = 1; links < 40 && names <= path.getNameCount(); names++) {
+            Path at = Path.of("/").resolve(path.subpath(0, names));
+            if (covering(at).isLocal() && Files.isSymbolicLink(at)) {
+                try {
+                    path = at.resolveSibling(Files.readSymbolicLink(at))
+                            .resolve(at.relativize(path))
+                            .normalize();
+                } catch (IOException e) {
+                    return path;
+                }
+                links++;
+                names = 0;
+            }
+        }
+        return path;
+    }
+
+    Mount covering(Path path) {
         return all.stream()
                 .filter(mount -> path.startsWith(mount.point()))
                 .reduce((best, next) -> next.point().startsWith(best.point()) ? next : best)
                 .orElse(UNKNOWN);
+    }
+
+    private static String unescaped(String text) {
+        return ESCAPE.matcher(text)
+                .replaceAll(code -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
     }
 }

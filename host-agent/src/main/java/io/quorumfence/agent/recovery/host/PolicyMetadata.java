@@ -47,7 +47,10 @@ final class PolicyMetadata {
                 new VmPolicy(null, null, words.stream().map(HostId::new).toList(), null, null);
             case "apart" -> new VmPolicy(null, null, null, words, null);
             case "maxRestarts", "max-restarts" -> new VmPolicy(null, null, null, null, Integer.valueOf(value));
-            default -> throw new IllegalArgumentException("known are restart, priority, hosts, apart and maxRestarts");
+            case "acceptRisk", "accept-risk" -> new VmPolicy(null, null, null, null, null, flag(value));
+            default ->
+                throw new IllegalArgumentException(
+                        "known are restart, priority, hosts, apart, maxRestarts and acceptRisk");
         };
     }
 

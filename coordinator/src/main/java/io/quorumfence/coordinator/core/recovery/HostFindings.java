@@ -1,0 +1,79 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure.Kind;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** One host's report, ready to be compared with a VM's parts. Where either side is of an older release, names count. */
+final class HostFindings {
+    final RecoveryCalls.Capacity capacity;
+    private final HostId host;
+    private final Set<String> missing;
+    private final Map<String, Part.Flaw> flaws = new HashMap<>();
+
+    HostFindings(HostId host, RecoveryCalls.Capacity capacity) {
+        this.host = host;
+        this.capacity = capacity;
+        missing = Set.copyOf(capacity.missing());
+        Optional.ofNullable(capacity.survey())
+                .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found.flaw())));
+    }
+
+    boolean isOlder() {
+        return capacity.survey() == null;
+    }
+
+    /**
+     * Completes "the host ...".
+     *
+     * @param isNamed the VM's policy names this host
+     */
+    Optional<String> objection(VmEntry entry, Kind move, boolean isNamed) {
+        Machine machine = entry.machine();
+        if (machine != null && !isOlder()) {
+            return machine.parts().stream()
+                    .flatMap(part -> flaw(part).flatMap(flaw -> part.objection(flaw, isNamed)).stream())
+                    .findFirst();
+        }
+        if (machine != null && !host.equals(entry.at().host())) {
+            Optional<String> beyond = move == Kind.MIGRATION && machine.hasSnapshots()
+                    ? Optional.of("its snapshots")
+                    : machine.beyondOlderAgents();
+            if (beyond.isPresent()) {
+                return Optional.of("runs an older agent, which cannot handle " + beyond.get());
+            }
+        }
+        return entry.profile().needs().stream()
+                .filter(missing::contains)
+                .map(need -> "does not see " + need)
+                .findFirst();
+    }
+
+    boolean isSlowFor(VmEntry entry) {
+        return has(entry, flaw -> flaw == Part.Flaw.SLOW);
+    }
+
+    /** Whether the VM would start here without something, such as a removable medium or its autostart. */
+    boolean isSecondBest(VmEntry entry) {
+        return (entry.machine() != null && isOlder()) || has(entry, flaw -> flaw != Part.Flaw.SLOW);
+    }
+
+    private boolean has(VmEntry entry, Predicate<Part.Flaw> kind) {
+        Machine machine = entry.machine();
+        return machine != null
+                && machine.parts().stream()
+                        .anyMatch(part -> flaw(part).filter(kind).isPresent());
+    }
+
+    private Optional<Part.Flaw> flaw(Part part) {
+        return flaws.isEmpty() ? Optional.empty() : Optional.ofNullable(flaws.get(part.key()));
+    }
+}

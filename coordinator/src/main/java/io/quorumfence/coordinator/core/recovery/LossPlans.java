@@ -1,0 +1,154 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Keeps planning the loss of each host, a few hosts in each step, to name the VMs that would not come back. */
+final class LossPlans {
+    private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final int HOSTS_PER_STEP = 4;
+    /** A VM is listed from the beginning of its start, and published at the end. */
+    private static final long UNPUBLISHED_NS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final String OLDER =
+            "an older agent described it, so its files are compared by name and its firmware state is not copied";
+
+    /** @param survives how many hosts may fail before one of this host's VMs has none left */
+    private record Plan(long atNs, Map<VmId, String> risks, int survives) {}
+
+    private final Map<HostId, Plan> plans = new TreeMap<>();
+    private final Map<VmId, Long> unpublishedSinceNs = new HashMap<>();
+    private int memorySurvives = Integer.MAX_VALUE;
+    private long memoryNs = Long.MIN_VALUE;
+    private boolean hasUnpublished;
+
+    /** Where the VMs of a host would go, in start order. The pass assumes that the host is lost. */
+    static List<VmOutlook> plan(Pass pass, HostId lost) {
+        for (VmEntry entry : pass.inOrder(pass.facts::isDown)) {
+            pass.exclusion(entry).ifPresentOrElse(pass::show, () -> {
+                Optional<HostId> destination = pass.placer.choose(entry, VmFailure.Kind.START, Map.of());
+                destination.ifPresent(host -> pass.placer.reserve(entry, host));
+                pass.show(destination
+                        .map(VmOutlook.of(entry, Phase.STARTING, "", String.join("; ", remarks(entry)))::to)
+                        .orElseGet(() -> pass.unplaced(entry)));
+            });
+        }
+        pass.showUnknown(lost);
+        return pass.outlooks.values().stream()
+                .filter(vm -> vm.host().equals(lost))
+                .toList();
+    }
+
+    void step(Pass now, Function<CellFacts, Pass> passes) {
+        List<HostId> living = now.facts.hosts().keySet().stream()
+                .filter(host -> now.facts.host(host).health() != CellFacts.Health.GONE)
+                .toList();
+        plans.keySet().retainAll(living);
+        living.stream()
+                .filter(host -> plannedNs(host) <= now.nowNs - PERIOD_NS)
+                .sorted(Comparator.comparingLong(this::plannedNs))
+                .limit(HOSTS_PER_STEP)
+                .toList()
+                .forEach(host -> plans.put(host, replan(passes.apply(now.facts.without(host)), host)));
+        if (memoryNs <= now.nowNs - PERIOD_NS) {
+            memoryNs = now.nowNs;
+            memorySurvives = MemoryReserve.survives(now);
+        }
+        showUnpublished(now, living);
+    }
+
+    /** How many more hosts may fail with all VMs coming back, but for those whose risk is accepted. */
+    int survives() {
+        int byHosts = plans.values().stream().mapToInt(Plan::survives).min().orElse(Integer.MAX_VALUE);
+        // The plans are exact for one failure, and the memory is an estimate for more.
+        return hasUnpublished ? 0 : Math.min(byHosts, Math.max(1, memorySurvives));
+    }
+
+    /** The outlook of a VM that runs. */
+    VmOutlook running(Pass pass, VmEntry entry) {
+        List<String> risks = new ArrayList<>(entry.profile().warnings());
+        entry.tie(pass.catalog.policy(entry))
+                .map(why -> "it restarts only on its own host: " + why)
+                .or(() -> Optional.ofNullable(plans.get(entry.at().host()))
+                        .map(plan -> plan.risks.get(entry.vm()))
+                        .map(why -> "it would stay down if " + entry.at().host() + " failed: " + why))
+                .ifPresent(risks::add);
+        if (risks.isEmpty() || pass.isLeftAlone(entry)) {
+            boolean isOlder = entry.machine() == null && !pass.isLeftAlone(entry);
+            return VmOutlook.of(entry, Phase.RUNNING, isOlder ? VmOutlook.OLDER_AGENT : "", isOlder ? OLDER : "");
+        }
+        String code = pass.catalog.policy(entry).acceptRiskOrDefault() ? VmOutlook.RISK_ACCEPTED : VmOutlook.AT_RISK;
+        return VmOutlook.of(entry, Phase.RUNNING, code, String.join("; ", risks));
+    }
+
+    private static Plan replan(Pass pass, HostId lost) {
+        Map<VmId, String> risks = new HashMap<>();
+        int survives = Integer.MAX_VALUE;
+        for (VmOutlook vm : plan(pass, lost)) {
+            VmEntry entry = pass.catalog.vm(vm.vm()).orElse(null);
+            if (entry == null || entry.state() != VmEntry.State.RUNNING || vm.phase() == Phase.LEFT_ALONE) {
+                continue;
+            }
+            if (vm.destination() == null) {
+                risks.put(vm.vm(), vm.detail());
+            }
+            if (pass.counts(entry)) {
+                survives =
+                        Math.min(survives, vm.destination() == null ? 0 : Math.max(1, pass.placer.spareHosts(entry)));
+            }
+        }
+        return new Plan(pass.nowNs, risks, survives);
+    }
+
+    private void showUnpublished(Pass pass, List<HostId> living) {
+        Map<VmId, HostId> unpublished = new TreeMap<>();
+        living.stream()
+                .filter(host -> pass.facts.host(host).answers())
+                .forEach(host -> pass.facts.host(host).vms().stream()
+                        .filter(vm -> !pass.facts.ignored().contains(vm)
+                                && pass.catalog
+                                        .vm(vm)
+                                        .filter(entry -> entry.state() != VmEntry.State.STOPPED)
+                                        .isEmpty())
+                        .forEach(vm -> unpublished.put(vm, host)));
+        unpublishedSinceNs.keySet().retainAll(unpublished.keySet());
+        hasUnpublished = false;
+        unpublished.forEach((vm, host) -> {
+            if (pass.nowNs - unpublishedSinceNs.computeIfAbsent(vm, id -> pass.nowNs) > UNPUBLISHED_NS) {
+                boolean isAccepted = pass.catalog
+                        .operatorPolicy(vm)
+                        .filter(set -> set.policy().acceptRiskOrDefault()
+                                || !set.policy().restartOrDefault())
+                        .isPresent();
+                hasUnpublished |= !isAccepted;
+                pass.show(pass.unknown(
+                        vm, host, Phase.RUNNING, isAccepted ? VmOutlook.RISK_ACCEPTED : VmOutlook.AT_RISK));
+            }
+        });
+    }
+
+    private long plannedNs(HostId host) {
+        Plan plan = plans.get(host);
+        return plan == null ? Long.MIN_VALUE : plan.atNs;
+    }
+
+    private static List<String> remarks(VmEntry entry) {
+        List<String> remarks = new ArrayList<>(entry.profile().warnings());
+        if (entry.machine() == null) {
+            remarks.add(OLDER);
+        }
+        return remarks;
+    }
+}

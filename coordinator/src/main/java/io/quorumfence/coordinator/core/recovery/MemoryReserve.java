@@ -1,0 +1,63 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.stream.Collectors;
+
+/** Estimates for how many failed hosts the others have memory, by losing the largest hosts first. */
+final class MemoryReserve {
+    private record Host(long freeMiB, List<Long> vmsMiB) {
+        long usedMiB() {
+            return vmsMiB.stream().mapToLong(Long::longValue).sum();
+        }
+    }
+
+    private MemoryReserve() {}
+
+    static int survives(Pass pass) {
+        Map<HostId, List<Long>> vms = pass.catalog.wanted().stream()
+                .filter(entry -> entry.state() == VmEntry.State.RUNNING && !pass.facts.isDown(entry))
+                .filter(pass::counts)
+                .collect(Collectors.groupingBy(
+                        entry -> entry.at().host(),
+                        Collectors.mapping(entry -> entry.profile().memoryMiB(), Collectors.toList())));
+        if (vms.isEmpty()) {
+            return Integer.MAX_VALUE;
+        }
+        List<Host> hosts = pass.facts.hosts().keySet().stream()
+                .map(host -> new Host(pass.placer.freeMiB(host), vms.getOrDefault(host, List.of())))
+                .filter(host -> host.freeMiB > 0 || !host.vmsMiB.isEmpty())
+                .sorted(Comparator.<Host>comparingLong(host -> host.freeMiB + host.usedMiB())
+                        .thenComparingLong(Host::usedMiB)
+                        .reversed())
+                .toList();
+        List<Long> lostMiB = new ArrayList<>();
+        for (int lost = 1; lost <= hosts.size(); lost++) {
+            lostMiB.addAll(hosts.get(lost - 1).vmsMiB);
+            lostMiB.sort(Comparator.reverseOrder());
+            if (!fit(lostMiB, hosts.subList(lost, hosts.size()))) {
+                return lost - 1;
+            }
+        }
+        return hosts.size();
+    }
+
+    /** Each VM goes to the emptiest host, as in a failover. */
+    private static boolean fit(List<Long> vmsMiB, List<Host> hosts) {
+        PriorityQueue<Long> freeMiB = new PriorityQueue<>(Comparator.reverseOrder());
+        hosts.forEach(host -> freeMiB.add(host.freeMiB));
+        for (long neededMiB : vmsMiB) {
+            Long mostMiB = freeMiB.poll();
+            if (mostMiB == null || mostMiB < neededMiB) {
+                return false;
+            }
+            freeMiB.add(mostMiB - neededMiB);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,81 @@
+package io.quorumfence.agent.recovery;
+
+import io.quorumfence.agent.recovery.core.HostAction;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out what a scan calls for, without holding the scan up. */
+final class HostActions {
+    private static final Logger LOG = LoggerFactory.getLogger(HostActions.class);
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+    /** libvirt has few workers, and the starts of a failover need them. */
+    private static final int AT_ONCE = 2;
+
+    private interface Work {
+        void run(Hypervisor.Session session) throws IOException;
+    }
+
+    private final Host host;
+    private final Semaphore turns = new Semaphore(AT_ONCE, true);
+    /** When an action that scans repeat may begin again. */
+    private final Map<HostAction, Long> notBeforeNs = new ConcurrentHashMap<>();
+
+    HostActions(Host host) {
+        this.host = host;
+    }
+
+    void carryOut(HostAction action) {
+        if (action instanceof HostAction.Note note) {
+            LOG.info("{}", note.text());
+        } else if (action instanceof HostAction.EndPermit end) {
+            host.permits().end(end.permit(), true);
+        } else if (action instanceof HostAction.Restore restore) {
+            host.threads().execute(() -> {
+                run(
+                        restore.vm(),
+                        "apply the autostart and snapshots",
+                        job -> job.restore(restore.vm(), restore.extras()));
+                host.replica().run(core -> core.restored(restore.vm(), System.nanoTime()));
+                host.hypervisor().invalidate(restore.vm());
+            });
+        } else if (action instanceof HostAction.RemoveDefinition old) {
+            once(action, old.vm(), "remove the old definition", job -> {
+                LOG.info("removing the definition of VM {} from this host: {}", old.name(), old.why());
+                job.remove(old.vm(), old.digest());
+            });
+        } else if (action instanceof HostAction.AbortArrival abort) {
+            once(action, abort.vm(), "end the migration", job -> job.abortArrival(abort.vm(), abort.id()));
+        }
+    }
+
+    private void once(HostAction action, VmId vm, String what, Work work) {
+        notBeforeNs.values().removeIf(atNs -> atNs != Long.MAX_VALUE && System.nanoTime() - atNs >= 0);
+        if (notBeforeNs.putIfAbsent(action, Long.MAX_VALUE) == null) {
+            host.threads().execute(() -> {
+                boolean isDone = run(vm, what, work);
+                notBeforeNs.put(action, System.nanoTime() + (isDone ? RETRY_NS / 10 : RETRY_NS));
+            });
+        }
+    }
+
+    private boolean run(VmId vm, String what, Work work) {
+        turns.acquireUninterruptibly();
+        try (Hypervisor.Session session = host.hypervisor().connect()) {
+            work.run(session);
+            return true;
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("recovery cannot {} of VM {}: {}", what, vm, e.getMessage());
+            return false;
+        } finally {
+            turns.release();
+            host.hypervisor().invalidate(vm);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorumfence.agent.recovery;
+
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps looking for the parts of the cell's VMs on this host, and reports what the host can take. */
+final class HostSurvey {
+    private static final Logger LOG = LoggerFactory.getLogger(HostSurvey.class);
+    private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long PROBE_PER_NEED_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** What a host's CPU can run changes only with its packages. */
+    private static final long CPU_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Host host;
+    private final AtomicBoolean isLocating = new AtomicBoolean();
+    private volatile HostResources.Memory memory = new HostResources.Memory(0, 0);
+    private volatile Set<String> located = Set.of();
+    private Map<String, Hypervisor.Place> places = Map.of();
+    private Set<String> probed = Set.of();
+    private long probedNs;
+    private long cpusNs;
+
+    HostSurvey(Host host) {
+        this.host = host;
+    }
+
+    /** Begins the probes that are due. The scan's thread calls it. */
+    void renew() throws IOException {
+        memory = HostResources.memory();
+        Set<String> needs = host.replica()
+                .call(core -> Stream.concat(
+                                core.parts().stream().map(Part::need),
+                                core.catalog().entries().wanted().stream()
+                                        .flatMap(entry -> entry.profile().needs().stream()))
+                        .collect(Collectors.toSet()));
+        long nowNs = System.nanoTime();
+        boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;
+        Set<String> hidden = needs.stream().filter(HostResources::needsLocating).collect(Collectors.toSet());
+        if ((isDue || !located.containsAll(hidden)) && !isLocating.getAndSet(true)) {
+            host.threads().execute(() -> locate(hidden));
+        }
+        if (isDue || !probed.containsAll(needs) || !host.resources().covers(needs)) {
+            host.resources().probe(needs, host.hypervisor().resources());
+            probed = needs;
+            probedNs = nowNs;
+        }
+    }
+
+    /** Does not block. */
+    RecoveryCalls.Capacity capacity(String scanTrouble) {
+        return host.replica().call(core -> {
+            String trouble = scanTrouble.isEmpty() && !core.isAnswering(System.nanoTime())
+                    ? "gets no answer from libvirt"
+                    : scanTrouble;
+            List<String> missing = core.catalog().entries().wanted().stream()
+                    .flatMap(entry -> entry.profile().needs().stream())
+                    .distinct()
+                    .filter(need -> !host.resources().has(need))
+                    .toList();
+            return new RecoveryCalls.Capacity(
+                    host.forced().isShuttingDown() ? "is shutting down" : trouble,
+                    memory.totalMiB(),
+                    memory.availableMiB(),
+                    missing,
+                    core.mover().underWay(),
+                    core.survey(host.resources()::sight));
+        });
+    }
+
+    /** On a connection of its own, because libvirt does not answer for a pool while that is being refreshed. */
+    private void locate(Set<String> needs) {
+        boolean areCpusDue = System.nanoTime() - cpusNs > CPU_NS;
+        Set<String> asked = needs.stream()
+                .filter(need -> areCpusDue || !need.startsWith(Part.CPU) || !places.containsKey(need))
+                .collect(Collectors.toSet());
+        try {
+            Map<String, Hypervisor.Place> found = new HashMap<>(places);
+            found.keySet().removeIf(need -> asked.contains(need) || !needs.contains(need));
+            if (!asked.isEmpty()) {
+                try (Hypervisor.Session session = host.hypervisor().connect()) {
+                    found.putAll(session.locate(asked, false));
+                }
+            }
+            places = found;
+            located = needs;
+            cpusNs = areCpusDue ? System.nanoTime() : cpusNs;
+            host.resources().located(needs, found);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot ask libvirt for volumes and CPU models: {}", e.getMessage());
+        } finally {
+            isLocating.set(false);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.quorumfence.agent.recovery;
+
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor.Description;
+import io.quorumfence.agent.recovery.host.StartCheck;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Adds to descriptions what only the images themselves say. It never waits for a storage. The scan's thread uses it. */
+final class ImageChains {
+    /** qemu may close an image a moment after libvirt has dropped it from the chain. */
+    private static final long CLOSING_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final class Chain {
+        Set<String> images = Set.of();
+        final Set<String> departed = new HashSet<>();
+        long departedNs;
+        List<Machine.Leftover> leftovers = List.of();
+        CompletableFuture<List<Machine.Leftover>> look = CompletableFuture.completedFuture(List.of());
+    }
+
+    private record Below(String digest, CompletableFuture<List<Part>> parts) {}
+
+    private interface Look<T> {
+        T run() throws IOException;
+    }
+
+    private final HostResources resources;
+    private final Executor threads;
+    private final Runnable done;
+    private final Map<VmId, Chain> active = new HashMap<>();
+    private final Map<VmId, Below> stored = new HashMap<>();
+
+    ImageChains(HostResources resources, Executor threads, Runnable done) {
+        this.resources = resources;
+        this.threads = threads;
+        this.done = done;
+    }
+
+    void retain(Set<VmId> activeVms, Set<VmId> storedVms) {
+        active.keySet().retainAll(activeVms);
+        stored.keySet().retainAll(storedVms);
+        stored.keySet().removeAll(activeVms);
+    }
+
+    /** The images that have left an active VM's chains, so that a restart does not take them for newer overlays. */
+    List<Machine.Leftover> leftovers(VmId vm, Description description) {
+        Chain chain = active.computeIfAbsent(vm, any -> new Chain());
+        Set<String> images = description.parts().stream()
+                .filter(StartCheck::isImage)
+                .flatMap(part -> resources.path(part.need()).stream())
+                .collect(Collectors.toSet());
+        boolean hasLost = !images.containsAll(chain.images);
+        if (hasLost) {
+            chain.departed.addAll(chain.images);
+            chain.departedNs = System.nanoTime();
+        }
+        chain.departed.removeAll(images);
+        chain.images = images;
+        if (chain.look.isDone()) {
+            chain.leftovers = chain.look.exceptionally(failure -> List.of()).join();
+            if (!chain.departed.isEmpty()) {
+                Set<String> paths = Set.copyOf(chain.departed);
+                chain.look = async(() -> StartCheck.modified(paths), hasLost);
+            }
+            if (System.nanoTime() - chain.departedNs > CLOSING_NS) {
+                chain.departed.clear();
+            }
+        }
+        return chain.leftovers;
+    }
+
+    /** The description of a stored VM with its backing files; empty until their headers have been read. */
+    Optional<Description> withBackingFiles(VmId vm, Description found) {
+        Below below = stored.compute(
+                vm,
+                (id, old) -> old != null && old.digest.equals(found.stored()) && !old.parts.isCompletedExceptionally()
+                        ? old
+                        : new Below(found.stored(), async(() -> withBackingFiles(found.parts()), true)));
+        if (!below.parts.isDone() || below.parts.isCompletedExceptionally()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Description(found.definition(), found.profile(), below.parts.join(), found.stored(), ""));
+    }
+
+    private List<Part> withBackingFiles(List<Part> parts) throws IOException {
+        List<Part> all = new ArrayList<>(parts);
+        for (Part part : parts) {
+            Optional<String> path = resources.path(part.need());
+            if (StartCheck.isImage(part) && path.isPresent()) {
+                StartCheck.backingChain(path.get())
+                        .forEach(file -> all.add(Part.of(Part.PATH + file, Part.Use.BACKING)));
+            }
+        }
+        return all.stream().distinct().toList();
+    }
+
+    private <T> CompletableFuture<T> async(Look<T> look, boolean wakes) {
+        CompletableFuture<T> result = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return look.run();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                threads);
+        if (wakes) {
+            var unused = result.thenRun(done);
+        }
+        return result;
+    }
+}

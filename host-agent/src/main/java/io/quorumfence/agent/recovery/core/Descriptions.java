@@ -1,0 +1,85 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns what a scan found about a VM into the parts of its catalog entry. */
+final class Descriptions {
+    private static final int LEFTOVERS_MAX = 16;
+
+    private Descriptions() {}
+
+    /** @param before what the catalog said so far */
+    static Machine machine(HostId home, Scan.Described found, Definition.Extras extras, @Nullable Machine before) {
+        List<Part> earlier = before != null && before.home().equals(home) ? before.parts() : List.of();
+        Map<String, Machine.Leftover> leftovers = new LinkedHashMap<>();
+        Stream.concat(before == null ? Stream.empty() : before.leftovers().stream(), found.leftovers().stream())
+                .forEach(image -> leftovers.put(image.path(), image));
+        String job = found.description().blockJob();
+        return new Machine(
+                home,
+                found.description().stored(),
+                found.description().parts().stream()
+                        .map(part -> identified(part, found.sights().get(part.need()), earlier))
+                        .toList(),
+                !extras.firmware().isEmpty(),
+                extras.hasHistory(),
+                job.isEmpty()
+                        ? null
+                        : new Machine.Hold(Machine.Hold.BLOCK_JOB, job + " may switch the disk at any moment"),
+                false,
+                leftovers.values().stream()
+                        .skip(Math.max(0, leftovers.size() - LEFTOVERS_MAX))
+                        .toList());
+    }
+
+    /** An older agent or coordinator judges by the profile alone, so it names whatever they would get wrong. */
+    static VmProfile profile(VmProfile described, Machine machine) {
+        return new VmProfile(
+                described.name(),
+                described.memoryMiB(),
+                described.needs(),
+                described.policy(),
+                described.bestEffort(),
+                machine.tie()
+                        .or(() -> machine.beyondOlderAgents().map(what -> "older agents cannot handle " + what))
+                        .orElse(""),
+                described.startsAtBoot(),
+                described.warnings());
+    }
+
+    /** A mount that hangs or is gone for the moment does not change what a part is. */
+    private static Part identified(Part part, Part.@Nullable Sight sight, List<Part> earlier) {
+        if (sight == null || !part.ids().isEmpty()) {
+            return part;
+        }
+        Optional<Part.Flaw> flaw = sight.flaw().filter(any -> any != Part.Flaw.SLOW);
+        if (part.use() == Part.Use.AS_AT_HOME && flaw.equals(Optional.of(Part.Flaw.MISSING))) {
+            return Part.of(part.need(), Part.Use.OPTIONAL);
+        }
+        if (!part.use().needsIdentity()) {
+            return part;
+        }
+        List<String> ids = earlier.stream()
+                .filter(old -> flaw.isPresent() && old.need().equals(part.need()))
+                .map(Part::ids)
+                .findFirst()
+                .orElse(sight.ids());
+        // A copy of a file is the same only as long as nobody writes it.
+        return new Part(
+                part.need(),
+                part.use(),
+                ids.stream()
+                        .filter(id -> part.use() == Part.Use.BACKING || !id.startsWith(Part.CHECKSUM))
+                        .toList());
+    }
+}

@@ -1,0 +1,22 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.model.VmId;
+
+/** What a scan calls for. Later scans repeat a removal or an abort until it shows. */
+public sealed interface HostAction {
+    /** End a redeemed permit whose VM nobody is starting. */
+    record EndPermit(long permit) implements HostAction {}
+
+    /** Back up and remove a stored definition, if it still has this digest. */
+    record RemoveDefinition(VmId vm, String name, String digest, String why) implements HostAction {}
+
+    /** Apply the extras to an active VM, then call {@link RecoveryCore#restored}. */
+    record Restore(VmId vm, Definition.Extras extras) implements HostAction {}
+
+    /** End a half-received migration whose source is gone. */
+    record AbortArrival(VmId vm, long id) implements HostAction {}
+
+    /** A sentence for the log. */
+    record Note(String text) implements HostAction {}
+}

@@ -1,0 +1,147 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Catalog.Change;
+import io.quorumfence.model.recovery.Catalog.Progress;
+import io.quorumfence.model.recovery.Catalog.Sync;
+import io.quorumfence.model.recovery.Confirmations;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** One host's copy of the catalog, with the definitions. It stamps the host's own changes. */
+public final class HostCatalog {
+    /** The high bits of a stamp are the cell record's version, which every proof, permit and join raises. */
+    private static final int VERSION_SHIFT = 32;
+    /** Leaves room for the failures that other hosts count in between. */
+    private static final long STEP = 1 << 12;
+
+    private static final int MARKS_MAX = 16;
+
+    private final HostId self;
+    private final List<HostId> peers;
+    private final Catalog catalog = new Catalog();
+    private final Confirmations confirmations = new Confirmations();
+    private final Map<VmId, Definition> definitions = new HashMap<>();
+    private long recordVersion;
+
+    HostCatalog(HostId self, List<HostId> peers) {
+        this.self = self;
+        this.peers = List.copyOf(peers);
+    }
+
+    /** For reading only. */
+    public Catalog entries() {
+        return catalog;
+    }
+
+    public Optional<Bundle.Vm> find(VmId vm) {
+        return catalog.vm(vm).map(entry -> new Bundle.Vm(entry, definitions.get(vm)));
+    }
+
+    public void merge(Bundle bundle) {
+        bundle.vms().forEach(vm -> merge(vm.entry(), vm.definition()));
+        catalog.merge(new Catalog.Changes(List.of(), bundle.policies(), bundle.drains(), bundle.sync()));
+    }
+
+    /** Takes what needs no definition from a peer's feed. Returns the VMs to fetch before {@link #fetched}. */
+    public List<VmId> fed(HostId peer, Catalog.Changes changes) {
+        confirmations.note(peer, changes);
+        changes.vms().stream()
+                .filter(entry -> entry.state() == VmEntry.State.STOPPED)
+                .forEach(entry -> merge(entry, null));
+        catalog.merge(new Catalog.Changes(List.of(), changes.policies(), changes.drains()));
+        Optional.ofNullable(changes.sync())
+                .ifPresent(sync -> catalog.merge(new Sync(sync.announced(), List.of(), sync.omitted())));
+        return changes.vms().stream().filter(catalog::lacks).map(VmEntry::vm).toList();
+    }
+
+    /** This host has all entries of that feed, and so everything that the peer had. */
+    public void fetched(Catalog.Changes changes) {
+        Optional.ofNullable(changes.sync()).ifPresent(catalog::merge);
+    }
+
+    /** What this host's beats shall say. An older agent would take the marks for VMs. */
+    public BeatMarks marks() {
+        long confirmed = peers.stream()
+                .mapToLong(peer -> confirmations.reached(peer, self))
+                .min()
+                .orElse(0);
+        if (confirmed >= catalog.reached(self) || peers.stream().anyMatch(confirmations::isOlder)) {
+            return BeatMarks.NONE;
+        }
+        List<BeatMarks.Mark> open = catalog.latestChanges().stream()
+                .filter(change -> change.by().equals(self) && change.stamp() > confirmed)
+                .sorted(Comparator.comparingLong(Change::stamp).reversed())
+                .map(change -> new BeatMarks.Mark(change.vm(), change.run(), change.edit()))
+                .toList();
+        return new BeatMarks(open, 0).limitedTo(MARKS_MAX);
+    }
+
+    /** Whether the peer has said that it has the latest change of the VM. */
+    boolean isConfirmed(VmId vm, HostId peer) {
+        return catalog.latestChange(vm)
+                .filter(change -> confirmations.has(peer, change))
+                .isPresent();
+    }
+
+    boolean isOlder(HostId peer) {
+        return confirmations.isOlder(peer);
+    }
+
+    void recordIsAt(long version) {
+        recordVersion = Math.max(recordVersion, version);
+    }
+
+    /** Publishes the entry as a new run, which also supersedes the changes that this host knows it has missed. */
+    void publishRun(VmEntry entry, @Nullable Definition definition) {
+        publish(entry.numbered(stamp(entry.vm()), 0), definition);
+    }
+
+    /** Publishes the entry within its run, so a host with an old catalog cannot undo a later run. */
+    void publishEdit(VmEntry entry, @Nullable Definition definition) {
+        publish(entry.numbered(entry.run(), stamp(entry.vm())), definition);
+    }
+
+    /** Notes the result of a try, without a new stamp, unless another run has begun since the given one. */
+    void count(VmEntry of, UnaryOperator<VmEntry> change) {
+        find(of.vm())
+                .filter(vm -> vm.entry().run() == of.run() && vm.entry().at().equals(of.at()))
+                .ifPresent(vm -> merge(change.apply(vm.entry()), vm.definition()));
+    }
+
+    private long stamp(VmId vm) {
+        return Math.max(Math.max(catalog.reached(self), catalog.newestStamp(vm)), recordVersion << VERSION_SHIFT)
+                + STEP;
+    }
+
+    private void publish(VmEntry entry, @Nullable Definition definition) {
+        merge(entry, definition);
+        catalog.merge(new Sync(
+                List.of(new Change(entry.vm(), entry.run(), entry.edit(), self)),
+                List.of(new Progress(self, entry.stamp())),
+                List.of()));
+    }
+
+    private void merge(VmEntry entry, @Nullable Definition definition) {
+        if (!catalog.lacks(entry)) {
+            return;
+        }
+        catalog.merge(entry);
+        // The source of a migration may report its end before the destination has applied the extras.
+        definitions.compute(
+                entry.vm(),
+                (vm, old) -> entry.state() != VmEntry.State.STOPPED
+                        ? definition
+                        : old != null && old.extrasOrNone().inTransit() ? old : null);
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The starts and migrations that this agent has under way. They run beside the scans. */
+final class Jobs {
+    final Set<VmId> starting = new HashSet<>();
+    final Map<VmId, Migrate> migrating = new TreeMap<>();
+    private final Map<VmId, Long> endedNs = new HashMap<>();
+
+    void ended(VmId vm, long nowNs) {
+        starting.remove(vm);
+        migrating.remove(vm);
+        endedNs.put(vm, nowNs);
+    }
+
+    boolean isMigrating(VmId vm) {
+        return migrating.containsKey(vm);
+    }
+
+    /** Whether the scan may show the VM as it was before or during a job. */
+    boolean hasOvertaken(VmId vm, Scan scan) {
+        return starting.contains(vm) || endedNs.getOrDefault(vm, Long.MIN_VALUE) >= scan.begunNs();
+    }
+
+    void scanned(Scan scan) {
+        endedNs.values().removeIf(atNs -> atNs < scan.begunNs());
+    }
+}

@@ -1,0 +1,183 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmEntry.State;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Writes to the catalog what owners and operators do to a VM that is down. */
+final class OwnerActs {
+    private final HostId self;
+    private final UUID bootId;
+    private final HostCatalog catalog;
+
+    OwnerActs(HostId self, UUID bootId, HostCatalog catalog) {
+        this.self = self;
+        this.bootId = bootId;
+        this.catalog = catalog;
+    }
+
+    /** A suspected host that turns out to live publishes its running VM again, which undoes an edit taken here. */
+    boolean isDown(VmEntry entry, Scan.Cell cell) {
+        VmEntry.Location at = entry.at();
+        if (entry.state() != State.RUNNING) {
+            return entry.state() != State.STOPPED;
+        }
+        return at.host().equals(self)
+                ? !at.bootId().equals(bootId)
+                : cell.isOver(at) || cell.suspects().contains(at.host());
+    }
+
+    /**
+     * Makes the stored definition of a VM that is down the one that starts next, if it is newer than the catalog's.
+     *
+     * @param isEdited it has changed since the last scan
+     * @return false if it is newer and the scan does not describe it
+     */
+    boolean takeEdit(Scan scan, VmId vm, Hypervisor.Stored stored, boolean isEdited, List<HostAction> out) {
+        Bundle.Vm known = catalog.find(vm).orElse(null);
+        Definition old = known == null ? null : known.definition();
+        if (known == null || old == null || !isDown(known.entry(), scan.cell())) {
+            return true;
+        }
+        VmEntry entry = known.entry();
+        Machine before = entry.machine();
+        boolean isHome = entry.home().equals(self);
+        // At home it may also be newer because the host died before it could publish a change.
+        boolean isNewer = before == null
+                ? isEdited
+                : (isHome || isEdited) && !before.stored().equals(stored.digest());
+        // libvirt updates the stored definition when a block job switches the disk.
+        boolean settlesHold =
+                isHome && before != null && before.hold() != null && !before.isHeldFor(Machine.Hold.OVERLAY);
+        Scan.Described found = scan.described().get(vm);
+        if (found == null || !found.description().stored().equals(stored.digest())) {
+            return !isNewer;
+        }
+        if (isNewer || settlesHold) {
+            out.add(new HostAction.Note("VM " + stored.name() + " starts next as it is defined on " + self));
+            publish(entry, old, found, !isHome);
+        } else if (isHome
+                && before != null
+                && before.hold() == null
+                && before.tie().isPresent()
+                && old.live().equals(old.persistent())) {
+            // The ids of an edit's parts may come a moment after the edit.
+            if (Descriptions.machine(self, found, old.extrasOrNone(), before)
+                    .tie()
+                    .isEmpty()) {
+                publish(entry, old, found, false);
+            }
+        }
+        return true;
+    }
+
+    /** Only the host that last ran the VM has its firmware state and its snapshots. */
+    private void publish(VmEntry entry, Definition old, Scan.Described found, boolean isAct) {
+        Definition.Extras here = found.description().definition().extrasOrNone();
+        Definition.Extras extras = !entry.at().host().equals(self)
+                ? old.extrasOrNone()
+                : here.firmware().isEmpty()
+                        ? here.withFirmware(old.extrasOrNone().firmware())
+                        : here;
+        Machine machine = sharingAsBefore(Descriptions.machine(self, found, extras, entry.machine()), entry);
+        VmProfile profile = Descriptions.profile(found.description().profile(), machine);
+        VmEntry next = new VmEntry(
+                entry.vm(),
+                entry.run(),
+                entry.edit(),
+                entry.at(),
+                entry.state(),
+                entry.profile().startsAtBoot() && !isAct ? profile.startingAtBoot() : profile,
+                entry.crashes(),
+                List.of(),
+                machine);
+        Definition definition = found.description().definition().with(extras);
+        if (isAct) {
+            catalog.publishRun(next, definition);
+        } else {
+            catalog.publishEdit(next, definition);
+        }
+    }
+
+    /** A disk counts as shared only if the VM has run with it so. */
+    private static Machine sharingAsBefore(Machine edited, VmEntry entry) {
+        List<Part> before =
+                Optional.ofNullable(entry.machine()).map(Machine::parts).orElse(List.of());
+        return edited.madeOf(edited.parts().stream()
+                .map(part -> part.use() == Part.Use.SHARED_DISK
+                                && before.stream()
+                                        .noneMatch(old -> old.use() == Part.Use.SHARED_DISK
+                                                && old.need().equals(part.need()))
+                        ? new Part(part.need(), Part.Use.DISK, part.ids())
+                        : part)
+                .toList());
+    }
+
+    /**
+     * The stored definition of an inactive VM is gone.
+     *
+     * @param inThisBoot it was seen in this boot. Otherwise the host may just not keep libvirt's files across a boot
+     */
+    void undefined(VmId vm, boolean inThisBoot, List<HostAction> out) {
+        catalog.find(vm)
+                .filter(known -> known.entry().home().equals(self)
+                        && known.entry().state() != State.STOPPED
+                        && known.definition() != null
+                        && !known.definition().persistent().isEmpty())
+                .ifPresent(known -> {
+                    VmEntry entry = known.entry();
+                    Machine machine = entry.machine();
+                    out.add(new HostAction.Note("VM " + entry.profile().name() + " is no longer defined on " + self));
+                    if (inThisBoot) {
+                        catalog.publishEdit(entry.ended(State.STOPPED), null);
+                    } else if (machine != null) {
+                        catalog.publishEdit(
+                                entry.described(
+                                        entry.profile(),
+                                        machine.held(new Machine.Hold(
+                                                Machine.Hold.UNDEFINED,
+                                                "its definition disappeared from " + self + " across a reboot"))),
+                                known.definition());
+                    }
+                });
+    }
+
+    void operator(RecoveryCalls.Edit edit) {
+        edit.retries().forEach(vm -> catalog.find(vm).ifPresent(this::retry));
+        of(edit.force()).ifPresent(known -> {
+            VmEntry entry = known.entry().cleared();
+            Machine machine = entry.machine();
+            Machine released = machine == null ? null : machine.released(machine.isHeldFor(Machine.Hold.OVERLAY));
+            catalog.publishRun(entry.described(entry.profile(), released), known.definition());
+        });
+        of(edit.forget()).ifPresent(known -> catalog.publishRun(known.entry().ended(State.STOPPED), null));
+        catalog.merge(new Bundle(List.of(), edit.policies(), edit.drains(), null));
+    }
+
+    /** The next start looks for overlays again, so a retry may lift that hold and no other. */
+    private void retry(Bundle.Vm known) {
+        catalog.count(known.entry(), entry -> {
+            Machine machine = entry.machine();
+            return machine != null && machine.isHeldFor(Machine.Hold.OVERLAY)
+                    ? entry.cleared().described(entry.profile(), machine.released(false))
+                    : entry.cleared();
+        });
+    }
+
+    private Optional<Bundle.Vm> of(RecoveryCalls.@Nullable Run run) {
+        return run == null
+                ? Optional.empty()
+                : catalog.find(run.vm()).filter(known -> known.entry().run() == run.run());
+    }
+}

@@ -1,0 +1,165 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** One agent process's part in recovery. It does no I/O. One thread at a time calls it and its components. */
+public final class RecoveryCore {
+    /** A hypervisor that has not answered for this long may have lost track of a start. */
+    public static final long SILENT_NS = TimeUnit.SECONDS.toNanos(8);
+
+    private final HostId self;
+    private final HostCatalog catalog;
+    private final Jobs jobs = new Jobs();
+    private final VmTracker tracker;
+    private final OwnerActs acts;
+    private final StoredDefinitions stored;
+    private final VmStarter starter;
+    private final VmMover mover;
+    private List<String> shutOff = List.of();
+    private boolean isAnswering;
+    private long answeredNs;
+    private long answeringSinceNs;
+
+    /** @param peers the other members of the cell */
+    public RecoveryCore(HostId self, UUID bootId, List<HostId> peers) {
+        this.self = self;
+        catalog = new HostCatalog(self, peers);
+        tracker = new VmTracker(self, bootId, catalog);
+        acts = new OwnerActs(self, bootId, catalog);
+        stored = new StoredDefinitions(self, bootId, catalog, acts);
+        starter = new VmStarter(self, catalog, tracker, stored, acts, jobs);
+        mover = new VmMover(catalog, tracker, jobs);
+    }
+
+    public HostCatalog catalog() {
+        return catalog;
+    }
+
+    public VmStarter starter() {
+        return starter;
+    }
+
+    public VmMover mover() {
+        return mover;
+    }
+
+    /** Takes what an earlier process saved of {@link #copies}. */
+    public void remember(List<LocalCopy> saved) {
+        stored.remember(saved);
+    }
+
+    /** What to keep on the host's disk. */
+    public List<LocalCopy> copies() {
+        return stored.all();
+    }
+
+    /** Rises from 0 whenever {@link #copies} should be saved. */
+    public long copiesRevision() {
+        return stored.revision();
+    }
+
+    /** The names of the VMs that should be active. Read it before the list, or a new VM would seem to have ended. */
+    public Map<VmId, String> expected() {
+        Map<VmId, String> names = new TreeMap<>();
+        Stream.concat(
+                        catalog.entries().wanted().stream().filter(tracker::runsHere),
+                        stored.all().stream()
+                                .filter(stored::runsInThisBoot)
+                                .flatMap(copy -> catalog.entries().vm(copy.vm()).stream()))
+                .forEach(entry -> names.put(entry.vm(), entry.profile().name()));
+        return names;
+    }
+
+    /** Whether the VM is wanted and does not run, so that its owner's edits count. */
+    public boolean isDown(VmId vm, Scan.Cell cell) {
+        return catalog.entries()
+                .vm(vm)
+                .filter(entry -> acts.isDown(entry, cell))
+                .isPresent();
+    }
+
+    public List<HostAction> scanned(Scan scan, long nowNs) {
+        if (!isAnswering(nowNs)) {
+            answeringSinceNs = nowNs;
+        }
+        isAnswering = true;
+        answeredNs = nowNs;
+        scan.cell().record().ifPresent(record -> catalog.recordIsAt(record.version()));
+        List<HostAction> out = new ArrayList<>();
+        stored.scan(scan, jobs, tracker.scan(scan, jobs, out, nowNs), out);
+        starter.endUnused(scan, nowNs - answeringSinceNs, out);
+        jobs.scanned(scan);
+        shutOff = scan.stored().entrySet().stream()
+                .filter(vm -> !scan.active().containsKey(vm.getKey())
+                        && catalog.entries()
+                                .vm(vm.getKey())
+                                .filter(entry -> !entry.home().equals(self))
+                                .isEmpty())
+                .map(vm -> vm.getValue().name())
+                .sorted()
+                .toList();
+        return out;
+    }
+
+    public void scanFailed() {
+        isAnswering = false;
+    }
+
+    public boolean isAnswering(long nowNs) {
+        return isAnswering && nowNs - answeredNs < SILENT_NS;
+    }
+
+    /** {@link HostAction.Restore} is done, well or not. */
+    public void restored(VmId vm, long nowNs) {
+        tracker.restored(vm, nowNs);
+    }
+
+    public void edit(RecoveryCalls.Edit edit, Scan.Cell cell) {
+        cell.record().ifPresent(record -> catalog.recordIsAt(record.version()));
+        acts.operator(edit);
+    }
+
+    /** Whether the answer of {@link #startRefusal} depends on what the other hosts know. */
+    public boolean dependsOnPeers(VmId vm) {
+        return !jobs.starting.contains(vm) && stored.find(vm).isPresent();
+    }
+
+    /** Why the hook must refuse a start of the VM that recovery did not order. */
+    public Optional<String> startRefusal(VmId vm, Scan.Cell cell) {
+        return jobs.starting.contains(vm) || cell.ignores(vm) ? Optional.empty() : stored.refusal(vm);
+    }
+
+    /** The parts of all VMs that this host may be asked to take. */
+    public List<Part> parts() {
+        return catalog.entries().wanted().stream()
+                .map(VmEntry::machine)
+                .flatMap(machine -> Stream.ofNullable(machine).map(Machine::parts))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
+    public RecoveryCalls.Survey survey(Function<Part, Part.Sight> sights) {
+        return new RecoveryCalls.Survey(
+                parts().stream()
+                        .flatMap(part -> part.flawIn(sights.apply(part)).stream()
+                                .map(flaw -> new RecoveryCalls.Finding(part.key(), flaw)))
+                        .distinct()
+                        .toList(),
+                catalog.entries().isDrained(self) ? shutOff : List.of());
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.record.CellRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * One look at this host's hypervisor.
+ *
+ * @param begunNs before the hypervisor was asked for its list
+ * @param described the active VMs that have settled, and the stored ones that {@link RecoveryCore#isDown}
+ * @param ended those of {@link RecoveryCore#expected} that are not active
+ */
+public record Scan(
+        long begunNs,
+        Cell cell,
+        Map<VmId, Hypervisor.Active> active,
+        Map<VmId, Hypervisor.Stored> stored,
+        Map<VmId, Described> described,
+        Map<VmId, Ending> ended) {
+    /**
+     * A VM, and what this host has under the names of its parts.
+     *
+     * @param sights by need. One with a flaw may still have ids that follow from the mount table
+     * @param leftovers images that have lately left its disk chains
+     */
+    public record Described(
+            Hypervisor.Description description, Map<String, Part.Sight> sights, List<Machine.Leftover> leftovers) {}
+
+    /**
+     * What is known about the end of a VM.
+     *
+     * @param fenced the fence helper ended it
+     * @param hostShutsDown systemd is shutting the host down
+     */
+    public record Ending(Optional<Hypervisor.End> end, boolean fenced, boolean hostShutsDown) {}
+
+    /**
+     * What the agent's fencing core knows.
+     *
+     * @param hookEnforces libvirt starts nothing on this host without asking the agent
+     */
+    public record Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces) {
+        public boolean hasJoined(HostId host, UUID bootId) {
+            return record.flatMap(known -> known.host(host))
+                    .filter(entry -> entry.incarnation().bootId().equals(bootId))
+                    .isPresent();
+        }
+
+        boolean ignores(VmId vm) {
+            return record.filter(known -> known.ignores(vm)).isPresent();
+        }
+
+        /** Whether the kernel that ran a VM there is proven to run it no more. */
+        boolean isOver(VmEntry.Location at) {
+            return record.flatMap(known ->
+                            known.host(at.host()).map(host -> known.isOver(host) || !isBoot(host.incarnation(), at)))
+                    .orElse(false);
+        }
+
+        private static boolean isBoot(Incarnation incarnation, VmEntry.Location at) {
+            return incarnation.bootId().equals(at.bootId());
+        }
+
+        /** The redeemed permits that the gate granted to recovery on the host. */
+        public Map<Long, VmId> redeemed(HostId host) {
+            Map<Long, VmId> permits = new TreeMap<>();
+            record.stream()
+                    .flatMap(known -> known.permits().stream())
+                    .filter(permit -> permit.stage() == PermitStage.REDEEMED
+                            && permit.destination().equals(host)
+                            && permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX))
+                    .forEach(permit -> permits.put(permit.id(), permit.vm()));
+            return permits;
+        }
+    }
+}

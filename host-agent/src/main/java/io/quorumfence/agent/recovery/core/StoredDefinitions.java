@@ -1,0 +1,184 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.core.LocalCopy.Standing;
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmEntry.State;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Tells of each definition that this host has stored whether it is current, an owner's newer edit or superseded. */
+final class StoredDefinitions {
+    private final HostId self;
+    private final UUID bootId;
+    private final HostCatalog catalog;
+    private final OwnerActs acts;
+    private final Map<VmId, LocalCopy> copies = new TreeMap<>();
+    /** Whether the copies go back to an earlier scan. Until then, nothing shows that a definition is new. */
+    private boolean hasPast;
+
+    private long revision;
+
+    StoredDefinitions(HostId self, UUID bootId, HostCatalog catalog, OwnerActs acts) {
+        this.self = self;
+        this.bootId = bootId;
+        this.catalog = catalog;
+        this.acts = acts;
+    }
+
+    void remember(List<LocalCopy> saved) {
+        saved.forEach(copy -> copies.putIfAbsent(copy.vm(), copy));
+        hasPast = true;
+    }
+
+    List<LocalCopy> all() {
+        return List.copyOf(copies.values());
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    Optional<LocalCopy> find(VmId vm) {
+        return Optional.ofNullable(copies.get(vm));
+    }
+
+    boolean runsInThisBoot(LocalCopy copy) {
+        return copy.standing() == Standing.RUNNING && copy.bootId().equals(bootId);
+    }
+
+    void scan(Scan scan, Jobs jobs, Map<VmId, State> ends, List<HostAction> out) {
+        List<LocalCopy> before = all();
+        for (LocalCopy copy : before) {
+            VmId vm = copy.vm();
+            boolean isEndOpen = scan.ended().containsKey(vm) && !ends.containsKey(vm);
+            if (!scan.stored().containsKey(vm) && !jobs.hasOvertaken(vm, scan) && !isEndOpen) {
+                copies.remove(vm);
+                if (!scan.active().containsKey(vm)) {
+                    acts.undefined(vm, copy.bootId().equals(bootId), out);
+                }
+            }
+        }
+        new TreeMap<>(scan.stored()).forEach((vm, stored) -> {
+            if (jobs.hasOvertaken(vm, scan)) {
+                return;
+            }
+            if (!scan.active().containsKey(vm)) {
+                inactive(scan, vm, stored, ends.get(vm), out);
+            } else if (scan.active().get(vm).settled()) {
+                long run = catalog.entries().vm(vm).map(VmEntry::run).orElse(0L);
+                copies.put(vm, new LocalCopy(vm, stored.digest(), stored.disks(), Standing.RUNNING, run, "", bootId));
+            }
+        });
+        if (!hasPast || !before.equals(all())) {
+            revision++;
+        }
+        hasPast = true;
+    }
+
+    private void inactive(Scan scan, VmId vm, Stored stored, @Nullable State end, List<HostAction> out) {
+        LocalCopy before = copies.get(vm);
+        boolean isEdited = before == null ? hasPast : !before.digest().equals(stored.digest());
+        boolean isLeftOver = before != null && isLeftOver(before);
+        if (!isLeftOver && !acts.takeEdit(scan, vm, stored, isEdited, out)) {
+            return; // The copy stays as it was, so no start passes over the edit, and the next scan tries again.
+        }
+        VmEntry entry = catalog.entries().vm(vm).orElse(null);
+        boolean isHome = entry != null && entry.home().equals(self);
+        String basis = isEdited && entry != null && !isHome ? basis(entry) : before == null ? "" : before.basis();
+        LocalCopy copy = new LocalCopy(
+                vm,
+                stored.digest(),
+                stored.disks(),
+                isHome && stored.saved() ? Standing.LEFT_BEHIND : standing(before, end, entry),
+                entry != null && isHome ? entry.run() : before == null ? 0 : before.run(),
+                isHome ? "" : basis,
+                bootId);
+        copies.put(vm, copy);
+        superseded(copy)
+                .filter(why -> !scan.cell().ignores(vm))
+                .ifPresent(why -> out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), why)));
+    }
+
+    private Standing standing(@Nullable LocalCopy before, @Nullable State end, @Nullable VmEntry entry) {
+        if (entry != null && entry.home().equals(self) && entry.state() != State.STOPPED && before == null) {
+            return Standing.LEFT_BEHIND;
+        }
+        if (before == null || before.standing() != Standing.RUNNING) {
+            return before == null ? Standing.SPARE : before.standing();
+        }
+        if (!before.bootId().equals(bootId)) {
+            return Standing.LEFT_BEHIND;
+        }
+        return end == null ? Standing.RUNNING : end == State.STOPPED ? Standing.SPARE : Standing.LEFT_BEHIND;
+    }
+
+    /** Why this host must not start the VM from its stored definition. */
+    Optional<String> refusal(VmId vm) {
+        return find(vm).flatMap(copy -> superseded(copy)
+                .map(why -> "the definition on " + self + " is out of date: " + why)
+                .or(() -> catalog.entries()
+                        .isBehind(vm)
+                        .filter(host -> isLeftBehind(copy) && !host.equals(self))
+                        .map(host -> host + " may have changed the VM since it ran on " + self
+                                + ", and that change has not arrived here; see qf recovery")));
+    }
+
+    /** Whether a start by recovery leaves this host's stored definition as it is. */
+    boolean isKept(VmEntry entry, Definition definition) {
+        return find(entry.vm())
+                .filter(copy -> superseded(copy).isEmpty())
+                .filter(copy -> entry.home().equals(self)
+                        || isNewerEdit(copy, entry)
+                        || definition.persistent().isEmpty())
+                .isPresent();
+    }
+
+    private Optional<String> superseded(LocalCopy copy) {
+        VmEntry entry = catalog.entries().vm(copy.vm()).orElse(null);
+        if (entry == null || entry.home().equals(self) || runsInThisBoot(copy)) {
+            return Optional.empty();
+        }
+        if (isLeftOver(copy)) {
+            return Optional.of("the VM has since moved to " + entry.home());
+        }
+        Machine machine = entry.machine();
+        boolean hasOtherDisks = machine != null
+                && entry.run() >= copy.run()
+                && !machine.stored().equals(copy.digest())
+                && !machine.disks().containsAll(copy.disks());
+        return hasOtherDisks && !isNewerEdit(copy, entry)
+                ? Optional.of("the VM uses other disks on " + entry.home())
+                : Optional.empty();
+    }
+
+    /** The VM was taken from this host, and has gone on elsewhere. An older entry from elsewhere shows nothing. */
+    private boolean isLeftOver(LocalCopy copy) {
+        return isLeftBehind(copy)
+                && catalog.entries()
+                        .vm(copy.vm())
+                        .filter(entry -> !entry.home().equals(self) && entry.run() >= copy.run())
+                        .isPresent();
+    }
+
+    private boolean isLeftBehind(LocalCopy copy) {
+        return copy.standing() != Standing.SPARE && !runsInThisBoot(copy);
+    }
+
+    private static boolean isNewerEdit(LocalCopy copy, VmEntry entry) {
+        return copy.basis().equals(basis(entry));
+    }
+
+    private static String basis(VmEntry entry) {
+        Machine machine = entry.machine();
+        return machine == null ? entry.profile().needs().toString() : machine.stored() + machine.disks();
+    }
+}

@@ -1,0 +1,245 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.model.recovery.RecoveryCalls.Start;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure.Kind;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * Checks a VM's parts, redeems its permit and starts it once, and ends the permits of starts that came to nothing.
+ * After {@link #order}, the adapter follows the steps from {@link #begin} until one is {@link StartStep.Done}.
+ */
+public final class VmStarter {
+    private static final int JOBS_MAX = 64;
+    private static final int REMEMBERED_MAX = 10_000;
+    private static final int REDEEM_TRIES = 6;
+    private static final long REDEEM_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** A start that an earlier agent process left in libvirt's queue is listed by then. */
+    private static final long INHERITED_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final Pattern IMAGE_LOCK = Pattern.compile("Failed to get (shared )?\"[^\"]+\" lock"
+            + "|Failed to lock byte|Lockspace resource .* is locked|Failed to acquire lock");
+
+    private static final class Job {
+        final VmEntry entry;
+        final Definition definition;
+        final Set<String> ejected = new HashSet<>();
+        int redemptions;
+
+        Job(VmEntry entry, Definition definition) {
+            this.entry = entry;
+            this.definition = definition;
+        }
+    }
+
+    private final HostId self;
+    private final HostCatalog catalog;
+    private final VmTracker tracker;
+    private final StoredDefinitions stored;
+    private final OwnerActs acts;
+    private final Jobs jobs;
+    private final Map<Long, Job> byPermit = new HashMap<>();
+    private final TreeSet<Long> taken = new TreeSet<>();
+
+    VmStarter(
+            HostId self, HostCatalog catalog, VmTracker tracker, StoredDefinitions stored, OwnerActs acts, Jobs jobs) {
+        this.self = self;
+        this.catalog = catalog;
+        this.tracker = tracker;
+        this.stored = stored;
+        this.acts = acts;
+        this.jobs = jobs;
+    }
+
+    /** Whether an order has a start under way. A repeated order is accepted, but begins no second one. */
+    public boolean isUnderWay(Start order) {
+        return byPermit.containsKey(order.permit());
+    }
+
+    public Receipt order(Start order, Scan.Cell cell) {
+        if (taken.contains(order.permit()) || cell.redeemed(self).containsKey(order.permit())) {
+            return new Receipt(isUnderWay(order), "the permit has been used");
+        }
+        Bundle.Vm known = catalog.find(order.vm())
+                .filter(vm -> vm.entry().run() == order.run()
+                        && vm.entry().edit() >= Objects.requireNonNullElse(order.edit(), 0L)
+                        && vm.entry().state() != VmEntry.State.STOPPED)
+                .orElse(null);
+        if (known == null || known.definition() == null) {
+            return new Receipt(false, "this host has no definition for that run of the VM");
+        }
+        if (jobs.starting.size() >= JOBS_MAX || !jobs.starting.add(order.vm())) {
+            return new Receipt(false, "other starts are under way");
+        }
+        taken.add(order.permit());
+        if (taken.size() > REMEMBERED_MAX) {
+            taken.pollFirst();
+        }
+        byPermit.put(order.permit(), new Job(known.entry(), known.definition()));
+        return Receipt.ACCEPTED;
+    }
+
+    /** The adapter has connected to the hypervisor: nothing may wait between the redemption and the start. */
+    public StartStep begin(Start order) {
+        Machine machine = job(order).entry.machine();
+        return machine == null
+                ? new StartStep.Redeem(0)
+                : new StartStep.Check(
+                        machine.parts(),
+                        machine.leftovers(),
+                        catalog.entries().diskUsers().needs());
+    }
+
+    /**
+     * Takes the result of {@link StartStep.Check}.
+     *
+     * @param sights by need
+     * @param overlay an image that lies on one of the VM's disks and may be newer than it
+     */
+    public StartStep checked(Start order, Map<String, Part.Sight> sights, Optional<String> overlay, long nowNs) {
+        Job job = job(order);
+        Machine machine = Objects.requireNonNull(job.entry.machine());
+        boolean isNamed = catalog.entries().policy(job.entry).hostsOrDefault().contains(self);
+        for (Part part : machine.parts()) {
+            Optional<Part.Flaw> flaw = part.flawIn(sights.getOrDefault(part.need(), Part.Sight.of(Part.Flaw.HUNG)))
+                    .filter(any -> any != Part.Flaw.SLOW);
+            Optional<String> objection = flaw.flatMap(found -> part.objection(found, isNamed));
+            if (objection.isPresent()) {
+                return fail(order, Kind.REFUSED, self + " " + objection.get(), nowNs);
+            }
+            if (flaw.isPresent() && part.use() == Part.Use.OPTIONAL) {
+                job.ejected.add(part.need());
+            }
+        }
+        if (overlay.isPresent() && !machine.overlaysIgnored()) {
+            String why = overlay.get() + " lies on top of one of its disks and may be newer";
+            Machine held = machine.held(new Machine.Hold(Machine.Hold.OVERLAY, why));
+            if (isCurrent(job)) {
+                catalog.count(job.entry, current -> current.described(current.profile(), held));
+            }
+            return end(order, why, nowNs);
+        }
+        return new StartStep.Redeem(0);
+    }
+
+    /** Takes the result of {@link StartStep.Redeem}: empty if the VM may start now. */
+    public StartStep redeemed(Start order, Optional<ReplyCommand.ReplyRefused> refusal, Scan.Cell cell, long nowNs) {
+        Job job = job(order);
+        if (refusal.isPresent()) {
+            return refusal.get().retryable() && ++job.redemptions < REDEEM_TRIES
+                    ? new StartStep.Redeem(REDEEM_PAUSE_NS)
+                    : fail(
+                            order,
+                            Kind.REFUSED,
+                            refusal.get().code() + ": " + refusal.get().detail(),
+                            nowNs);
+        }
+        // News may have come meanwhile, and a coordinator may be of an older release.
+        if (!isCurrent(job)) {
+            return end(order, "it has changed since the order to start it", nowNs);
+        }
+        Optional<String> objection = objection(job.entry, cell);
+        if (objection.isPresent()) {
+            return fail(order, Kind.REFUSED, objection.get(), nowNs);
+        }
+        return new StartStep.Start(new Hypervisor.Launch(
+                order.vm(),
+                job.definition,
+                stored.find(order.vm()).map(LocalCopy::digest).orElse(""),
+                stored.isKept(job.entry, job.definition),
+                job.entry.at().host().equals(self),
+                Set.copyOf(job.ejected)));
+    }
+
+    /** Takes the hypervisor's id of the new run. */
+    public StartStep started(Start order, long id, long nowNs) {
+        Job job = job(order);
+        tracker.started(job.entry, job.definition, id, nowNs);
+        return end(order, "", nowNs);
+    }
+
+    /** The hypervisor did not start the VM. */
+    public StartStep failed(Start order, String reason, long nowNs) {
+        Kind kind = IMAGE_LOCK.matcher(reason).find() ? Kind.IMAGE_LOCK : Kind.START;
+        return fail(order, reason.contains("quorumfence: VM ") ? Kind.REFUSED : kind, reason, nowNs);
+    }
+
+    /** This host was not ready, which says nothing about the VM. */
+    public StartStep refused(Start order, String reason, long nowNs) {
+        return fail(order, Kind.REFUSED, reason, nowNs);
+    }
+
+    /**
+     * Ends each redeemed permit whose VM neither runs nor is being started. The core still checks a complete list.
+     *
+     * @param answeringNs for how long the hypervisor has answered without a break
+     */
+    void endUnused(Scan scan, long answeringNs, List<HostAction> out) {
+        scan.cell().redeemed(self).forEach((permit, vm) -> {
+            if (!scan.active().containsKey(vm)
+                    && !jobs.hasOvertaken(vm, scan)
+                    && (taken.contains(permit) || answeringNs >= INHERITED_NS)) {
+                out.add(new HostAction.EndPermit(permit));
+            }
+        });
+    }
+
+    private boolean isCurrent(Job job) {
+        return catalog.find(job.entry.vm())
+                .filter(now -> now.entry().run() == job.entry.run()
+                        && now.entry().state() != VmEntry.State.STOPPED
+                        && job.definition.equals(now.definition())
+                        && Objects.equals(job.entry.machine(), now.entry().machine()))
+                .isPresent();
+    }
+
+    private Optional<String> objection(VmEntry entry, Scan.Cell cell) {
+        VmId vm = entry.vm();
+        return catalog.entries()
+                .hold(entry)
+                .map(Machine.Hold::why)
+                .or(() -> entry.home().equals(self)
+                        ? Optional.empty()
+                        : entry.tie(catalog.entries().policy(entry)))
+                .or(() -> catalog.entries()
+                        .diskUsers()
+                        .conflict(
+                                entry,
+                                self,
+                                other -> (other.state() == VmEntry.State.RUNNING && !acts.isDown(other, cell))
+                                        || (jobs.starting.contains(other.vm())
+                                                && other.vm().compareTo(vm) < 0)));
+    }
+
+    private StartStep fail(Start order, Kind kind, String reason, long nowNs) {
+        catalog.count(job(order).entry, current -> current.failed(self, kind, reason));
+        return end(order, reason, nowNs);
+    }
+
+    private StartStep end(Start order, String failure, long nowNs) {
+        byPermit.remove(order.permit());
+        jobs.ended(order.vm(), nowNs);
+        return new StartStep.Done(failure);
+    }
+
+    private Job job(Start order) {
+        return Objects.requireNonNull(byPermit.get(order.permit()), "no start is under way for this permit");
+    }
+}

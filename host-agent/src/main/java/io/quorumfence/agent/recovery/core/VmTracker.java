@@ -1,0 +1,182 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmEntry.Location;
+import io.quorumfence.model.recovery.VmEntry.State;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** Writes this host's VMs to the catalog: that they run, their current definitions, and why they ended. */
+final class VmTracker {
+    /** A domain leaves the list before its event arrives. */
+    private static final long REASON_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long STABLE_NS = TimeUnit.MINUTES.toNanos(10);
+    private static final long NOT_YET = Long.MAX_VALUE;
+
+    private final HostId self;
+    private final UUID bootId;
+    private final HostCatalog catalog;
+    private final Map<VmId, Long> runningSinceNs = new HashMap<>();
+    private final Map<VmId, Long> missingSinceNs = new HashMap<>();
+    /** When the extras that came with a VM were applied. */
+    private final Map<VmId, Long> restoredNs = new HashMap<>();
+
+    VmTracker(HostId self, UUID bootId, HostCatalog catalog) {
+        this.self = self;
+        this.bootId = bootId;
+        this.catalog = catalog;
+    }
+
+    boolean runsHere(VmEntry entry) {
+        return entry.state() == State.RUNNING
+                && entry.at().host().equals(self)
+                && entry.at().bootId().equals(bootId);
+    }
+
+    /** Returns how each VM of {@link Scan#ended} ended, where that is settled. */
+    Map<VmId, State> scan(Scan scan, Jobs jobs, List<HostAction> out, long nowNs) {
+        new TreeMap<>(scan.active()).forEach((vm, active) -> {
+            if (jobs.hasOvertaken(vm, scan)) {
+                return;
+            }
+            Scan.Described found = scan.described().get(vm);
+            if (!active.settled()) {
+                arriving(scan, vm, active, out);
+            } else if (found != null) {
+                Location at = new Location(self, bootId, active.id());
+                running(vm, at, found, extras(vm, found, scan, jobs, out), nowNs);
+            }
+        });
+        Map<VmId, State> states = new TreeMap<>();
+        scan.ended().forEach((vm, ending) -> {
+            if (!jobs.hasOvertaken(vm, scan)) {
+                stateAfter(vm, ending, nowNs).ifPresent(state -> states.put(vm, state));
+            }
+        });
+        states.forEach((vm, state) -> ended(scan, vm, state, out));
+        missingSinceNs.keySet().retainAll(scan.ended().keySet());
+        runningSinceNs.keySet().retainAll(scan.active().keySet());
+        restoredNs.keySet().retainAll(scan.active().keySet());
+        return states;
+    }
+
+    void restored(VmId vm, long nowNs) {
+        restoredNs.replace(vm, nowNs);
+    }
+
+    /** Records recovery's own start at once, so that an end before the next scan counts too. */
+    void started(VmEntry entry, Definition definition, long id, long nowNs) {
+        Machine machine = entry.machine();
+        runningSinceNs.put(entry.vm(), nowNs);
+        restoredNs.remove(entry.vm());
+        catalog.publishRun(
+                entry.started(new Location(self, bootId, id), entry.profile())
+                        .described(entry.profile(), machine == null ? null : machine.on(self)),
+                definition.with(definition.extrasOrNone().sent()));
+    }
+
+    /** The half-received qemu would keep the VM from restarting until libvirt's keepalive ends it. */
+    private void arriving(Scan scan, VmId vm, Hypervisor.Active active, List<HostAction> out) {
+        catalog.entries()
+                .vm(vm)
+                .filter(entry -> entry.state() == State.RUNNING
+                        && !entry.at().host().equals(self)
+                        && scan.cell().isOver(entry.at())
+                        && catalog.entries().isBehind(vm).isEmpty())
+                .ifPresent(entry -> out.add(new HostAction.AbortArrival(vm, active.id())));
+    }
+
+    /** Extras in transit stay in the catalog until a description from after they were applied replaces them. */
+    private Definition.Extras extras(VmId vm, Scan.Described found, Scan scan, Jobs jobs, List<HostAction> out) {
+        Definition.Extras here = found.description().definition().extrasOrNone();
+        Optional<Definition.Extras> sent = catalog.find(vm)
+                .map(Bundle.Vm::definition)
+                .map(Definition::extrasOrNone)
+                .filter(Definition.Extras::inTransit);
+        if (sent.isEmpty() || restoredNs.getOrDefault(vm, NOT_YET) < scan.begunNs()) {
+            restoredNs.remove(vm);
+            return here;
+        }
+        if (!jobs.isMigrating(vm) && restoredNs.putIfAbsent(vm, NOT_YET) == null) {
+            out.add(new HostAction.Restore(vm, sent.get()));
+        }
+        return sent.get().withFirmware(here.firmware());
+    }
+
+    private void running(VmId vm, Location at, Scan.Described found, Definition.Extras extras, long nowNs) {
+        Bundle.Vm known = catalog.find(vm).orElse(null);
+        Definition definition = found.description().definition().with(extras);
+        Machine machine = Descriptions.machine(
+                self, found, extras, known == null ? null : known.entry().machine());
+        VmProfile profile = Descriptions.profile(found.description().profile(), machine);
+        if (known == null
+                || known.entry().state() != State.RUNNING
+                || !known.entry().at().equals(at)) {
+            runningSinceNs.put(vm, nowNs);
+            VmEntry next = known == null
+                    ? VmEntry.first(vm, at, profile)
+                    : known.entry().started(at, profile);
+            catalog.publishRun(next.described(profile, machine), definition);
+            return;
+        }
+        VmEntry entry = known.entry();
+        if (catalog.entries().isBehind(vm).isPresent()) {
+            // It runs here, so whatever this host has missed is over.
+            catalog.publishRun(entry.described(profile, machine), definition);
+        } else if (!definition.equals(known.definition())
+                || !profile.equals(entry.profile())
+                || !machine.equals(entry.machine())) {
+            catalog.publishEdit(entry.described(profile, machine), definition);
+        }
+        if (nowNs - runningSinceNs.computeIfAbsent(vm, id -> nowNs) >= STABLE_NS && entry.crashes() > 0) {
+            catalog.count(entry, VmEntry::cleared);
+        }
+    }
+
+    private Optional<State> stateAfter(VmId vm, Scan.Ending ending, long nowNs) {
+        Hypervisor.End end = ending.end().orElse(null);
+        if (end == Hypervisor.End.MOVED) {
+            return Optional.of(State.STOPPED);
+        }
+        if (ending.fenced()) {
+            return Optional.of(State.LOST);
+        }
+        if (end == null) {
+            return nowNs - missingSinceNs.computeIfAbsent(vm, id -> nowNs) >= REASON_NS
+                    ? Optional.of(State.VANISHED)
+                    : Optional.empty();
+        }
+        if (ending.hostShutsDown()) {
+            return Optional.of(State.LOST);
+        }
+        return Optional.of(end == Hypervisor.End.CRASHED ? State.CRASHED : State.STOPPED);
+    }
+
+    private void ended(Scan scan, VmId vm, State state, List<HostAction> out) {
+        catalog.find(vm).filter(known -> runsHere(known.entry())).ifPresent(known -> {
+            VmEntry entry = known.entry().ended(state);
+            Scan.Ending ending = scan.ended().getOrDefault(vm, new Scan.Ending(Optional.empty(), false, false));
+            if (state == State.LOST
+                    && !ending.fenced()
+                    && scan.stored().containsKey(vm)
+                    && !scan.cell().hookEnforces()) {
+                // With ON_BOOT=start, libvirt-guests starts again what it shut down.
+                entry = entry.redefined(entry.profile().startingAtBoot());
+            }
+            out.add(new HostAction.Note("VM " + entry.profile().name() + " (" + vm + ") ended: " + state));
+            catalog.publishEdit(entry, known.definition());
+        });
+    }
+}

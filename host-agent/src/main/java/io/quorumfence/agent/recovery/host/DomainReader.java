@@ -1,0 +1,139 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.agent.recovery.host.Hypervisor.Description;
+import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmProfile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.libvirt.Domain;
+import org.libvirt.LibvirtException;
+import org.w3c.dom.Element;
+
+/** What libvirt last said about one domain. It parses the XML only when that has changed. One thread uses it. */
+final class DomainReader {
+    private static final int XML_SECURE = 1;
+    private static final int XML_INACTIVE = 2;
+    private static final int XML_MIGRATABLE = 8;
+
+    /**
+     * @param running only this form shows the backing files that libvirt found in the images, and block jobs
+     * @param started the form in which another host can start it
+     */
+    private record Texts(String running, String started, String persistent, Snapshots.Names history) {}
+
+    private record Parsed(
+            Texts texts,
+            Definition.Extras history,
+            List<Part> parts,
+            List<Part> firmware,
+            VmProfile profile,
+            String job) {}
+
+    private final FirmwareState firmware;
+    private @Nullable Parsed parsed;
+    private Optional<Stored> stored = Optional.empty();
+    private String persistent = "";
+    private boolean autostart;
+
+    DomainReader(FileSeal seal) {
+        firmware = new FirmwareState(seal);
+    }
+
+    static String liveXml(Domain domain) throws LibvirtException {
+        return DomainXml.withoutArrivalMark(domain.getXMLDesc(XML_SECURE | XML_MIGRATABLE));
+    }
+
+    /** Empty for a transient domain. */
+    static String storedXml(Domain domain) throws LibvirtException {
+        return domain.isPersistent() == 1
+                ? DomainXml.withoutArrivalMark(domain.getXMLDesc(XML_SECURE | XML_MIGRATABLE | XML_INACTIVE))
+                : "";
+    }
+
+    /** Empty for an empty text. */
+    static String digest(String xml) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(xml.getBytes(StandardCharsets.UTF_8));
+            return xml.isEmpty() ? "" : HexFormat.of().formatHex(digest, 0, 16);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java has no SHA-256", e);
+        }
+    }
+
+    Optional<Stored> stored() {
+        return stored;
+    }
+
+    boolean autostart() {
+        return autostart;
+    }
+
+    void readStored(Domain domain, boolean isActive) throws LibvirtException, IOException {
+        String xml = storedXml(domain);
+        autostart = !xml.isEmpty() && domain.getAutostart();
+        boolean isSaved = !xml.isEmpty() && !isActive && domain.hasManagedSaveImage() == 1;
+        if (xml.isEmpty()) {
+            stored = Optional.empty();
+        } else if (!xml.equals(persistent) || stored.isEmpty() || stored.get().saved() != isSaved) {
+            List<String> disks = DiskXml.parts(Xml.parse(xml)).stream()
+                    .filter(part -> part.use().writesDisk())
+                    .map(Part::need)
+                    .toList();
+            stored = Optional.of(new Stored(domain.getName(), digest(xml), disks, isSaved));
+        }
+        persistent = xml;
+    }
+
+    /** Call {@link #readStored} first. */
+    void readDescription(Domain domain, boolean isActive, Mounts mounts) throws LibvirtException, IOException {
+        Texts texts = isActive
+                ? new Texts(domain.getXMLDesc(0), liveXml(domain), persistent, Snapshots.names(domain))
+                : new Texts(persistent, persistent, persistent, Snapshots.names(domain));
+        if (parsed != null && parsed.texts.equals(texts)) {
+            return;
+        }
+        Element running = Xml.parse(texts.running);
+        Element started = Xml.parse(texts.started);
+        List<Part> disks = DiskXml.parts(running);
+        if (!written(disks).equals(written(DiskXml.parts(started)))) {
+            throw new IOException("its disks changed while it was read");
+        }
+        List<Part> parts = Stream.concat(disks.stream(), DeviceXml.parts(started, running).stream())
+                .distinct()
+                .toList();
+        parsed = new Parsed(
+                texts,
+                Snapshots.read(domain, texts.history),
+                parts,
+                FirmwareState.places(running),
+                DomainXml.profile(new Definition(texts.started, persistent, false), parts, mounts),
+                DiskXml.blockJob(running));
+    }
+
+    /** The latest description, with the firmware state as it is now. */
+    Optional<Description> describe(boolean isActive, boolean isPaused, Identities identities) {
+        return Optional.ofNullable(parsed).map(known -> {
+            FirmwareState.Reading state = firmware.read(known.firmware, identities, isActive);
+            Definition.Extras extras = new Definition.Extras(
+                    autostart, state.files(), known.history.snapshots(), known.history.checkpoints(), false);
+            return new Description(
+                    new Definition(known.texts.started, known.texts.persistent, isPaused, extras),
+                    known.profile,
+                    Stream.concat(known.parts.stream(), state.parts().stream()).toList(),
+                    stored.map(Stored::digest).orElse(""),
+                    known.job);
+        });
+    }
+
+    private static List<Part> written(List<Part> disks) {
+        return disks.stream().filter(part -> part.use().writesDisk()).toList();
+    }
+}

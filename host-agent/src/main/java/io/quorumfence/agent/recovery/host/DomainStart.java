@@ -1,0 +1,135 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.agent.recovery.host.Hypervisor.Launch;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.libvirt.Connect;
+import org.libvirt.Domain;
+import org.libvirt.Error.ErrorNumber;
+import org.libvirt.LibvirtException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts a domain from the catalog, and removes definitions, without deleting anything that the VM needs. */
+record DomainStart(Connect connection, Backups backups, FileSeal seal) {
+    private static final Logger LOG = LoggerFactory.getLogger(DomainStart.class);
+    private static final int START_PAUSED = 1;
+    private static final int SNAPSHOTS_METADATA = 1 << 1;
+    private static final int KEEP_NVRAM = 1 << 3;
+    private static final int CHECKPOINTS_METADATA = 1 << 4;
+
+    /** Something that is done with a domain. */
+    interface Use<T> {
+        T of(Domain domain) throws LibvirtException, IOException;
+    }
+
+    /** Empty if libvirt has no such domain. */
+    static <T> Optional<T> with(Connect connection, VmId vm, Use<T> use) throws LibvirtException, IOException {
+        Domain domain;
+        try {
+            domain = connection.domainLookupByUUIDString(vm.toString());
+        } catch (LibvirtException e) {
+            if (e.getError().getCode() == ErrorNumber.VIR_ERR_NO_DOMAIN) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+        try {
+            return Optional.of(use.of(domain));
+        } finally {
+            domain.free();
+        }
+    }
+
+    /** The definition is stored first, so that the VM does not vanish from libvirt when its owner next stops it. */
+    long start(Launch launch) throws LibvirtException, IOException {
+        Definition definition = launch.definition();
+        if (!isAsExpected(launch.vm(), launch.stored())) {
+            throw new Hypervisor.NotReady("the VM was just started or edited on this host");
+        }
+        if (!launch.keepsStored() && !launch.stored().isEmpty()) {
+            remove(launch.vm(), launch.stored());
+        }
+        boolean defines = !launch.keepsStored() && !definition.persistent().isEmpty();
+        if (defines) {
+            connection.domainDefineXML(definition.persistent()).free();
+        }
+        FirmwareInstall firmware = new FirmwareInstall();
+        try {
+            firmware.put(
+                    definition.extrasOrNone().firmware(),
+                    seal,
+                    new Identities(Mounts.read(), BlockDevices.OF_HOST),
+                    launch.keepsFirmware());
+            return create(DomainXml.without(definition.live(), launch.ejected()), definition.paused());
+        } catch (LibvirtException | IOException e) {
+            undo(launch.vm(), firmware, defines);
+            throw e;
+        }
+    }
+
+    long create(String xml, boolean paused) throws LibvirtException, IOException {
+        Domain domain = connection.domainCreateXML(DomainXml.keepingTpmState(xml), paused ? START_PAUSED : 0);
+        try {
+            return domain.getID();
+        } finally {
+            domain.free();
+        }
+    }
+
+    void remove(VmId vm, String digest) throws LibvirtException, IOException {
+        if (!isAsExpected(vm, digest)) {
+            return;
+        }
+        with(connection, vm, domain -> {
+                    Path backup = backups.keep(
+                            vm, DomainReader.storedXml(domain), Snapshots.read(domain, Snapshots.names(domain)));
+                    if (domain.hasManagedSaveImage() == 1) {
+                        Backups.takeSavedImage(domain.getName(), backup);
+                    }
+                    undefine(domain);
+                    return backup;
+                })
+                .ifPresent(backup -> LOG.info("the old definition of VM {} is now in {}", vm, backup));
+    }
+
+    /** UEFI variables and TPM state stay, because other hosts may share them. */
+    void undefine(Domain domain) throws LibvirtException, IOException {
+        String xml = DomainReader.storedXml(domain);
+        String keeping = DomainXml.keepingTpmState(xml);
+        if (!keeping.equals(xml)) {
+            connection.domainDefineXML(keeping).free();
+        }
+        domain.undefine(SNAPSHOTS_METADATA | CHECKPOINTS_METADATA | (xml.contains("<nvram") ? KEEP_NVRAM : 0));
+    }
+
+    private boolean isAsExpected(VmId vm, String digest) throws LibvirtException, IOException {
+        return with(
+                        connection,
+                        vm,
+                        domain -> domain.isActive() == 0
+                                && DomainReader.digest(DomainReader.storedXml(domain))
+                                        .equals(digest))
+                .orElse(digest.isEmpty());
+    }
+
+    /** Only if libvirt says that the VM is not active: after a lost connection it may be starting. */
+    private void undo(VmId vm, FirmwareInstall firmware, boolean wasDefined) {
+        try {
+            if (with(connection, vm, domain -> domain.isActive() == 1).orElse(false)) {
+                return;
+            }
+            firmware.undo();
+            if (wasDefined) {
+                with(connection, vm, domain -> {
+                    undefine(domain);
+                    return domain;
+                });
+            }
+        } catch (LibvirtException | IOException e) {
+            LOG.warn("cannot clean up after the failed start of VM {}: {}", vm, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
+import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.model.recovery.Part;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.libvirt.LibvirtException;
+import org.libvirt.Secret;
+import org.libvirt.StoragePool;
+import org.libvirt.StorageVol;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.w3c.dom.Element;
+
+/** Asks libvirt for volumes, CPU models, network filters and secrets. One object serves one question. */
+final class LibvirtPlaces {
+    private static final Logger LOG = LoggerFactory.getLogger(LibvirtPlaces.class);
+    private static final Place HERE = new Place("", List.of());
+    /** Pools whose volumes lie in the target directory under their own names, also before a refresh. */
+    private static final Set<String> BY_NAME = Set.of("dir", "fs", "netfs", "logical", "vstorage");
+
+    private final LibvirtConnection connection;
+    private final boolean refreshes;
+    private final Map<String, Element> pools = new HashMap<>();
+
+    private LibvirtPlaces(LibvirtConnection connection, boolean refreshes) {
+        this.connection = connection;
+        this.refreshes = refreshes;
+    }
+
+    static Map<String, Place> locate(LibvirtConnection connection, Set<String> needs, boolean refresh) {
+        LibvirtPlaces places = new LibvirtPlaces(connection, refresh);
+        Map<String, Place> found = new HashMap<>();
+        for (String need : needs) {
+            try {
+                places.find(need).ifPresent(place -> found.put(need, place));
+            } catch (LibvirtException | IOException e) {
+                LOG.debug("libvirt does not have {}: {}", need, e.getMessage());
+            }
+        }
+        return found;
+    }
+
+    private Optional<Place> find(String need) throws LibvirtException, IOException {
+        if (need.startsWith(DiskXml.VOLUME)) {
+            String[] names = need.substring(DiskXml.VOLUME.length()).split("/", 2);
+            return Optional.of(volume(names[0], names[1]));
+        }
+        boolean isHere;
+        if (need.startsWith(Part.CPU)) {
+            String[] words = need.substring(Part.CPU.length()).split("\t", -1);
+            isHere = words.length == 5 && connection.canRun(words[0], words[1], words[2], words[3], words[4]);
+        } else if (need.startsWith(DeviceXml.FILTER)) {
+            isHere = List.of(connection.listNetworkFilters()).contains(need.substring(DeviceXml.FILTER.length()));
+        } else {
+            isHere = need.startsWith(DeviceXml.SECRET_USAGE)
+                    && hasSecretFor(need.substring(DeviceXml.SECRET_USAGE.length()));
+        }
+        return isHere ? Optional.of(HERE) : Optional.empty();
+    }
+
+    private boolean hasSecretFor(String usage) throws LibvirtException {
+        for (String uuid : connection.listSecrets()) {
+            Secret secret = connection.secretLookupByUUIDString(uuid);
+            try {
+                if (usage.equals(secret.getUsageID())) {
+                    return true;
+                }
+            } finally {
+                secret.free();
+            }
+        }
+        return false;
+    }
+
+    private Place volume(String poolName, String name) throws LibvirtException, IOException {
+        Element xml = poolXml(poolName);
+        String type = xml.getAttribute("type");
+        Element source = Xml.first(xml, "source").orElse(xml);
+        if (refreshes) {
+            listedPath(poolName, name);
+        }
+        if (BY_NAME.contains(type)) {
+            return new Place(Xml.text(xml, "target", "path") + "/" + name, List.of());
+        }
+        if (Set.of("rbd", "gluster", "iscsi-direct").contains(type)) {
+            String within = Xml.text(source, "name") + Xml.attribute(source, "device", "path");
+            return new Place("", DiskXml.networkIds(type, source, within + "/" + name));
+        }
+        return new Place(listedPath(poolName, name), List.of());
+    }
+
+    private Element poolXml(String name) throws LibvirtException, IOException {
+        Element xml = pools.get(name);
+        if (xml == null) {
+            StoragePool pool = connection.storagePoolLookupByName(name);
+            try {
+                xml = Xml.parse(pool.getXMLDesc(0));
+            } finally {
+                pool.free();
+            }
+            pools.put(name, xml);
+        }
+        return xml;
+    }
+
+    /** libvirt starts a VM only from a volume in its own list, which lacks those that other hosts have made. */
+    private String listedPath(String poolName, String name) throws LibvirtException, IOException {
+        StoragePool pool = connection.storagePoolLookupByName(poolName);
+        try {
+            if (refreshes && !List.of(pool.listVolumes()).contains(name)) {
+                pool.refresh(0);
+            }
+            StorageVol volume = pool.storageVolLookupByName(name);
+            if (volume == null) {
+                throw new IOException("pool " + poolName + " has no such volume");
+            }
+            try {
+                return volume.getPath();
+            } finally {
+                volume.free();
+            }
+        } finally {
+            pool.free();
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.model.recovery.Machine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** Finds the overlay of an external snapshot that a host took too shortly before its failure to publish. Thread-safe. */
+final class Overlays {
+    /** An overlay is made before qemu flushes the disk below it, and an idle guest does not write it afterwards. */
+    private static final long EARLIER_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final String LIST = "exec find \"$0\"/ -maxdepth 1 -type f -printf '%T@\\0%f\\0'";
+
+    private final Map<Path, Directory> directories = new ConcurrentHashMap<>();
+
+    /** Starts that wait for one directory share the next listing. */
+    private static final class Directory {
+        private long begunNs;
+        private Optional<Map<Path, Long>> modifiedNs = Optional.empty();
+
+        synchronized Map<Path, Long> list(Path path, long notBeforeNs) throws IOException {
+            if (modifiedNs.isEmpty() || begunNs - notBeforeNs < 0) {
+                long nowNs = System.nanoTime();
+                Map<Path, Long> files = new HashMap<>();
+                try (InputStream out = FileLooks.shell(LIST, path.toString(), List.of())) {
+                    String[] words = new String(out.readAllBytes(), StandardCharsets.UTF_8).split("\0", -1);
+                    for (int i = 0; i + 1 < words.length; i += 2) {
+                        files.put(path.resolve(words[i + 1]), FileLooks.nanos(words[i]));
+                    }
+                }
+                begunNs = nowNs;
+                modifiedNs = Optional.of(files);
+            }
+            return modifiedNs.orElseThrow();
+        }
+    }
+
+    /**
+     * An image that lies on one of the disks and is not older than it. Blocks for as long as the file system does.
+     *
+     * @param disks the files that the VM would write, by their paths
+     * @param places the directories to search
+     * @param known images that are accounted for
+     */
+    Optional<Path> find(
+            Map<String, FileLooks.Look> disks,
+            Collection<Path> places,
+            Set<String> known,
+            List<Machine.Leftover> leftovers)
+            throws IOException {
+        long askedNs = System.nanoTime();
+        Map<Path, Long> sinceNs = new HashMap<>();
+        disks.forEach((path, disk) -> {
+            sinceNs.put(Path.of(path).normalize(), disk.modifiedNs() - EARLIER_NS);
+            sinceNs.put(disk.real(), disk.modifiedNs() - EARLIER_NS);
+        });
+        long earliestNs = sinceNs.values().stream().reduce(Long.MAX_VALUE, Math::min);
+        Map<Path, Long> candidates = new HashMap<>();
+        for (Path place : disks.isEmpty() ? List.<Path>of() : places) {
+            directories
+                    .computeIfAbsent(place, any -> new Directory())
+                    .list(place, askedNs)
+                    .forEach((file, modifiedNs) -> {
+                        if (modifiedNs >= earliestNs
+                                && !known.contains(file.toString())
+                                && !leftovers.contains(new Machine.Leftover(file.toString(), modifiedNs))) {
+                            candidates.put(file, modifiedNs);
+                        }
+                    });
+        }
+        return Qcow2.backingFiles(candidates.keySet().stream().sorted().toList()).entrySet().stream()
+                .filter(image -> candidates.getOrDefault(image.getKey(), 0L)
+                        >= sinceNs.getOrDefault(image.getValue(), Long.MAX_VALUE))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorumfence.agent.recovery.host;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads which file a qcow2 image lies on, from its header. */
+final class Qcow2 {
+    private static final int HEAD = 8192;
+    private static final int MAGIC = 0x514649fb;
+    private static final String READ = """
+            for file; do
+              [ -s "$file" ] || [ -b "$file" ] && dd if="$file" bs=8192 count=1 conv=sync status=none ||
+                head -c 8192 /dev/zero
+            done
+            """;
+    private static final Pattern JSON_FILE = Pattern.compile("json:.*\"(?:file\\.)?filename\" ?: ?\"([^\"]+)\".*");
+
+    private Qcow2() {}
+
+    /** The backing file of each of these files that has one. Blocks for as long as the file system does. */
+    static Map<Path, Path> backingFiles(List<Path> images) throws IOException {
+        Map<Path, Path> found = new LinkedHashMap<>();
+        if (images.isEmpty()) {
+            return found;
+        }
+        try (InputStream out =
+                FileLooks.shell(READ, "sh", images.stream().map(Path::toString).toList())) {
+            for (Path image : images) {
+                backingFile(image, out.readNBytes(HEAD)).ifPresent(backing -> found.put(image, backing));
+            }
+        }
+        return found;
+    }
+
+    /** Empty also if the backing image is on a server, such as {@code rbd:pool/base}. */
+    static Optional<Path> backingFile(Path image, byte[] head) {
+        ByteBuffer header = ByteBuffer.wrap(head);
+        if (head.length < 20 || header.getInt(0) != MAGIC) {
+            return Optional.empty();
+        }
+        long offset = header.getLong(8);
+        int length = header.getInt(16);
+        if (offset <= 0 || length <= 0 || offset > head.length - length) {
+            return Optional.empty();
+        }
+        String name = new String(head, (int) offset, length, StandardCharsets.UTF_8);
+        Matcher json = JSON_FILE.matcher(name);
+        String file = json.matches() ? json.group(1) : name;
+        try {
+            return file.matches("[^/]*:.*")
+                    ? Optional.empty()
+                    : Optional.of(image.resolveSibling(file).normalize());
+        } catch (InvalidPathException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.Part.Sight;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Looks afresh at one VM's files. Every call blocks for as long as their file systems do. Thread-safe. */
+public final class StartCheck {
+    private static final int CHAIN_MAX = 200;
+
+    private final HostResources resources;
+    private final Overlays overlays = new Overlays();
+
+    /**
+     * What a check found.
+     *
+     * @param sights by need
+     * @param overlay an image on top of one of the disks that may be newer than it
+     */
+    public record Result(Map<String, Sight> sights, Optional<String> overlay) {}
+
+    public StartCheck(HostResources resources) {
+        this.resources = resources;
+    }
+
+    /** @param known the needs of images that are accounted for */
+    public Result run(Hypervisor hypervisor, List<Part> parts, List<Machine.Leftover> leftovers, Set<String> known)
+            throws IOException {
+        Map<String, Place> places = volumes(hypervisor, parts);
+        Map<String, Sight> sights = new HashMap<>();
+        Map<Part, String> paths = new HashMap<>();
+        for (Part part : parts) {
+            Optional<Place> place = Optional.ofNullable(places.get(part.need()));
+            Sight probed = resources.sight(part);
+            // The VM starts without a medium whose storage hangs.
+            boolean isSkipped = part.use() == Part.Use.OPTIONAL && probed.flaw().equals(Optional.of(Part.Flaw.HUNG));
+            HostResources.path(part.need(), place).filter(path -> !isSkipped).ifPresent(path -> paths.put(part, path));
+            sights.put(part.need(), part.need().startsWith(DiskXml.VOLUME) ? resources.named(part, place) : probed);
+        }
+        Map<String, MountProbe.Found> files = look(paths.values().stream());
+        Map<String, FileLooks.Look> disks = new HashMap<>();
+        paths.forEach((part, path) -> {
+            MountProbe.Found file = files.get(path);
+            sights.put(
+                    part.need(),
+                    file == null ? Sight.of(Part.Flaw.MISSING) : resources.ofFile(part, file, Optional.empty(), false));
+            if (file != null && part.use().writesDisk() && file.look().isFile()) {
+                disks.put(path, file.look());
+            }
+        });
+        return new Result(sights, overlay(paths, disks, leftovers, known));
+    }
+
+    private static Map<String, Place> volumes(Hypervisor hypervisor, List<Part> parts) throws IOException {
+        Set<String> needs = parts.stream()
+                .map(Part::need)
+                .filter(need -> need.startsWith(DiskXml.VOLUME))
+                .collect(Collectors.toSet());
+        if (needs.isEmpty()) {
+            return Map.of();
+        }
+        try (Hypervisor.Session session = hypervisor.connect()) {
+            return session.locate(needs, true);
+        }
+    }
+
+    private Optional<String> overlay(
+            Map<Part, String> paths,
+            Map<String, FileLooks.Look> disks,
+            List<Machine.Leftover> leftovers,
+            Set<String> known)
+            throws IOException {
+        Set<Path> directories = Stream.concat(
+                        paths.entrySet().stream()
+                                .filter(image -> isImage(image.getKey()))
+                                .map(Map.Entry::getValue),
+                        leftovers.stream().map(Machine.Leftover::path))
+                .map(path -> Path.of(path).getParent())
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        Set<String> accounted =
+                known.stream().flatMap(need -> resources.path(need).stream()).collect(Collectors.toSet());
+        return overlays.find(disks, directories, accounted, leftovers).map(Path::toString);
+    }
+
+    /** When each of these images that still exists was last modified. */
+    public static List<Machine.Leftover> modified(Set<String> paths) throws IOException {
+        return look(paths.stream()).entrySet().stream()
+                .map(file -> new Machine.Leftover(
+                        file.getKey(), file.getValue().look().modifiedNs()))
+                .toList();
+    }
+
+    /** The files below an image, as its header and theirs name them. libvirt shows them only for an active VM. */
+    public static List<String> backingChain(String image) throws IOException {
+        Stream.Builder<String> chain = Stream.builder();
+        Path layer = Path.of(image);
+        for (int depth = 0; depth < CHAIN_MAX; depth++) {
+            Path below = Qcow2.backingFiles(List.of(layer)).get(layer);
+            if (below == null) {
+                break;
+            }
+            chain.add(below.toString());
+            layer = below;
+        }
+        return chain.build().distinct().toList();
+    }
+
+    public static boolean isImage(Part part) {
+        return part.use().writesDisk() || part.use() == Part.Use.BACKING;
+    }
+
+    private static Map<String, MountProbe.Found> look(Stream<String> paths) throws IOException {
+        Map<String, MountProbe.Found> files = new HashMap<>();
+        for (Map.Entry<Path, List<String>> mount :
+                HostResources.byMount(Mounts.read(), paths).entrySet()) {
+            files.putAll(MountProbe.look(mount.getKey(), mount.getValue(), () -> {}));
+        }
+        return files;
+    }
+}

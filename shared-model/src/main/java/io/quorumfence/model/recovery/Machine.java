@@ -1,0 +1,104 @@
+package io.quorumfence.model.recovery;
+
+import io.quorumfence.model.HostId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a VM is made of. It holds no secret.
+ *
+ * @param home the host that described it: the one that ran it, or the one where its owner edited it since
+ * @param stored digest of its stored definition; empty for a transient VM
+ * @param hasFirmwareState UEFI variables or TPM state travel with its definition
+ * @param hasSnapshots snapshot or checkpoint metadata travels with its definition
+ * @param hold why this description may not be what the VM last was; null if there is no such doubt
+ * @param overlaysIgnored an operator has said that the images found on top of its disks do not matter
+ * @param leftovers images that have left its disk chains
+ */
+public record Machine(
+        HostId home,
+        String stored,
+        List<Part> parts,
+        boolean hasFirmwareState,
+        boolean hasSnapshots,
+        @Nullable Hold hold,
+        boolean overlaysIgnored,
+        List<Leftover> leftovers) {
+    /** An image that the VM no longer uses, as long as nobody modifies it. */
+    public record Leftover(String path, long modifiedNs) {}
+
+    /** A reason not to start a VM from its entry. */
+    public record Hold(String code, String why) {
+        public static final String BEHIND = "catalog-behind";
+        public static final String BLOCK_JOB = "block-job";
+        public static final String OVERLAY = "newer-overlay";
+        public static final String UNDEFINED = "definition-gone";
+    }
+
+    public Machine {
+        Objects.requireNonNull(home, "home");
+        parts = List.copyOf(parts);
+        leftovers = List.copyOf(leftovers);
+    }
+
+    public Machine on(HostId host) {
+        return new Machine(host, stored, parts, hasFirmwareState, hasSnapshots, null, false, leftovers);
+    }
+
+    public Machine madeOf(List<Part> others) {
+        return new Machine(home, stored, others, hasFirmwareState, hasSnapshots, hold, overlaysIgnored, leftovers);
+    }
+
+    public Machine held(Hold reason) {
+        return new Machine(home, stored, parts, hasFirmwareState, hasSnapshots, reason, false, leftovers);
+    }
+
+    /** Without its hold. */
+    public Machine released(boolean ignoreOverlays) {
+        return new Machine(home, stored, parts, hasFirmwareState, hasSnapshots, null, ignoreOverlays, leftovers);
+    }
+
+    public boolean isHeldFor(String code) {
+        return hold != null && hold.code().equals(code);
+    }
+
+    /** The needs of the disks that it writes. */
+    public List<String> disks() {
+        return parts.stream()
+                .filter(part -> part.use().writesDisk())
+                .map(Part::need)
+                .toList();
+    }
+
+    /** Whether every disk that it writes has an id by which another host can have the same one. */
+    public boolean sharesDisks() {
+        return parts.stream().noneMatch(part -> part.use().writesDisk() && part.tiesToHost());
+    }
+
+    /** What an agent that compares only names, and copies no state, would get wrong or destroy. */
+    public Optional<String> beyondOlderAgents() {
+        if (hasFirmwareState) {
+            return Optional.of("its UEFI variables or TPM state");
+        }
+        return parts.stream()
+                .filter(part ->
+                        part.use() == Part.Use.SAME || part.ids().stream().anyMatch(id -> id.startsWith(Part.CHECKSUM)))
+                .map(part -> "its " + part.need())
+                .findFirst();
+    }
+
+    /** Why it cannot be shown to be the same machine on another host. */
+    public Optional<String> tie() {
+        return parts.stream()
+                .filter(Part::tiesToHost)
+                .findFirst()
+                .map(part -> switch (part.use()) {
+                            case DISK, SHARED_DISK -> "its disk, ";
+                            case BACKING -> "its backing file, ";
+                            default -> "its ";
+                        }
+                        + part.need() + (part.use() == Part.Use.SAME ? "" : ",") + " is local to " + home);
+    }
+}

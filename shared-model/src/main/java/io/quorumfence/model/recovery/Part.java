@@ -1,0 +1,136 @@
+package io.quorumfence.model.recovery;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A file, volume, directory or device that a VM uses, or something else that a host must have to run it.
+ *
+ * @param need its kind and name, such as {@code path /srv/a.qcow2} or {@code network lan}
+ * @param ids what identifies it on any host, such as an export, a WWID or a checksum. One common id makes two things
+ *     the same. Without an id it is local to the VM's host
+ */
+public record Part(String need, Use use, List<String> ids) {
+    public static final String PATH = "path ";
+    public static final String CPU = "cpu ";
+    /** Begins the id of a file on a server, which goes on with {@code SERVER:/PATH}. */
+    public static final String EXPORT = "export ";
+    /** Begins the id of a file's contents, which goes on with {@code SIZE:DIGEST}. */
+    public static final String CHECKSUM = "sha256 ";
+
+    /** How the VM uses the part. */
+    public enum Use {
+        /** The VM starts without it, as without most removable media. */
+        OPTIONAL,
+        /** Needed as long as the VM's own host has it, such as the medium from which it boots. */
+        AS_AT_HOME,
+        /** Anything of this name will do. */
+        PRESENT,
+        /** A directory, device or state file that must be the same one. */
+        SAME,
+        /** A backing file. */
+        BACKING,
+        /** A disk that only this VM writes. */
+        DISK,
+        /** A disk that is declared shareable. */
+        SHARED_DISK;
+
+        public boolean needsIdentity() {
+            return compareTo(SAME) >= 0;
+        }
+
+        public boolean writesDisk() {
+            return this == DISK || this == SHARED_DISK;
+        }
+    }
+
+    /** Why a host's thing of this name does not do, or not well. */
+    public enum Flaw {
+        /** Its storage has not answered for a moment. Other hosts go first. */
+        SLOW,
+        HUNG,
+        UNCHECKED,
+        MISSING,
+        /** The same path on a server of another name, which may be another address of the same server. */
+        OTHER_SERVER,
+        DIFFERENT
+    }
+
+    /**
+     * What one host has under a part's name.
+     *
+     * @param flaw empty if it is there; never a result of comparing
+     */
+    public record Sight(Optional<Flaw> flaw, List<String> ids) {
+        public static Sight present(List<String> ids) {
+            return new Sight(Optional.empty(), ids);
+        }
+
+        public static Sight of(Flaw flaw) {
+            return new Sight(Optional.of(flaw), List.of());
+        }
+    }
+
+    public Part {
+        ids = List.copyOf(ids);
+    }
+
+    public static Part of(String need, Use use) {
+        return new Part(need, use, List.of());
+    }
+
+    /** Names the part in a host's report. Two VMs may mean different things by one name. */
+    public String key() {
+        return need + "#" + Integer.toHexString(ids.hashCode());
+    }
+
+    /** Whether nothing can show that another host has the same one. */
+    public boolean tiesToHost() {
+        return use.needsIdentity() && ids.isEmpty();
+    }
+
+    public Optional<Flaw> flawIn(Sight sight) {
+        boolean isThere = sight.flaw().filter(flaw -> flaw != Flaw.SLOW).isEmpty();
+        if (!isThere || ids.isEmpty() || !Collections.disjoint(ids, sight.ids())) {
+            return sight.flaw();
+        }
+        return Optional.of(
+                Collections.disjoint(exportedPaths(ids), exportedPaths(sight.ids()))
+                        ? Flaw.DIFFERENT
+                        : Flaw.OTHER_SERVER);
+    }
+
+    /**
+     * Completes "the host ..." if the flaw keeps the VM off that host.
+     *
+     * @param hostIsNamed the VM's policy names the host
+     */
+    public Optional<String> objection(Flaw flaw, boolean hostIsNamed) {
+        return Optional.ofNullable(
+                switch (flaw) {
+                    case SLOW -> null;
+                    case HUNG -> use == Use.OPTIONAL ? null : "gets no answer from the storage of " + need;
+                    case UNCHECKED -> "has not checked " + label() + " yet";
+                    case MISSING -> use == Use.OPTIONAL ? null : missing();
+                    case OTHER_SERVER -> hostIsNamed ? null : "has " + need + " from another server";
+                    case DIFFERENT -> "has another " + need + " than the VM's";
+                });
+    }
+
+    private String missing() {
+        return label().equals(need) ? "does not see " + need : "cannot run " + label();
+    }
+
+    /** A CPU's name is its whole description. */
+    private String label() {
+        return need.startsWith(CPU) ? "the VM's CPU model and machine type" : need;
+    }
+
+    private static List<String> exportedPaths(List<String> ids) {
+        return ids.stream()
+                .filter(id -> id.startsWith(EXPORT) && id.contains(":/"))
+                .map(id -> id.substring(id.indexOf(":/")))
+                .toList();
+    }
+}
