@@ -113,13 +113,21 @@ mount_storages() {
     local storage
     for storage in $STORAGES vm; do
         mkdir -p "/qf/$storage"
-        "$NATIVE/qf-stallfs" --backing "/.backing/$storage" --mount "/qf/$storage" \
+        "$NATIVE/qf-stallfs" --backing "/.backing/$storage" --mount "/qf/$storage" --source "qf-storage:/$storage" \
             --control "/run/qf-lab/$storage.sock" --log "/var/log/qf/stallfs-$storage.log"
     done
     "$NATIVE/qf-stallfs" --backing /.backing/journal --mount /var/lib/quorumfence --cached \
         --control /run/qf-lab/journal.sock --log /var/log/qf/stallfs-journal.log
     awk '/ fuse\.qf-stallfs /{split($3, id, ":"); print id[2]}' /proc/self/mountinfo >/run/qf-lab/fuse-connections
     echo yes >/run/qf-lab/storage-up
+}
+
+# What a scenario has put in place of the host's fstab and network configuration (host-shell.sh).
+run_boot_scripts() {
+    local script
+    for script in /run/qf-lab/at-boot/*; do
+        [ ! -e "$script" ] || bash -eu "$script" || echo "$script ended with code $?" >&2
+    done
 }
 
 start_services() {
@@ -172,5 +180,6 @@ echo "$OUTSIDE_PID" >/run/qf-lab/pid.new
 mv /run/qf-lab/pid.new /run/qf-lab/pid
 network_up
 mount_storages
+run_boot_scripts
 start_services
 supervise

@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# Builds the released version from this repository's history, once.
+# Builds a released version from this repository's history, once.
 #
-#   released.sh CHECKOUT OUT    leaves a built source tree in OUT
+#   released.sh CHECKOUT OUT COMMIT    leaves a built source tree in OUT
 set -euo pipefail
-RELEASE=dbade882
-checkout=$1 out=$2
+checkout=$1 out=$2 RELEASE=$3
 mkdir -p "$(dirname "$out")"
 exec 9>"$out.lock"
 flock 9

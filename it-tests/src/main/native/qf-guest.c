@@ -4,7 +4,8 @@
  * Every 200 ms it writes one 4096-byte block to its own place on the shared disk, O_DIRECT: which host it runs on, a
  * nonce of this boot, a counter. The place is chosen by host (qf.slot=N on the kernel command line), so two hosts that
  * run the same VM write side by side, and whoever samples the disk from outside sees both counters move.
- * Block: "QFGUEST1 host=h1 nonce=0123456789abcdef counter=17 uptime=1.234\n", zero padded.
+ * Block: "QFGUEST1 host=h1 nonce=0123456789abcdef counter=17 uptime=1.234 vm=UUID\n", zero padded. The UUID is the
+ * machine's own, from SMBIOS: it tells which VM wrote a disk.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -58,7 +59,14 @@ static double uptime(void) {
     return (double)t.tv_sec + (double)t.tv_nsec / 1e9;
 }
 
-static void write_for_ever(int disk, int slot, const char *host) {
+static const char *own_uuid(void) {
+    static char uuid[37];
+    int fd = open("/sys/class/dmi/id/product_uuid", O_RDONLY);
+    if (fd < 0 || read(fd, uuid, sizeof uuid - 1) < 0) say("no UUID in SMBIOS");
+    return uuid;
+}
+
+static void write_for_ever(int disk, int slot, const char *host, const char *vm) {
     unsigned char seed[8] = {0};
     void *block = NULL;
     if (getrandom(seed, sizeof seed, GRND_NONBLOCK) < (ssize_t)sizeof seed) {
@@ -69,8 +77,8 @@ static void write_for_ever(int disk, int slot, const char *host) {
     if (posix_memalign(&block, 4096, 4096)) return;
     for (unsigned long counter = 1;; counter++) {
         memset(block, 0, 4096);
-        snprintf(block, 4096, "QFGUEST1 host=%s nonce=%02x%02x%02x%02x%02x%02x%02x%02x counter=%lu uptime=%.3f\n", host,
-                 seed[0], seed[1], seed[2], seed[3], seed[4], seed[5], seed[6], seed[7], counter, uptime());
+        snprintf(block, 4096, "QFGUEST1 host=%s nonce=%02x%02x%02x%02x%02x%02x%02x%02x counter=%lu uptime=%.3f vm=%s\n",
+                 host, seed[0], seed[1], seed[2], seed[3], seed[4], seed[5], seed[6], seed[7], counter, uptime(), vm);
         if (pwrite(disk, block, 4096, 4096L * slot) != 4096) say("a write failed");
         usleep(200000);
     }
@@ -86,7 +94,8 @@ static const char *host_on_disk(void) {
 }
 
 int main(void) {
-    mkdir("/proc", 0755), mkdir("/dev", 0755);
+    mkdir("/proc", 0755), mkdir("/dev", 0755), mkdir("/sys", 0755);
+    mount("sys", "/sys", "sysfs", 0, NULL);
     mount("proc", "/proc", "proc", 0, NULL);
     mount("dev", "/dev", "devtmpfs", 0, NULL);
     int fd = open("/proc/cmdline", O_RDONLY);
@@ -104,7 +113,7 @@ int main(void) {
     }
     if (disk < 0) say("no disk /dev/vda");
     else say("writing");
-    write_for_ever(disk, slot, host);
+    write_for_ever(disk, slot, host, own_uuid());
     reboot(LINUX_REBOOT_CMD_POWER_OFF);
     return 0;
 }

@@ -1,7 +1,7 @@
 /*
  * qf-stallfs: a pass-through FUSE server that can be told to misbehave like a shared storage does.
  *
- *   qf-stallfs --backing DIR --mount DIR --control SOCKET [--log FILE] [--cached]
+ *   qf-stallfs --backing DIR --mount DIR --control SOCKET [--log FILE] [--cached] [--source NAME]
  *   qf-stallfs --to SOCKET COMMAND...
  *
  * A hung request has been TAKEN from the kernel and its answer is withheld. The caller therefore is in true D state
@@ -10,7 +10,7 @@
  *
  * Nothing is cached: every open is direct I/O, attributes and names live for 0 s, O_DIRECT and O_DSYNC go down to
  * the backing file as they are. --cached is for a host's private disk (mmap works there); writes still pass through
- * at once.
+ * at once. --source is what the mount table shows as its source, such as SERVER:/EXPORT.
  *
  * Commands, one line each over the control socket; PREFIX is a path below the mount ("/quorumfence.cell"), default all:
  *   hang [all|writes] [PREFIX]          withhold the answers from now on
@@ -79,9 +79,16 @@ static int fs_readlink(const char *path, char *buf, size_t size) {
     return 0;
 }
 
+/* A new file belongs to its maker, not to this server: swtpm does not run as root. */
+static int hand_over(const char *path) {
+    const struct fuse_context *caller = fuse_get_context();
+    if (caller->uid == geteuid()) return 0;
+    ANSWER(fchownat(backing, below(path), caller->uid, caller->gid, AT_SYMLINK_NOFOLLOW));
+}
+
 static int fs_mkdir(const char *path, mode_t mode) {
     GATE(path, OP_WRITE, 0, 0);
-    ANSWER(mkdirat(backing, below(path), mode));
+    return mkdirat(backing, below(path), mode) ? -errno : hand_over(path);
 }
 static int fs_mknod(const char *path, mode_t mode, dev_t dev) {
     GATE(path, OP_WRITE, 0, 0);
@@ -148,7 +155,9 @@ static int fs_open(const char *path, struct fuse_file_info *fi) {
 }
 static int fs_create(const char *path, mode_t mode, struct fuse_file_info *fi) {
     GATE(path, OP_WRITE, 0, 0);
-    return open_backing(path, fi, fi->flags | O_CREAT, mode);
+    int failed = open_backing(path, fi, fi->flags | O_CREAT, mode);
+    if (!failed && (failed = hand_over(path))) close((int)fi->fh);
+    return failed;
 }
 
 /* The kernel hands data over at any address; a backing file opened O_DIRECT needs an aligned one. */
@@ -235,14 +244,16 @@ static const struct fuse_operations OPERATIONS = {
 };
 
 static int usage(void) {
-    fputs("usage: qf-stallfs --backing DIR --mount DIR --control SOCKET [--log FILE] [--cached]\n"
+    fputs("usage: qf-stallfs --backing DIR --mount DIR --control SOCKET [--log FILE] [--cached] [--source NAME]\n"
           "       qf-stallfs --to SOCKET COMMAND...\n",
           stderr);
     return 2;
 }
 
-static int serve(const char *mount_dir, const char *control, const char *log) {
-    char *argv[] = {"qf-stallfs", "-o", "fsname=qf-stallfs,subtype=qf-stallfs,allow_other,default_permissions", NULL};
+static int serve(const char *mount_dir, const char *control, const char *log, const char *source) {
+    char *options;
+    if (asprintf(&options, "fsname=%s,subtype=qf-stallfs,allow_other,default_permissions", source) < 0) return 1;
+    char *argv[] = {"qf-stallfs", "-o", options, NULL};
     struct fuse_args args = FUSE_ARGS_INIT(3, argv);
     struct fuse *fuse = fuse_new(&args, &OPERATIONS, sizeof OPERATIONS, NULL);
     if (!fuse || fuse_mount(fuse, mount_dir)) return 1;
@@ -260,7 +271,7 @@ static int serve(const char *mount_dir, const char *control, const char *log) {
 }
 
 int main(int argc, char **argv) {
-    const char *dir = NULL, *mount_dir = NULL, *control = NULL, *log = NULL;
+    const char *dir = NULL, *mount_dir = NULL, *control = NULL, *log = NULL, *source = "qf-stallfs";
     if (argc > 3 && !strcmp(argv[1], "--to")) return gate_send(argv[2], argc - 3, argv + 3);
     for (int i = 1; i < argc; i++) {
         if (!strcmp(argv[i], "--cached")) {
@@ -272,6 +283,7 @@ int main(int argc, char **argv) {
         else if (!strcmp(argv[i], "--mount")) mount_dir = argv[++i];
         else if (!strcmp(argv[i], "--control")) control = argv[++i];
         else if (!strcmp(argv[i], "--log")) log = argv[++i];
+        else if (!strcmp(argv[i], "--source")) source = argv[++i];
         else return usage();
     }
     if (!dir || !mount_dir || !control) return usage();
@@ -284,5 +296,5 @@ int main(int argc, char **argv) {
     int real = openat(backing, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (real >= 0) backing = real;
     umask(0);
-    return serve(mount_dir, control, log);
+    return serve(mount_dir, control, log, source);
 }

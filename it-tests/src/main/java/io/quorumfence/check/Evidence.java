@@ -33,8 +33,18 @@ public record Evidence(
         views = List.copyOf(views);
     }
 
-    /** A counter moved: the write happened after {@code afterNs} and not later than {@code byNs}. */
-    public record Write(String vm, String host, String nonce, long counter, long afterNs, long byNs) {}
+    /**
+     * A counter moved: the write happened after {@code afterNs} and not later than {@code byNs}.
+     *
+     * @param vm whose guest wrote
+     * @param disk what it wrote, by the name of the VM that the disk was made for
+     */
+    public record Write(String vm, String host, String nonce, long counter, long afterNs, long byNs, String disk) {
+        /** A write to the VM's own disk. */
+        public Write(String vm, String host, String nonce, long counter, long afterNs, long byNs) {
+            this(vm, host, nonce, counter, afterNs, byNs, vm);
+        }
+    }
 
     /** A process of the VM was seen on the host from one look to another, D state and zombie with threads included. */
     public record Presence(String vm, String host, long fromNs, long untilNs) {}

@@ -42,9 +42,10 @@ public record Run(String vm, String host, String nonce, long firstByNs, long las
 
     /** Whether this run certainly wrote after the other one, of another host, had certainly begun. */
     boolean wroteAfterStartOf(Run later) {
-        return vm.equals(later.vm)
-                && !host.equals(later.host)
-                && firstByNs <= later.firstByNs
-                && lastAfterNs >= later.firstByNs;
+        return vm.equals(later.vm) && !host.equals(later.host) && outlastsStartOf(later);
+    }
+
+    boolean outlastsStartOf(Run later) {
+        return firstByNs <= later.firstByNs && lastAfterNs >= later.firstByNs;
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** I1, I2 and I3: where VMs run, why they were started, and when they stopped by themselves. */
 final class RunningInvariants {
@@ -28,7 +29,7 @@ final class RunningInvariants {
         this.runs = Run.of(evidence.writes());
     }
 
-    /** I1: a VM never runs on two hosts. */
+    /** I1: a VM never runs on two hosts, and two VMs never write one disk together. */
     Finding oneHost() {
         for (Run early : runs) {
             for (Run late : runs) {
@@ -41,6 +42,7 @@ final class RunningInvariants {
         }
         return overlap()
                 .or(this::twoOfOneBoot)
+                .or(this::twoOnOneDisk)
                 .map(Finding::violated)
                 .orElseGet(() -> runs.isEmpty()
                         ? Finding.notJudged("no VM wrote")
@@ -51,9 +53,25 @@ final class RunningInvariants {
     private Optional<String> twoOfOneBoot() {
         Map<String, Long> highest = new HashMap<>();
         for (Write write : evidence.writes()) {
-            long before = highest.merge(write.vm() + " boot " + write.nonce(), write.counter(), Math::max);
+            long before = highest.merge(write.disk() + " boot " + write.nonce(), write.counter(), Math::max);
             if (before > write.counter()) {
                 return Optional.of(write.vm() + " wrote counter " + write.counter() + " after " + before);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> twoOnOneDisk() {
+        Map<String, List<Write>> byDisk = evidence.writes().stream().collect(Collectors.groupingBy(Write::disk));
+        for (Map.Entry<String, List<Write>> disk : byDisk.entrySet()) {
+            List<Run> writers = Run.of(disk.getValue());
+            for (Run early : writers) {
+                for (Run late : writers) {
+                    if (!early.vm().equals(late.vm()) && early.outlastsStartOf(late)) {
+                        return Optional.of(early.vm() + " on " + early.host() + " and " + late.vm() + " on "
+                                + late.host() + " wrote disk " + disk.getKey() + " together");
+                    }
+                }
             }
         }
         return Optional.empty();

@@ -44,6 +44,18 @@ final class UpCommand implements Callable<Integer> {
     @Option(names = "--coordinators", defaultValue = "1", description = "How many (default: ${DEFAULT-VALUE}).")
     private int coordinators;
 
+    @Option(
+            names = "--recovery",
+            defaultValue = "off",
+            description = "Automatic recovery: off, manual or restart (default: ${DEFAULT-VALUE}).")
+    private String recovery = "off";
+
+    @Option(
+            names = "--hook",
+            defaultValue = "off",
+            description = "Mode of libvirt's hook: off, warn or enforce (default: ${DEFAULT-VALUE}).")
+    private String hook = "off";
+
     @Option(names = "--name", defaultValue = "cell", description = "Name of the lab (default: ${DEFAULT-VALUE}).")
     private String name = "cell";
 
@@ -72,18 +84,29 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private LabPlan plan() {
-        return new LabPlan(
+        String hookMode = oneOf("--hook", hook, List.of("off", "warn", "enforce"));
+        String recoveryMode = oneOf("--recovery", recovery, List.of("off", "manual", "restart"));
+        LabPlan plan = new LabPlan(
                 name,
                 hosts,
                 LabPlan.directories(storages),
                 profile(),
-                Map.of(),
+                hookMode.equals("off") ? Map.of() : Map.of("hook", Map.of("mode", hookMode)),
                 Map.of(),
                 coordinators,
                 List.copyOf(places().keySet()),
                 "cycle",
                 Duration.ofSeconds(1),
                 true);
+        return recoveryMode.equals("off") ? plan : plan.recovering(Map.of("mode", recoveryMode));
+    }
+
+    private static String oneOf(String option, String given, List<String> allowed) {
+        String word = given.toLowerCase(Locale.ROOT);
+        if (!allowed.contains(word)) {
+            throw new LabException(option + " '" + given + "' is none of " + allowed);
+        }
+        return word;
     }
 
     private Profile profile() {

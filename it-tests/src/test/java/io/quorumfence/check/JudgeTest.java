@@ -41,6 +41,31 @@ class JudgeTest {
     }
 
     @Test
+    void twoVmsThatWriteOneDiskTogetherAreASplitBrainEvenOnOneHost() {
+        Story story = new Story().writes("v1", "v1", "h1", 0, 5000).writes("v2", "v1", "h1", 4000, 6000);
+        assertThat(story.verdict("I1")).isEqualTo(VIOLATED);
+    }
+
+    @Test
+    void aVmMayTakeOverTheDiskOfOneThatHasEnded() {
+        Story story = new Story().writes("v1", "v1", "h1", 0, 5000).writes("v2", "v1", "h2", 6000, 8000);
+        assertThat(story.verdict("I1")).isEqualTo(OK);
+    }
+
+    @Test
+    void oneVmOnTwoHostsIsASplitBrainEvenOnTwoDisks() {
+        Story story = new Story().writes("v1", "v2", "h1", 0, 5000).writes("v1", "v1", "h2", 4000, 6000);
+        assertThat(story.verdict("I1")).isEqualTo(VIOLATED);
+    }
+
+    @Test
+    void aStartCoversItsVmOnAnyDiskAndNoOtherVm() {
+        Story story = new Story().firstStart("h1", 0).writes("v1", "v2", "h1", 1000, 2000);
+        assertThat(story.verdict("I2")).isEqualTo(NOT_JUDGED);
+        assertThat(story.writes("v2", "v1", "h1", 3000, 4000).verdict("I2")).isEqualTo(VIOLATED);
+    }
+
+    @Test
     void withoutWritesNothingIsJudged() {
         assertThat(new Story().verdict("I1")).isEqualTo(NOT_JUDGED);
     }

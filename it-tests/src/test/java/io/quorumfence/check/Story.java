@@ -36,6 +36,14 @@ final class Story {
         return this;
     }
 
+    /** The guest of any VM writes any disk every 200 ms. */
+    Story writes(String vm, String disk, String host, long fromMs, long untilMs) {
+        for (long at = fromMs; at <= untilMs; at += 200) {
+            writes.add(new Write(vm, host, "boot-" + vm + host, at, ns(at - 20), ns(at), disk));
+        }
+        return this;
+    }
+
     Story processOnly(String host, long fromMs, long untilMs) {
         presences.add(new Presence("v1", host, ns(fromMs), ns(untilMs)));
         return this;

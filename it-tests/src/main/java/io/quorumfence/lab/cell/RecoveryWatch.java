@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public final class RecoveryWatch {
     private RecoveryWatch() {}
 
-    /** What the first coordinator that answers says of each VM, by name. */
+    /** What the first coordinator that answers says of each VM, by the lab's name for it, else by libvirt's. */
     public static Map<String, JsonNode> vms(LiveCell cell) {
         Map<String, JsonNode> vms = new HashMap<>();
         for (int n = 1; n <= cell.plan().coordinators() && vms.isEmpty(); n++) {
@@ -27,7 +27,11 @@ public final class RecoveryWatch {
                     .path("cells")
                     .path(0)
                     .path("vms")
-                    .forEach(vm -> vms.put(vm.path("name").asText(), vm));
+                    .forEach(vm -> vms.put(
+                            cell.plan()
+                                    .vmOf(vm.path("vm").asText())
+                                    .orElse(vm.path("name").asText()),
+                            vm));
         }
         return vms;
     }

@@ -57,16 +57,20 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
 
     /** The build that a lab of this plan begins on. */
     Checkout firstBuildOf(LabPlan plan) {
-        return plan.has(LabPlan.Option.RELEASED) ? release() : this;
+        return plan.has(LabPlan.Option.RELEASED) ? release(plan) : this;
     }
 
-    private Checkout release() {
-        return new Checkout(home.resolve("target/released"), true);
+    private Checkout release(LabPlan plan) {
+        return new Checkout(home.resolve("target/released-" + commitOf(plan)), true);
     }
 
-    /** Builds the released version, unless an earlier run has. */
-    void buildRelease() {
-        Command.of("bash", scripts().resolve("released.sh"), home, release().home())
+    private static String commitOf(LabPlan plan) {
+        return plan.has(LabPlan.Option.LATEST_RELEASE) ? "6c12e481" : "dbade882";
+    }
+
+    /** Builds the plan's released version, unless an earlier run has. */
+    void buildRelease(LabPlan plan) {
+        Command.of("bash", scripts().resolve("released.sh"), home, release(plan).home(), commitOf(plan))
                 .within(Duration.ofMinutes(20))
                 .check("cannot build the released version");
     }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * in any other way. Methods block; any thread.
  */
 public final class Lab implements Ground {
+    /** Where every host finds the files of {@link #offer}. */
+    public static final String OFFERED = "/qf-guest/scenario";
+
     /** Of fifty VMs that start at once on a busy machine the last one takes so long. */
     private static final Duration VIRSH = Duration.ofSeconds(60);
 
@@ -179,6 +182,22 @@ public final class Lab implements Ground {
                 .map(word -> word.equals("{xml}") ? domain(vm, host) : word)
                 .toList();
         return virsh(box(host), filled.toArray(String[]::new)).run();
+    }
+
+    /** Copies a folder to where the hosts can read it. */
+    public void offer(Path folder) {
+        Command.of("cp", "-rLT", "--", folder, dir.resolve("guest/scenario")).check("cannot copy " + folder);
+    }
+
+    /**
+     * A bash script on a host, as its root.
+     *
+     * @param atBoot whether it runs again at every later boot, before libvirtd starts
+     */
+    public Command shell(String host, String script, boolean atBoot) {
+        Box box = box(host);
+        return box.daemon("bash", box.scriptNamed("host-shell.sh"), plan.libvirtUri(), atBoot)
+                .input(script);
     }
 
     /** Stops a VM the hard way (virsh destroy). */

@@ -33,7 +33,7 @@ public final class LabBoot {
     public Lab up() {
         checkout.requireLab(plan.agents());
         if (plan.has(LabPlan.Option.RELEASED)) {
-            checkout.buildRelease();
+            checkout.buildRelease(plan);
         }
         LabFiles files = new LabFiles(plan, checkout, dir, cgroup);
         files.writeIdentity();

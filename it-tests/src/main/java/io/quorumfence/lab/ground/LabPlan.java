@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param agents whether the product runs at all; without it there are only boxes, storages and VMs
  * @param newcomers how many of the hosts, the last ones, are not in the cell yet
  * @param recovery the section of that name in coordinator.yaml; empty for none
+ * @param uuids of the VMs that bring their own, by name
  */
 public record LabPlan(
         String id,
@@ -34,7 +36,8 @@ public record LabPlan(
         boolean agents,
         int newcomers,
         Map<String, Object> recovery,
-        Set<Option> options) {
+        Set<Option> options,
+        Map<String, String> uuids) {
     public static final Map<String, Object> RESTART = Map.of("mode", "restart");
 
     /** Departures from the ordinary lab. */
@@ -43,8 +46,44 @@ public record LabPlan(
         RBD_DISKS,
         /** VM disks are on an NFS server, with qemu's image lock. libvirt and VMs run in a machine inside each host. */
         NFS_DISKS,
-        /** Hosts and coordinators begin on the released version, which also formats the storages. */
-        RELEASED
+        /** Hosts and coordinators begin on the first release, which also formats the storages. */
+        RELEASED,
+        /** With {@link #RELEASED}: on the latest release instead. */
+        LATEST_RELEASE
+    }
+
+    /** Every VM has the UUID that the lab gives it. */
+    public LabPlan(
+            String id,
+            int hostCount,
+            List<Storage> storages,
+            Profile profile,
+            Map<String, Object> settings,
+            Map<String, Map<String, Object>> hostSettings,
+            int coordinators,
+            List<String> vms,
+            String watchdogAction,
+            Duration bootDelay,
+            boolean agents,
+            int newcomers,
+            Map<String, Object> recovery,
+            Set<Option> options) {
+        this(
+                id,
+                hostCount,
+                storages,
+                profile,
+                settings,
+                hostSettings,
+                coordinators,
+                vms,
+                watchdogAction,
+                bootDelay,
+                agents,
+                newcomers,
+                recovery,
+                options,
+                Map.of());
     }
 
     /** Without automatic recovery. */
@@ -122,6 +161,7 @@ public record LabPlan(
         settings = Map.copyOf(settings);
         hostSettings = Map.copyOf(hostSettings);
         vms = List.copyOf(vms);
+        uuids = Map.copyOf(uuids);
         if (hostCount < 1 || hostCount > 9) {
             throw new LabException("hosts: " + hostCount + " is not between 1 and 9");
         }
@@ -170,6 +210,10 @@ public record LabPlan(
     }
 
     public LabPlan with(Map<String, Object> section, Set<Option> chosen) {
+        return with(section, chosen, uuids);
+    }
+
+    public LabPlan with(Map<String, Object> section, Set<Option> chosen, Map<String, String> ownUuids) {
         return new LabPlan(
                 id,
                 hostCount,
@@ -184,7 +228,8 @@ public record LabPlan(
                 agents,
                 newcomers,
                 Map.copyOf(section),
-                Set.copyOf(chosen));
+                Set.copyOf(chosen),
+                ownUuids);
     }
 
     /** The cell's entry in coordinator.yaml. The lab's libvirt daemons use plain TCP, and its disks FUSE. */
@@ -214,13 +259,18 @@ public record LabPlan(
         return Integer.parseInt(host.substring(1));
     }
 
-    /** The last group of the address of a lab VM's UUID is its number in the plan. */
+    /** Unless a VM brings its own UUID, the last group is its number in the plan. */
     public String uuidOf(String vm) {
         int number = vms.indexOf(vm) + 1;
         if (number == 0) {
             throw new LabException("no VM '" + vm + "' in this lab; it has " + vms);
         }
-        return String.format(Locale.ROOT, "5f000000-0000-4000-8000-%012d", number);
+        return uuids.getOrDefault(vm, String.format(Locale.ROOT, "5f000000-0000-4000-8000-%012d", number));
+    }
+
+    /** The name of the VM that has this UUID. */
+    public Optional<String> vmOf(String uuid) {
+        return vms.stream().filter(vm -> uuidOf(vm).equals(uuid)).findFirst();
     }
 
     /** The watchdog timeout in force on a host: its own setting, else the cell's, else the profile's. */

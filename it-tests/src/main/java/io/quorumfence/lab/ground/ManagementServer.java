@@ -8,6 +8,9 @@ import java.util.List;
 
 /** The machine of the first coordinator: operators and the cloud's own software work there. */
 public final class ManagementServer {
+    private static final List<String> CLIENT_SETTINGS =
+            List.of("QF_COORDINATOR", "QF_CA", "QF_CERTIFICATE", "QF_KEY", "QF_TOKEN", "QF_TOKEN_FILE");
+
     private final Lab lab;
     private final Checkout checkout;
 
@@ -73,7 +76,11 @@ public final class ManagementServer {
         return Command.of(network(), all.toArray()).with(words);
     }
 
+    /** The caller's own client settings name another coordinator, and are left outside. */
     private List<String> network() {
-        return Namespaces.network(lab.dir().resolve("coord1.pid"));
+        List<String> words = new ArrayList<>(Namespaces.network(lab.dir().resolve("coord1.pid")));
+        words.add("env");
+        CLIENT_SETTINGS.forEach(name -> words.add("--unset=" + name));
+        return words;
     }
 }

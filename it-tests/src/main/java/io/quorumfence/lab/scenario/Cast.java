@@ -58,6 +58,11 @@ record Cast(List<String> hosts, List<String> storages, Map<String, String> vms, 
         return value.text();
     }
 
+    /** One or several VMs. */
+    List<String> vms(Yaml value) {
+        return value.isList() ? value.items().stream().map(this::vm).toList() : List.of(vm(value));
+    }
+
     /** Quorum storages by name; {@code all}, {@code vm} (the VMs' disks) and {@code journal} (the agent's own disk). */
     List<String> storages(Yaml value) {
         if (!value.isList() && value.text().equals("all")) {

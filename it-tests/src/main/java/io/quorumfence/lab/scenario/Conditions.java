@@ -25,10 +25,19 @@ final class Conditions {
 
     private static Map<String, BiFunction<Yaml, Cast, Condition>> all() {
         Map<String, BiFunction<Yaml, Cast, Condition>> all = new TreeMap<>();
-        all.put("writing", (value, cast) -> ofVm(value, cast, "writing", "%2$s writes %1$s", Conditions::writes));
+        all.put(
+                "writing",
+                (value, cast) ->
+                        ofVm(value, cast, "writing", "%2$s writes %1$s", Conditions::justWrote, Conditions::writes));
         all.put(
                 "not-writing",
-                (value, cast) -> ofVm(value, cast, "not-writing", "%2$s does not write %1$s", not(Conditions::writes)));
+                (value, cast) -> ofVm(
+                        value,
+                        cast,
+                        "not-writing",
+                        "%2$s does not write %1$s",
+                        not(Conditions::writes),
+                        not(Conditions::justWrote)));
         all.put(
                 "process",
                 (value, cast) -> ofVm(value, cast, "process", "%2$s has a process of %1$s", Conditions::has));
@@ -102,11 +111,26 @@ final class Conditions {
     }
 
     private static Condition ofVm(Yaml value, Cast cast, String name, String words, OfVm test) {
+        return ofVm(value, cast, name, words, test, test);
+    }
+
+    private static Condition ofVm(Yaml value, Cast cast, String name, String words, OfVm holds, OfVm stays) {
         Keys keys = value.keys(name);
-        String vm = cast.vm(keys.need("vm"));
-        String host = cast.host(keys.need("on"));
+        List<String> vms = cast.vms(keys.need("vm"));
+        List<String> hosts = cast.hosts(keys.need("on"));
         keys.end();
-        return new Condition(words.formatted(vm, host), stage -> test.test(stage, vm, host));
+        return new Condition(
+                words.formatted(String.join(", ", vms), String.join(", ", hosts)),
+                forAll(vms, hosts, holds),
+                forAll(vms, hosts, stays));
+    }
+
+    private static Predicate<Stage> forAll(List<String> vms, List<String> hosts, OfVm test) {
+        return stage -> vms.stream().allMatch(vm -> hosts.stream().allMatch(host -> test.test(stage, vm, host)));
+    }
+
+    private static boolean justWrote(Stage stage, String vm, String host) {
+        return stage.cell().disks().hasJustWritten(vm, host);
     }
 
     private static Condition ofHost(Yaml value, Cast cast, String words, OfHost test) {

@@ -4,6 +4,8 @@ import io.quorumfence.check.Evidence.ClaimSeen;
 import io.quorumfence.check.Evidence.View;
 import io.quorumfence.check.Evidence.Write;
 import io.quorumfence.check.Finding;
+import io.quorumfence.lab.cell.LiveCell;
+import io.quorumfence.lab.watch.DiskWatch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -97,7 +99,7 @@ final class Expectations {
 
     private static Set<String> writersOf(Outcome outcome, String vm, Predicate<Write> which) {
         return outcome.evidence().writes().stream()
-                .filter(write -> write.vm().equals(vm))
+                .filter(write -> write.disk().equals(vm))
                 .filter(which)
                 .map(Write::host)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -110,7 +112,7 @@ final class Expectations {
                     List<String> wanted = cast.hosts(hosts);
                     check("writers", outcome -> {
                         List<String> wrote = outcome.evidence().writes().stream()
-                                .filter(write -> write.vm().equals(vm))
+                                .filter(write -> write.disk().equals(vm))
                                 .map(write -> write.host())
                                 .distinct()
                                 .toList();
@@ -122,7 +124,7 @@ final class Expectations {
                     String wanted = host.text().equals("nobody") ? "nobody" : cast.host(host);
                     check("writing", outcome -> {
                         String writes = cast.hosts().stream()
-                                .filter(h -> outcome.stage().cell().disks().isWriting(vm, h))
+                                .filter(h -> stillWrites(outcome.stage().cell().disks(), vm, h))
                                 .reduce((one, other) -> one + " and " + other)
                                 .orElse("nobody");
                         return unless(
@@ -130,6 +132,11 @@ final class Expectations {
                                 "in the end " + vm + " is written by " + writes + ", not " + wanted);
                     });
                 }));
+    }
+
+    /** Waits for the end of a pause, to tell it from a stop. */
+    private static boolean stillWrites(DiskWatch disks, String vm, String host) {
+        return disks.isWriting(vm, host) && LiveCell.reached(() -> disks.hasJustWritten(vm, host), DiskWatch.PAUSE);
     }
 
     private void fences(Keys keys) {

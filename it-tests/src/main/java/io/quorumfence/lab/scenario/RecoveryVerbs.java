@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Steps for scenarios with automatic recovery. */
 final class RecoveryVerbs {
@@ -43,46 +45,48 @@ final class RecoveryVerbs {
         Keys keys = value.keys("qf", "say");
         String say = keys.text("say");
         int code = keys.number("ends", 0);
-        List<String> mentions = keys.texts("mentions", List.of());
+        Wanted wanted = Wanted.read(keys);
         keys.end();
         return (stage, step) -> {
-            Command.Output said = stage.cell()
+            Command qf = stage.cell()
                     .lab()
                     .managementServer()
                     .qf((Object[]) say.split(" ", -1))
-                    .within(Duration.ofSeconds(90))
-                    .run();
-            String text = (said.out() + said.err()).replaceAll("\\s+", " ").strip();
-            stage.cell().timeline().note("operator", "", "qf " + say, text);
-            if (said.code() != code || !mentions.stream().allMatch(text::contains)) {
-                throw new LabException("qf " + say + " should end with " + code + " and mention " + mentions
-                        + "; it ended with " + said.code() + ": " + text);
-            }
+                    .within(Duration.ofMinutes(3));
+            Command.Output said = wanted.poll(qf::run, output -> output.code() == code);
+            stage.cell().timeline().note("operator", "", "qf " + say, Wanted.text(said));
+            wanted.insist("qf " + say, code, said);
             return System.nanoTime();
         };
     }
 
     private static Action awaitRecovery(Yaml value, Cast cast) {
         Keys keys = value.keys("await-recovery");
-        String vm = cast.vm(keys.need("vm"));
-        Optional<String> state = keys.find("is").map(Yaml::text);
-        Optional<String> host = keys.find("on").map(cast::host);
-        List<String> mentions = keys.texts("mentions", List.of());
-        Duration within = keys.duration("within", Duration.ofSeconds(45));
+        List<String> vms = cast.vms(keys.need("vm"));
+        Optional<List<String>> states = keys.find("is").map(Yaml::texts);
+        Optional<List<String>> hosts = keys.find("on").map(cast::hosts);
+        Wanted wanted = Wanted.read(keys);
+        Duration within = keys.find("within").isPresent() ? wanted.within() : Duration.ofSeconds(45);
         keys.end();
+        Predicate<JsonNode> right = shown ->
+                states.stream().allMatch(any -> any.contains(shown.path("state").asText()))
+                        && hosts.stream()
+                                .allMatch(any -> any.contains(shown.path("host").asText()))
+                        && wanted.isIn(shown.toString());
         return (stage, step) -> {
             long endNs = System.nanoTime() + within.toNanos();
             while (true) {
-                JsonNode shown = RecoveryWatch.vms(stage.cell()).get(vm);
-                if (shown != null
-                        && state.stream().allMatch(shown.path("state").asText()::equals)
-                        && host.stream().allMatch(shown.path("host").asText()::equals)
-                        && mentions.stream().allMatch(shown.toString()::contains)) {
+                Map<String, JsonNode> shown = RecoveryWatch.vms(stage.cell());
+                String wrong = vms.stream()
+                        .filter(vm ->
+                                Optional.ofNullable(shown.get(vm)).filter(right).isEmpty())
+                        .map(vm -> vm + " as " + shown.get(vm))
+                        .collect(Collectors.joining(", "));
+                if (wrong.isEmpty()) {
                     return System.nanoTime();
                 }
                 if (System.nanoTime() >= endNs) {
-                    throw new LabException(
-                            "after " + Durations.show(within) + " recovery shows " + vm + " as " + shown);
+                    throw new LabException("after " + Durations.show(within) + " recovery shows " + wrong);
                 }
                 PowerVerbs.sleep(Duration.ofMillis(200));
             }

@@ -13,6 +13,7 @@ import java.util.Set;
  * @param tier {@code ci} runs always, {@code nightly} when asked for
  * @param vms where each VM is before anything happens; absent from the values when it does not run
  * @param idle VMs whose guests never run
+ * @param namesOwnFiles whether its steps read files of its folder
  * @param lossStep the step from which the budget of I7 counts; empty when the run promises none
  */
 record Scenario(
@@ -22,6 +23,7 @@ record Scenario(
         LabPlan plan,
         Map<String, String> vms,
         Set<String> idle,
+        boolean namesOwnFiles,
         List<Step> steps,
         List<Check> checks,
         Set<String> expectedViolations,

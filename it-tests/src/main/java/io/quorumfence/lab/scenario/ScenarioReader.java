@@ -1,6 +1,7 @@
 package io.quorumfence.lab.scenario;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.lab.ground.Lab;
 import io.quorumfence.lab.ground.LabPlan;
 import io.quorumfence.lab.ground.LabPlan.Storage;
 import io.quorumfence.lab.ground.Labs;
@@ -22,12 +23,13 @@ import java.util.stream.IntStream;
 final class ScenarioReader {
     private static final List<String> PROFILES = List.of("fast", "normal", "patient");
     private static final List<String> TIERS = List.of("ci", "nightly");
+    private static final String HERE = "{here}";
 
     private final Map<String, Integer> verbCount = new HashMap<>();
     private final Set<String> stepNames = new LinkedHashSet<>();
-    private final Set<String> idle = new LinkedHashSet<>();
 
     private final int storageCount;
+    private boolean namesOwnFiles;
 
     private ScenarioReader(int storageCount) {
         this.storageCount = storageCount;
@@ -41,8 +43,13 @@ final class ScenarioReader {
      * @param storageCount quorum storages instead of the scenario's own; 0 leaves them
      */
     static Scenario read(Path folder, int storageCount) {
-        Yaml file = Yaml.read(folder.resolve("scenario.yaml"));
-        return new ScenarioReader(storageCount).read(folder, file);
+        ScenarioReader reader = new ScenarioReader(storageCount);
+        return reader.read(folder, Yaml.read(folder.resolve("scenario.yaml"), reader::fillInFolder));
+    }
+
+    private String fillInFolder(String text) {
+        namesOwnFiles = text.contains(HERE);
+        return text.replace(HERE, Lab.OFFERED);
     }
 
     private Scenario read(Path folder, Yaml file) {
@@ -55,7 +62,8 @@ final class ScenarioReader {
                 keys.find("storages").map(ScenarioReader::storages).orElse(LabPlan.directories(1));
         List<Storage> storages = storageCount > 0 ? LabPlan.directories(storageCount) : written;
         int coordinators = keys.number("coordinators", 1);
-        Map<String, String> vms = vms(keys, hosts);
+        VmList listed = new VmList(keys, hosts, folder);
+        Map<String, String> vms = listed.hosts();
         List<String> running = vms.keySet().stream().toList();
         Cast cast = new Cast(hosts, storages.stream().map(Storage::id).toList(), vms, coordinators);
         LabPlan plan = new LabPlan(
@@ -73,7 +81,7 @@ final class ScenarioReader {
                 keys.duration("boot-delay", Duration.ofSeconds(1)),
                 keys.flag("agents", true),
                 keys.number("newcomers", 0));
-        LabPlan whole = plan.with(recovery(keys), options(keys));
+        LabPlan whole = plan.with(recovery(keys), options(keys), listed.uuids());
         List<Step> steps = keys.need("steps").items().stream()
                 .map(item -> step(item, cast))
                 .toList();
@@ -88,7 +96,8 @@ final class ScenarioReader {
                 tier,
                 whole,
                 vms,
-                idle,
+                listed.idle(),
+                namesOwnFiles,
                 steps,
                 checks,
                 Expectations.expectedViolations(expected),
@@ -107,8 +116,12 @@ final class ScenarioReader {
         if (!disks.equals("file")) {
             options.add(disks.equals("rbd") ? LabPlan.Option.RBD_DISKS : LabPlan.Option.NFS_DISKS);
         }
-        if (scenario.oneOf("version", List.of("current", "released"), "current").equals("released")) {
+        String version = scenario.oneOf("version", List.of("current", "released", "latest-release"), "current");
+        if (!version.equals("current")) {
             options.add(LabPlan.Option.RELEASED);
+        }
+        if (version.equals("latest-release")) {
+            options.add(LabPlan.Option.LATEST_RELEASE);
         }
         return options;
     }
@@ -125,31 +138,6 @@ final class ScenarioReader {
             keys.end();
         }
         return storages;
-    }
-
-    private Map<String, String> vms(Keys scenario, List<String> hosts) {
-        Map<String, String> vms = new LinkedHashMap<>();
-        for (Yaml item : scenario.find("vms").map(Yaml::items).orElse(List.of())) {
-            Keys keys = item.keys("a VM", "name");
-            Optional<Yaml> on = keys.find("on");
-            on.filter(host -> !hosts.contains(host.text())).ifPresent(host -> {
-                throw host.wrong("no host '" + host.text() + "'; the scenario has " + hosts);
-            });
-            String host = on.map(Yaml::text).orElse("nobody");
-            String name = keys.text("name");
-            keys.find("idle")
-                    .map(Yaml::number)
-                    .ifPresentOrElse(
-                            count -> {
-                                for (int n = 1; n <= count; n++) {
-                                    vms.put(name + n, host);
-                                    idle.add(name + n);
-                                }
-                            },
-                            () -> vms.put(name, host));
-            keys.end();
-        }
-        return vms;
     }
 
     private static Map<String, Object> settings(Yaml value) {

@@ -74,6 +74,9 @@ final class ScenarioRun {
     private RunResult play(LiveCell cell, long beganNs) {
         Stage stage = new Stage(cell);
         try {
+            if (scenario.namesOwnFiles()) {
+                cell.lab().offer(scenario.dir());
+            }
             cell.awaitJoined();
             cell.lab().letIdle(scenario.idle());
             cell.startFirst(scenario.vms());

@@ -10,6 +10,7 @@ import io.quorumfence.lab.ground.LabException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Hands on VMs that ask nobody. */
 final class VmVerbs {
@@ -30,15 +31,20 @@ final class VmVerbs {
 
     private static Action virsh(Yaml value, Cast cast) {
         Keys keys = value.keys("virsh");
-        String host = cast.host(keys.need("on"));
+        Optional<String> named = keys.find("on").map(cast::host);
         String vm = cast.vm(keys.need("vm"));
         List<String> words = List.of(keys.text("say").split(" "));
         Optional<String> refused = keys.find("refused").map(Yaml::text);
         boolean either = keys.flag("may-be-refused", false);
+        Wanted wanted = Wanted.read(keys);
         keys.end();
+        Predicate<Command.Output> asExpected = said -> refused.isEmpty()
+                ? either || said.code() == 0
+                : said.code() != 0 && said.complaint().contains(refused.get());
         return (stage, step) -> {
             long at = System.nanoTime();
-            Command.Output said = stage.cell().lab().virsh(host, vm, words);
+            String host = named.orElseGet(() -> hostOf(stage, vm));
+            Command.Output said = wanted.poll(() -> stage.cell().lab().virsh(host, vm, words), asExpected);
             String what = host + "'s virsh " + words.get(0) + " " + vm;
             if (said.code() == 0) {
                 if (STARTS.contains(words.get(0))) {
@@ -50,13 +56,11 @@ final class VmVerbs {
             } else {
                 stage.cell().timeline().note("vm", host, what + " was refused", said.complaint());
             }
-            boolean asExpected = refused.isEmpty()
-                    ? either || said.code() == 0
-                    : said.code() != 0 && said.complaint().contains(refused.get());
-            if (!asExpected) {
+            if (!asExpected.test(said)) {
                 throw new LabException(what + (refused.isEmpty() ? "" : " was not refused with " + refused.get()) + ": "
                         + said.complaint());
             }
+            wanted.insist(what, said.code(), said);
             return at;
         };
     }
@@ -167,7 +171,7 @@ final class VmVerbs {
         };
     }
 
-    private static String hostOf(Stage stage, String vm) {
+    static String hostOf(Stage stage, String vm) {
         return stage.cell().processes().hostOf(vm).orElseThrow(() -> new LabException(vm + " runs nowhere"));
     }
 }

@@ -42,7 +42,7 @@ final class WaitVerbs {
         keys.end();
         return (stage, step) -> {
             long beganNs = System.nanoTime();
-            if (LiveCell.reached(() -> !condition.holds().test(stage), span)) {
+            if (LiveCell.reached(() -> !condition.stays().test(stage), span)) {
                 Duration held = Duration.ofNanos(System.nanoTime() - beganNs);
                 throw new LabException("no longer so after " + Durations.show(held) + ": " + condition.words());
             }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** One value of a YAML file that remembers where it stands, so that every complaint can name file and line. */
@@ -26,11 +27,12 @@ final class Yaml {
         this.node = node;
     }
 
-    static Yaml read(Path path) {
+    /** @param filled what is done to the file's text before it is parsed */
+    static Yaml read(Path path, UnaryOperator<String> filled) {
         String name =
                 path.getParent() == null ? path.toString() : path.getParent().getFileName() + "/" + path.getFileName();
         try {
-            return parse(name, TextFile.read(path));
+            return parse(name, filled.apply(TextFile.read(path)));
         } catch (IOException e) {
             throw new ScenarioException(path + ": cannot be read (" + e.getMessage() + ")");
         }

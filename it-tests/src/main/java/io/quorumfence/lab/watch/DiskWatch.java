@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
 
 /**
  * The outer half of the two-writer detector: reads every VM's disk from below all faults, every 20 ms, and stamps each
- * moved counter with the two looks it lies between.
+ * moved counter with the two looks it lies between. A disk has the name of the VM that it was made for; the guest says
+ * in each block which VM it is.
  */
 public final class DiskWatch implements AutoCloseable {
     /** Guests write every 200 ms; five missed writes are taken as silence in the timeline (the judge does not). */
@@ -32,7 +33,8 @@ public final class DiskWatch implements AutoCloseable {
 
     private static final Duration PERIOD = Duration.ofMillis(20);
     private static final int BLOCK = 4096;
-    private static final Pattern CONTENT = Pattern.compile("QFGUEST1 host=(\\S+) nonce=(\\S+) counter=(\\d+)");
+    private static final Pattern CONTENT =
+            Pattern.compile("QFGUEST1 host=(\\S+) nonce=(\\S+) counter=(\\d+)(?: \\S+ vm=(\\S+))?");
 
     private final Ground ground;
     private final LabPlan plan;
@@ -43,7 +45,7 @@ public final class DiskWatch implements AutoCloseable {
     private final Map<String, Write> latest = new HashMap<>();
     private final Map<String, Boolean> silent = new HashMap<>();
     private final Sampler sampler;
-    private long lastLookNs = System.nanoTime();
+    private final Map<String, Long> lastLooksNs = new HashMap<>();
 
     public DiskWatch(Ground ground, Timeline timeline) {
         this.ground = ground;
@@ -52,6 +54,7 @@ public final class DiskWatch implements AutoCloseable {
         for (String vm : plan.vms()) {
             try {
                 disks.put(vm, FileChannel.open(ground.diskOf(vm), StandardOpenOption.READ));
+                lastLooksNs.put(vm, System.nanoTime());
             } catch (IOException e) {
                 throw new LabException("cannot watch the disk of " + vm + ": " + e.getMessage(), e);
             }
@@ -71,34 +74,52 @@ public final class DiskWatch implements AutoCloseable {
             } catch (IOException e) {
                 continue; // an unread disk is a missed look; the next one spans it
             }
-            compare(disk.getKey(), blocks.array(), System.nanoTime());
-            lastLookNs = beforeNs;
+            compare(
+                    disk.getKey(),
+                    blocks.array(),
+                    lastLooksNs.getOrDefault(disk.getKey(), beforeNs),
+                    System.nanoTime());
+            lastLooksNs.put(disk.getKey(), beforeNs);
         }
     }
 
-    private synchronized void compare(String vm, byte[] blocks, long nowNs) {
+    private synchronized void compare(String disk, byte[] blocks, long lastLookNs, long nowNs) {
         for (int slot = 1; slot <= plan.hostCount(); slot++) {
             String text = new String(blocks, slot * BLOCK, 160, StandardCharsets.ISO_8859_1);
             Matcher content = CONTENT.matcher(text);
-            String key = vm + "/" + slot;
-            if (content.find() && !content.group().equals(contents.put(key, content.group()))) {
-                moved(new Write(
-                        vm, content.group(1), content.group(2), Long.parseLong(content.group(3)), lastLookNs, nowNs));
+            if (content.find()) {
+                // A block that another disk has too was put here by a block copy, not by a guest.
+                boolean fresh = !contents.containsValue(content.group());
+                contents.put(disk + "/" + slot, content.group());
+                if (fresh) {
+                    String vm = plan.vmOf(String.valueOf(content.group(4))).orElse(disk);
+                    long counter = Long.parseLong(content.group(3));
+                    moved(new Write(vm, content.group(1), content.group(2), counter, lastLookNs, nowNs, disk));
+                }
             }
-            noteSilence(vm, "h" + slot, nowNs);
+            noteSilence(disk, "h" + slot, nowNs);
         }
     }
 
     private void moved(Write write) {
-        String key = write.vm() + "/" + write.host();
+        String key = write.disk() + "/" + write.host();
         Write before = latest.put(key, write);
         writes.add(write);
+        String by = write.vm().equals(write.disk()) ? "" : ", by " + write.vm();
         if (before == null || !before.nonce().equals(write.nonce())) {
             timeline.noteAt(
-                    write.byNs(), "vm", write.host(), write.host() + " started writing " + write.vm(), "first write");
+                    write.byNs(),
+                    "vm",
+                    write.host(),
+                    write.host() + " started writing " + write.disk(),
+                    "first write" + by);
         } else if (Boolean.TRUE.equals(silent.get(key))) {
             timeline.noteAt(
-                    write.byNs(), "vm", write.host(), write.host() + " resumed writing " + write.vm(), "after a pause");
+                    write.byNs(),
+                    "vm",
+                    write.host(),
+                    write.host() + " resumed writing " + write.disk(),
+                    "after a pause");
         }
         silent.put(key, false);
     }
@@ -111,16 +132,25 @@ public final class DiskWatch implements AutoCloseable {
         }
     }
 
-    /** The last write of the VM that came from the host, if any. */
+    /** The last write to the VM's disk that came from the host, if any. */
     public synchronized Optional<Write> last(String vm, String host) {
         return Optional.ofNullable(latest.get(vm + "/" + host));
     }
 
     /** Whether the host wrote the VM's disk within the last {@link #PAUSE}. */
     public boolean isWriting(String vm, String host) {
+        return wroteWithin(PAUSE, vm, host);
+    }
+
+    /** Whether the host wrote the VM's disk within the last {@link #SILENCE}. */
+    public boolean hasJustWritten(String vm, String host) {
+        return wroteWithin(SILENCE, vm, host);
+    }
+
+    private boolean wroteWithin(Duration span, String vm, String host) {
         long nowNs = System.nanoTime();
         return last(vm, host)
-                .filter(write -> nowNs - write.byNs() < PAUSE.toNanos())
+                .filter(write -> nowNs - write.byNs() < span.toNanos())
                 .isPresent();
     }
 

@@ -60,6 +60,56 @@ class BoxesTest {
     }
 
     @Test
+    void sharedStoragesLookLikeOneExportAndTheHostsOwnDiskDoesNot() {
+        for (Box box : lab.boxes()) {
+            assertThat(shell(
+                            box.name(),
+                            "for at in /qf/vm /qf/s1 /var/lib/quorumfence; do findmnt -no SOURCE $at; done"))
+                    .isEqualTo("qf-storage:/vm\nqf-storage:/s1\nqf-stallfs\n");
+        }
+    }
+
+    @Test
+    void aFileHasTheSameOwnerAndTimeOnEveryHost() {
+        shell("h1", "mkdir -m 777 /qf/vm/open; setpriv --reuid 77 touch -d @1000.5 /qf/vm/open/file");
+        assertThat(shell("h2", "stat -c '%u %.1Y' /qf/vm/open/file")).isEqualTo("77 1000.5\n");
+    }
+
+    @Test
+    void statfsWaitsForAHungStorage() {
+        StorageFaults storage = lab.box("h2").faults("vm");
+        storage.hang(false, "");
+        shell("h2", "{ stat -f /qf/vm && touch /run/answered; } >/dev/null 2>&1 &");
+        until(() -> storage.status().contains("\"withheld\":1"));
+        shell("h2", "test ! -e /run/answered");
+        storage.mend("");
+        until(() -> lab.shell("h2", "test -e /run/answered", false).run().code() == 0);
+    }
+
+    @Test
+    void libvirtsFilesAndBootScriptsBelongToOneHostAndOutliveItsPower() {
+        String files = "/etc/libvirt/mine /var/lib/libvirt/mine";
+        shell("h2", "touch " + files);
+        lab.shell("h2", "touch /run/booted", true).check("a boot script");
+        lab.box("h2").powerOff();
+        lab.box("h2").powerOn();
+        until(() -> lab.shell("h2", "ls /run/booted " + files, false).run().code() == 0);
+        assertThat(lab.shell("h1", "ls /run/booted " + files, false).run().out())
+                .isEmpty();
+    }
+
+    @Test
+    void aScriptEndsAtItsFirstFailedCommand() {
+        Command.Output said =
+                lab.shell("h1", "echo Größe; test -e /none; echo after", false).run();
+        assertThat(said).isEqualTo(new Command.Output(1, "Größe\n", "failed: test -e /none\n"));
+    }
+
+    private String shell(String host, String script) {
+        return lab.shell(host, script, false).check(script);
+    }
+
+    @Test
     void aHungWriteKeepsItsKilledAuthorAndLandsLater() {
         Box box = lab.box("h1");
         box.inside("truncate", "-s", "8192", "/qf/s1/late").check("truncate");

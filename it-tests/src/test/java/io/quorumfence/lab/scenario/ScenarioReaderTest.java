@@ -58,6 +58,10 @@ class ScenarioReaderTest {
                     storage: all        | storage: s7              | :11: | no storage 's7'
                     decision: ALLOW     | decision: YES            | :13: | 'YES' is none of
                     of: power-off       | of: power-on             | :14: | no step is named 'power-on'
+                    on: h1}             | xml: no.xml}             | :4:  | no.xml cannot be read
+                    on: h1}             | xml: scenario.yaml}      | :4:  | scenario.yaml has no <uuid>
+                    on: h1}             | uuid: 17}                | :4:  | '17' is no UUID
+                    power-off: h1       | shell: {run: ls}         | :6:  | either 'on' or 'host-of'
                     order:              | odrer:                   | :15: | unknown key 'odrer' in expect
                     """)
     void refusesWhatItDoesNotUnderstandByFileAndLine(String there, String instead, String line, String complaint) {
@@ -65,6 +69,22 @@ class ScenarioReaderTest {
                 .isInstanceOf(ScenarioException.class)
                 .hasMessageContaining("scenario.yaml" + line)
                 .hasMessageContaining(complaint);
+    }
+
+    @Test
+    void aVmFromAFileKeepsItsUuid() throws IOException {
+        String uuid = "aa000000-0000-4000-8000-000000000001";
+        Files.writeString(folder.resolve("v1.xml"), "<domain><uuid>" + uuid + "</uuid></domain>");
+        Scenario scenario = read(WHOLE.replace("on: h1}", "xml: v1.xml}"));
+        assertThat(scenario.plan().uuidOf("v1")).isEqualTo(uuid);
+        assertThat(scenario.plan().vmOf(uuid)).contains("v1");
+    }
+
+    @Test
+    void hereIsTheCopyOfTheFolderOnTheHosts() throws IOException {
+        Scenario scenario = read(WHOLE.replace("steps:", "steps:\n  - shell: {on: h1, run: cat {here}/x}"));
+        assertThat(scenario.namesOwnFiles()).isTrue();
+        assertThat(scenario.steps().get(0).text()).contains("cat /qf-guest/scenario/x");
     }
 
     @Test
