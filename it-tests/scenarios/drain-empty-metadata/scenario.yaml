@@ -1,0 +1,13 @@
+tier: nightly
+recovery: restart
+settings: {hook: {mode: enforce}}
+vms: [{name: v1}]
+steps:
+  - qf: host drain h3
+  - virsh: {on: h1, vm: v1, say: "define {here}/v1.xml"}
+  - virsh: {on: h1, vm: v1, say: "start v1"}
+  - await-recovery: {vm: v1, is: running, on: h1}
+  - qf: {say: "host drain h1 --wait 30s", mentions: [DRAINED]}
+  - await: {process: {vm: v1, on: h2}, within: 5s}
+expect:
+  resets: none
