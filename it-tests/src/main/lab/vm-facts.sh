@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Inside a box: whether a running VM is still the machine that it was. The notes are on the shared storage.
 #
-#   vm-facts.sh record VM...     notes its images, their contents, its UEFI boot entries and its TPM's endorsement key
-#   vm-facts.sh check [VM...]    fails if something noted is no longer so; by default for every VM that runs here
+#   vm-facts.sh record [VM...]   notes its images, their contents, its UEFI boot entries and its TPM's endorsement key
+#   vm-facts.sh check [VM...]    fails if something noted is no longer so
+#
+# Without names, it takes every VM that runs on this host.
 set -euo pipefail
 shopt -s inherit_errexit
 NOTES=/qf/vm/facts
@@ -18,7 +20,7 @@ opened() { # VM FILE
 }
 
 # A writable disk's chain, top first, with a checksum of each backing file, and one of what the guest reads. That
-# leaves out the first 64 KiB, where qf-guest writes its counter.
+# leaves out the blocks in which qf-guest writes its counter.
 disk() { # VM TARGET
     local node="/domain/devices/disk[target/@dev='$2']" file pool chain backing
     file=$(xmllint --xpath "string($node/source/@file)" "$work/xml")
@@ -38,7 +40,8 @@ disk() { # VM TARGET
     else
         qemu-img convert -U -O raw "$file" "$work/contents"
     fi
-    echo "$2 is $chain and reads $(tail -c +65537 "$work/contents" | checksum)"
+    perl -i -pe 'BEGIN { $/ = \4096 } $_ = "\0" x 4096 if /^QFGUEST1/' "$work/contents"
+    echo "$2 is $chain and reads $(checksum <"$work/contents")"
 }
 
 boot_entries() { # VM
@@ -80,7 +83,7 @@ facts() { # VM
 }
 
 verb=${1:-}
-[ "$verb" = record ] || [ "$verb" = check ] || die "usage: vm-facts.sh record VM... | check [VM...]"
+[ "$verb" = record ] || [ "$verb" = check ] || die "usage: vm-facts.sh record|check [VM...]"
 shift
 vms=("$@")
 [ $# != 0 ] || mapfile -t vms < <(virsh list --name | grep .)

@@ -177,7 +177,7 @@ final class ScenarioReader {
         String verb = verbs.get(0);
         Yaml value = keys.need(verb);
         Action action = Verbs.read(verb, item, value, cast);
-        String text = verb + ": " + value.flow();
+        String text = verb + ": " + value.flow().replaceAll("\\s*\\n\\s*", " | ");
         return new Step(named(verb, as), text, cast.namedIn(value), item.line(), at, background, mayFail, action);
     }
 
