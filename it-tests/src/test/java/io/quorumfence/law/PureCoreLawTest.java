@@ -37,6 +37,7 @@ class PureCoreLawTest {
         "io.quorumfence.quorum..",
         "io.quorumfence.record..",
         "io.quorumfence.agent.core..",
+        "io.quorumfence.agent.blocklist.core..",
         "io.quorumfence.coordinator.core.."
     };
 

@@ -1,6 +1,9 @@
 package io.quorumfence.agent.blocklist;
 
 import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.blocklist.core.AgentSight;
+import io.quorumfence.agent.blocklist.core.BlocklistCore;
+import io.quorumfence.agent.blocklist.core.BlocklistInput;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
@@ -9,9 +12,6 @@ import io.quorumfence.model.observation.Observation;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -19,19 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The guard as the agent wires it. Unconfigured, it passes everything and starts no thread. Never blocks. */
 public final class BlocklistGuard {
-    private static final long TICK_MS = 100;
-
     private final Consumer<Observation> inbox;
-    private final AgentHost host;
-    private final Optional<BlocklistWatch> watch;
-    /** One thread checks the blocklist, the other looks at held requests. */
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2, task -> {
-        Thread thread = new Thread(task, "blocklist");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Optional<BlocklistLoop> loop;
 
-    private volatile @Nullable BlocklistGate gate;
+    private volatile @Nullable Consumer<ReplyCommand> callers;
 
     public BlocklistGuard(
             AgentConfig config,
@@ -40,50 +31,52 @@ public final class BlocklistGuard {
             LongSupplier nowNs,
             Consumer<DeliverAlert> alerts) {
         this.inbox = inbox;
-        host = new AgentHost(agent, inbox, nowNs);
         HostId self = config.cell().host();
-        watch = config.blocklisting()
+        loop = config.blocklisting()
                 .filter(settings -> !config.cell().reaction().shadow())
                 .map(settings -> {
                     Blocklist ceph =
                             new CephBlocklist(settings, settings.hosts().getOrDefault(self, List.of()));
-                    BlocklistCheck check = new BlocklistCheck(self, settings.hosts(), settings.timeout(), ceph, host);
-                    return new BlocklistWatch(self, check, host, alerts);
+                    BlocklistCalls calls = new BlocklistCalls(ceph, settings.hosts(), nowNs);
+                    return new BlocklistLoop(
+                            new BlocklistCore(self, calls.hosts(), settings.timeout(), nowNs.getAsLong()),
+                            calls,
+                            () -> AgentSight.of(agent.get()),
+                            nowNs,
+                            new BlocklistLoop.Outlets(inbox, this::answer, alerts));
                 });
     }
 
     /** The inbox for everything that asks for permits and starts. */
     public void request(Observation asked) {
-        if (watch.isEmpty()) {
-            inbox.accept(asked);
+        if (loop.isPresent() && BlocklistCore.concerns(asked)) {
+            loop.get().take(new BlocklistInput.Asked(asked));
         } else {
-            Objects.requireNonNull(gate, "replies are wired before the first request")
-                    .request(asked);
+            inbox.accept(asked);
         }
     }
 
     /** Wires the core's replies to the callers; call it once. */
     public Consumer<ReplyCommand> before(Consumer<ReplyCommand> callers) {
-        if (watch.isEmpty()) {
+        if (loop.isEmpty()) {
             return callers;
         }
-        BlocklistGate wired = new BlocklistGate(watch.get(), host, this::later, inbox, callers);
-        gate = wired;
-        return host.before(wired::reply);
+        this.callers = callers;
+        BlocklistLoop guard = loop.get();
+        return reply -> guard.take(new BlocklistInput.Replied(reply));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a tick reports its failures as findings
     public void start() {
-        watch.ifPresent(it -> threads.scheduleWithFixedDelay(it::tick, 0, TICK_MS, TimeUnit.MILLISECONDS));
+        loop.ifPresent(BlocklistLoop::start);
     }
 
     /** The alert that stands, if any. */
     public Optional<DeliverAlert> alert() {
-        return watch.flatMap(BlocklistWatch::alert);
+        return loop.flatMap(BlocklistLoop::alert);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a caller that gets no answer is refused at its deadline
-    private void later(Runnable task) {
-        threads.schedule(task, TICK_MS, TimeUnit.MILLISECONDS);
+    private void answer(ReplyCommand reply) {
+        Objects.requireNonNull(callers, "replies are wired before the first request")
+                .accept(reply);
     }
 }

@@ -2,6 +2,7 @@ package io.quorumfence.sim.campaign;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.sim.schedule.BlocklistDraw;
 import io.quorumfence.sim.schedule.Injector;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.schedule.Story;
@@ -102,6 +103,8 @@ public final class Run {
         checks.put("comebacks", rest.comebacks());
         checks.put("seedsWithRecovery", recovery == null ? 0 : 1);
         checks.put("recoveryStarts", recovery == null ? 0 : recovery.starts);
+        checks.put("seedsWithBlocklist", cell.ceph.isOn() ? 1 : 0);
+        checks.put("blocklistEntries", cell.ceph.added);
         checks.put("vmStops", cell.oracle.stops.stopped);
         checks.put("needlessVmStops", cell.oracle.stops.needless);
         return checks;
@@ -125,6 +128,7 @@ public final class Run {
         cell.power.misbehave();
         cell.hosts().forEach(host -> host.sshOpen = cell.chance(0.5) || schedule.shortOutages());
         cutWays();
+        BlocklistDraw.apply(schedule, cell);
         cell.powerOnAll();
         openGates();
         if (recovery != null) {

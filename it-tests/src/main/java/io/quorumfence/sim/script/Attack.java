@@ -70,6 +70,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         SecondFailureAttacks.all(),
                         IdleHostAttacks.all(),
                         OutageAttacks.all(),
+                        BlocklistAttacks.all(),
                         RecoveryAttacks.all())
                 .flatMap(List::stream)
                 .toList();

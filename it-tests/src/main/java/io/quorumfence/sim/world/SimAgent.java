@@ -111,6 +111,7 @@ public final class SimAgent {
             tap.started(host, facts);
         }
         host.note("agent starts, process " + process);
+        host.cell.ceph.agentStarted(host);
         offerKeeper();
         left.released.forEach((vm, saidNs) -> offer(new LocalObservation.VmReleased(vm, saidNs)));
         offer(() -> host.vms.listed(0));

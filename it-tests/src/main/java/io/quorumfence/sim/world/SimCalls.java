@@ -129,7 +129,7 @@ public final class SimCalls {
         boolean sent = to.powered
                 && cell.network.call(from, to.index, () -> {
                     if (to.agent.state() != null) {
-                        to.agent.offer(question.apply(id));
+                        cell.ceph.ask(to, question.apply(id));
                     }
                 });
         // Refused connections and unreachable networks are told at once, as a rule; silence is waited out.
@@ -149,7 +149,7 @@ public final class SimCalls {
         RequestObservation asked = question.apply(id);
         host.after(cell.upTo(SimCell.MILLI), () -> {
             if (host.agent.state() != null) {
-                host.agent.offer(asked);
+                cell.ceph.ask(host, asked);
             }
         });
         host.after(patienceNs, () -> once.accept(null));

@@ -36,6 +36,7 @@ public final class SimCell {
     public final SimLock lock = new SimLock(this);
     public final SimSsh ssh = new SimSsh(this);
     public final SimPower power;
+    public final SimCeph ceph;
     public final SimJournal journal;
     public final Oracle oracle;
     public long tickNs;
@@ -82,6 +83,7 @@ public final class SimCell {
         trace = new Trace(tracing);
         any = configs.get(0);
         power = new SimPower(this, seed);
+        ceph = new SimCeph(this, seed);
         tickNs = (50 + 50L * random.nextInt(4)) * MILLI;
         int n = configs.size();
         int m = any.storages().size();
@@ -280,7 +282,7 @@ public final class SimCell {
     public long budgetNs() {
         long takeoverNs = oracle.sightings.longestTakeoverNs();
         long spareNs = Math.min(2 * any.deadlines().beat().toNanos(), 2_000 * MILLI);
-        return takeoverNs + spareNs + requestsAllowedNs();
+        return takeoverNs + spareNs + requestsAllowedNs() + ceph.allowedNs();
     }
 
     long requestsAllowedNs() {

@@ -59,7 +59,7 @@ public final class SimEffects {
         } else if (command instanceof LocalCommand c) {
             local(host, c);
         } else if (command instanceof ReplyCommand c) {
-            cell.calls.reply(host, c);
+            cell.ceph.reply(host, c);
         }
     }
 

@@ -1,7 +1,7 @@
-package io.quorumfence.agent.blocklist;
+package io.quorumfence.agent.blocklist.core;
 
-import static io.quorumfence.agent.blocklist.BlocklistRig.H1;
-import static io.quorumfence.agent.blocklist.BlocklistRig.H2;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.H1;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.H2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.FenceToken;
@@ -14,12 +14,8 @@ import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,10 +31,8 @@ class BlocklistGateTest {
             ID, "request", VM, H2, H1, new PermitBasis.ProvenClaim(new FenceToken(1)), 1_000);
 
     private final BlocklistRig rig = new BlocklistRig();
-    private final Queue<Runnable> later = new ArrayDeque<>();
-    private final List<Observation> core = new ArrayList<>();
-    private final List<ReplyCommand> callers = new ArrayList<>();
-    private final BlocklistGate gate = new BlocklistGate(rig.watch, rig, later::add, core::add, callers::add);
+    private final List<Observation> core = rig.core;
+    private final List<ReplyCommand> callers = rig.callers;
 
     static Stream<Observation> requests() {
         return Stream.of(
@@ -68,10 +62,7 @@ class BlocklistGateTest {
     }
 
     private void passTime() {
-        while (!later.isEmpty()) {
-            rig.sleep(Duration.ofMillis(100));
-            later.remove().run();
-        }
+        rig.run(4);
     }
 
     private void assertRefused() {
@@ -87,9 +78,8 @@ class BlocklistGateTest {
     @MethodSource("requests")
     void holdsARequestUntilTheHostIsListed(Observation request) {
         rig.fenceH2();
-        gate.request(request);
+        rig.take(new BlocklistInput.Asked(request));
         assertThat(core).isEmpty();
-        rig.watch.tick();
         passTime();
         assertThat(core).containsExactly(request);
         assertThat(callers).isEmpty();
@@ -98,8 +88,9 @@ class BlocklistGateTest {
     @ParameterizedTest
     @MethodSource("requests")
     void refusesARequestThatWaitedInVain(Observation request) {
+        rig.addFails = true;
         rig.fenceH2();
-        gate.request(request);
+        rig.take(new BlocklistInput.Asked(request));
         passTime();
         assertRefused();
     }
@@ -107,15 +98,16 @@ class BlocklistGateTest {
     @ParameterizedTest
     @MethodSource("consents")
     void withholdsAConsentThatRestsOnANewerProof(ReplyCommand consent) {
+        rig.addFails = true;
         rig.fenceH2();
-        gate.reply(consent);
+        rig.take(new BlocklistInput.Replied(consent));
         passTime();
         assertRefused();
     }
 
     @Test
     void refusesAGrantOnAProofThatItHasNotRead() {
-        gate.request(GRANT);
+        rig.take(new BlocklistInput.Asked(GRANT));
         passTime();
         assertRefused();
     }
@@ -123,8 +115,8 @@ class BlocklistGateTest {
     @Test
     void delaysNothingElse() {
         rig.fenceH2();
-        gate.request(new RequestObservation.EndAsked(ID, 2, false));
-        gate.reply(permit(PermitStage.ENDED));
+        rig.take(new BlocklistInput.Asked(new RequestObservation.EndAsked(ID, 2, false)));
+        rig.take(new BlocklistInput.Replied(permit(PermitStage.ENDED)));
         assertThat(core).hasSize(1);
         assertThat(callers).containsExactly(permit(PermitStage.ENDED));
     }

@@ -1,18 +1,20 @@
-package io.quorumfence.agent.blocklist;
+package io.quorumfence.agent.blocklist.core;
 
-import static io.quorumfence.agent.blocklist.BlocklistRig.H1;
-import static io.quorumfence.agent.blocklist.BlocklistRig.H2;
-import static io.quorumfence.agent.blocklist.BlocklistRig.OWN;
-import static io.quorumfence.agent.blocklist.BlocklistRig.PEER;
-import static io.quorumfence.agent.blocklist.BlocklistRig.PEER_SECOND;
-import static io.quorumfence.agent.blocklist.BlocklistRig.proven;
-import static io.quorumfence.agent.blocklist.BlocklistRig.record;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.H1;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.H2;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.OWN;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.PEER;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.PEER_SECOND;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.proven;
+import static io.quorumfence.agent.blocklist.core.BlocklistRig.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.blocklist.Blocklist.Entry;
+import io.quorumfence.agent.blocklist.core.BlocklistRig.Entry;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import java.time.Duration;
 import java.util.Map;
@@ -32,7 +34,7 @@ class BlocklistWatchTest {
         assertThat(rig.refusal()).isEmpty();
         rig.fenceH2();
         assertThat(rig.refusal()).isEqualTo(UNCONFIRMED);
-        rig.watch.tick();
+        rig.tick();
         assertThat(rig.entries).isEqualTo(H2_LISTED);
         assertThat(rig.refusal()).isEmpty();
     }
@@ -42,7 +44,7 @@ class BlocklistWatchTest {
         rig.addFails = true;
         rig.fenceH2();
         rig.run(30);
-        assertThat(rig.watch.ofPermit().orElseThrow().detail()).contains("h2", "access denied");
+        assertThat(rig.whyNoPermit()).contains("h2", "access denied");
         assertThat(rig.alerts).extracting(DeliverAlert::raised).containsExactly(true);
         rig.addFails = false;
         rig.run(3);
@@ -56,7 +58,7 @@ class BlocklistWatchTest {
         rig.run(1);
         rig.listFails = true;
         rig.run(61);
-        assertThat(rig.watch.ofPermit().orElseThrow().detail()).contains("no monitor answers");
+        assertThat(rig.whyNoPermit()).contains("no monitor answers");
     }
 
     @Test
@@ -70,7 +72,7 @@ class BlocklistWatchTest {
         rig.entries.put(PEER, Entry.EXPIRING);
         rig.fenceH2();
         rig.run(1);
-        assertThat(rig.watch.ofPermit().orElseThrow().detail()).contains("192.0.2.2 expires");
+        assertThat(rig.whyNoPermit()).contains("192.0.2.2 expires");
         rig.entries.clear();
         rig.run(3);
         assertThat(rig.entries).isEqualTo(H2_LISTED);
@@ -95,7 +97,7 @@ class BlocklistWatchTest {
         rig.entries.clear();
         rig.known = record(1, proven(2, H2, H1));
         assertThat(rig.refusal()).isEqualTo(UNCONFIRMED);
-        rig.watch.tick();
+        rig.tick();
         assertThat(rig.entries).isEqualTo(H2_LISTED);
     }
 
@@ -171,7 +173,7 @@ class BlocklistWatchTest {
         rig.entries.put(OWN, Entry.EXPIRING);
         rig.run(30);
         assertThat(rig.entries).containsKey(OWN);
-        assertThat(rig.watch.alert().orElseThrow().text()).contains("192.0.2.1", "no agent made the entry");
+        assertThat(rig.guard.alert().orElseThrow().text()).contains("192.0.2.1", "no agent made the entry");
     }
 
     @Test
@@ -194,16 +196,20 @@ class BlocklistWatchTest {
     void anAgentRestartDoesNotWaitForPeers() {
         rig.joined = 2;
         rig.known = record(1, proven(1, H1, H2));
-        rig.watch.tick();
+        rig.tick();
         assertThat(rig.refusal()).isEmpty();
     }
 
     @Test
-    void tellsOrphanedSocketsWithUnsentDataFromOthers() {
-        String line = "   7: 010200C0:D2F4 FA0200C0:1A90 04 %s:00000000 01:00000014 00000003     0        0 %s 2 0";
-        assertThat(AgentHost.isSendingOrphan(line.formatted("00001001", "0"))).isTrue();
-        assertThat(AgentHost.isSendingOrphan(line.formatted("00000001", "0"))).isFalse();
-        assertThat(AgentHost.isSendingOrphan(line.formatted("00001001", "4711")))
-                .isFalse();
+    void givesUpAReadOfTheRecordAndDropsItsLateReply() {
+        rig.fenceH2();
+        rig.answersReads = false;
+        rig.run(13);
+        assertThat(rig.whyNoPermit()).contains("could not be read within cephBlocklist.timeout");
+        assertThat(rig.core).hasSize(2);
+        RequestObservation first = (RequestObservation) rig.core.get(0);
+        rig.take(new BlocklistInput.Replied(new ReplyCommand.ReplyRecord(first.reply(), 2)));
+        assertThat(rig.entries).isEmpty();
+        assertThat(rig.callers).isEmpty();
     }
 }

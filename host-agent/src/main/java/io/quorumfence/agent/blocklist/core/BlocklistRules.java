@@ -1,4 +1,4 @@
-package io.quorumfence.agent.blocklist;
+package io.quorumfence.agent.blocklist.core;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;

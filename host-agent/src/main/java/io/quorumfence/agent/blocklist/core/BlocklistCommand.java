@@ -1,0 +1,34 @@
+package io.quorumfence.agent.blocklist.core;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.Observation;
+
+/** What the guard has its adapter do. */
+public sealed interface BlocklistCommand {
+    record AskCore(Observation request) implements BlocklistCommand {}
+
+    /** Passes a reply of the agent's core on. */
+    record PassReply(ReplyCommand reply) implements BlocklistCommand {}
+
+    /** Answers a caller in the place of the agent's core. */
+    record Refuse(ReplyCommand.ReplyRefused refusal) implements BlocklistCommand {}
+
+    record Alert(DeliverAlert alert) implements BlocklistCommand {}
+
+    /** Blocks, is not retried, and ends with exactly one {@link BlocklistInput.Result}. One is under way at most. */
+    sealed interface Call extends BlocklistCommand {
+        /** When the adapter gives up, on the clock of the steps. It begins nothing after that. */
+        long deadlineNs();
+    }
+
+    record ListEntries(long deadlineNs) implements Call {}
+
+    /** Makes a lasting entry, unless the address has an entry already. */
+    record Add(HostId host, String address, long deadlineNs) implements Call {}
+
+    record Remove(HostId host, String address, long deadlineNs) implements Call {}
+
+    record ReadSockets(long deadlineNs) implements Call {}
+}

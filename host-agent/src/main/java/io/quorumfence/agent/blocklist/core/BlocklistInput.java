@@ -1,0 +1,43 @@
+package io.quorumfence.agent.blocklist.core;
+
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.Observation;
+import java.util.Set;
+
+/** What the guard takes in. */
+public sealed interface BlocklistInput {
+    /** Due every {@link BlocklistCore#TICK}. */
+    record Ticked() implements BlocklistInput {}
+
+    /** A caller's request on its way to the agent's core. */
+    record Asked(Observation request) implements BlocklistInput {}
+
+    /** A reply of the agent's core on its way to the caller. */
+    record Replied(ReplyCommand reply) implements BlocklistInput {}
+
+    /** The end of a {@link BlocklistCommand.Call}. */
+    sealed interface Result extends BlocklistInput {}
+
+    /**
+     * The configured addresses that have an entry.
+     *
+     * @param lasting set by an agent
+     * @param expiring set by somebody else; such an entry protects nothing for long, and no agent removes it
+     */
+    record Listed(Set<String> lasting, Set<String> expiring) implements Result {
+        public Listed {
+            lasting = Set.copyOf(lasting);
+            expiring = Set.copyOf(expiring);
+        }
+    }
+
+    record Added() implements Result {}
+
+    record Removed() implements Result {}
+
+    /** @param sending whether the kernel still sends data that an ended process wrote */
+    record SocketsRead(boolean sending) implements Result {}
+
+    /** A change may or may not have been made. */
+    record Failed(String why) implements Result {}
+}
