@@ -25,7 +25,7 @@ HELPER = helper.c helper_line.c helper_incarnation.c helper_run.c helper_list.c 
 	helper_targets.c helper_virsh.c helper_verdict.c helper_found.c helper_blows.c helper_disks.c helper_late.c \
 	helper_reader.c helper_sockets.c helper_report.c descriptors.c words.c
 POWER = power.c descriptors.c words.c
-HOOK = hook.c hook_files.c hook_ask.c helper_list.c helper_identity.c helper_proc.c descriptors.c words.c
+HOOK = hook.c hook_files.c hook_ask.c hook_mark.c helper_list.c helper_identity.c helper_proc.c descriptors.c words.c
 FENCE_SHELL = fence_shell.c descriptors.c words.c
 HEADERS = $(wildcard *.h)
 

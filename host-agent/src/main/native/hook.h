@@ -32,6 +32,10 @@ uint64_t xml_reservation(void);
  * the start of the process that takes the VM in can be told from any other start. False: it cannot be written. */
 bool xml_marked(int fd, uint64_t reservation);
 
+/* What those two do, for a domain's XML in memory. Only the domain's own metadata counts, and it keeps one mark. */
+uint64_t mark_read(const char *xml);
+bool mark_write(int fd, const char *xml, uint64_t reservation);
+
 /* A qemu of this VM, or one that does not say whose it is; 0 if there is none. Looks again until then. */
 int64_t remains_of(const char *uuid, int64_t until_ns);
 

@@ -1,7 +1,6 @@
 /* What qf-hook has to know: which VM, whether a process of it is left, and what the agent says. */
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -34,9 +33,6 @@ static bool ready(int fd, short what, int64_t deadline_ns) {
 static char xml[1024 * 1024];
 static bool xml_whole;
 
-static const char uuid_end[] = "</uuid>";
-static const char mark[] = "<qf:arrival xmlns:qf=\"urn:quorumfence:hook:1\" reservation=\"";
-
 bool xml_uuid(int fd, int64_t deadline_ns, char uuid[UUID_CHARS + 1]) {
     static const char tag[] = "<uuid>";
     size_t size = 0;
@@ -64,36 +60,11 @@ bool xml_uuid(int fd, int64_t deadline_ns, char uuid[UUID_CHARS + 1]) {
 }
 
 uint64_t xml_reservation(void) {
-    char word[24];
-    uint64_t number = 0;
-    const char *at = strstr(xml, mark); /* the first one: libvirt drops others of this namespace */
-    size_t digits = at == NULL ? 0 : strspn(at + sizeof mark - 1, "0123456789");
-    if (digits == 0 || digits >= sizeof word || at[sizeof mark - 1 + digits] != '"')
-        return 0;
-    memcpy(word, at + sizeof mark - 1, digits);
-    word[digits] = '\0';
-    return word_number(word, &number) ? number : 0;
-}
-
-/* The end of the opening tag of the domain's own metadata, or NULL. Text cannot hold a '<', nor an attribute a '>'. */
-static const char *metadata(void) {
-    const char *at = strstr(xml, "<metadata");
-    while (at != NULL && strchr("/> \t\r\n", at[sizeof "<metadata" - 1]) == NULL)
-        at = strstr(at + 1, "<metadata"); /* <metadata_cache> */
-    return at == NULL ? NULL : strchr(at, '>');
+    return mark_read(xml);
 }
 
 bool xml_marked(int fd, uint64_t reservation) {
-    char text[200];
-    const char *open = metadata();
-    const char *end = strstr(xml, uuid_end);
-    const char *at = open != NULL ? open + 1 : end == NULL ? NULL : end + sizeof uuid_end - 1;
-    if (!xml_whole || at == NULL || (open != NULL && open[-1] == '/'))
-        return false;
-    (void)snprintf(text, sizeof text, "%s\n    %s%" PRIu64 "\"/>%s", open == NULL ? "\n  <metadata>" : "", mark,
-                   reservation, open == NULL ? "\n  </metadata>" : "");
-    return write_whole(fd, xml, (size_t)(at - xml)) && write_whole(fd, text, strlen(text)) &&
-           write_whole(fd, at, strlen(at));
+    return xml_whole && mark_write(fd, xml, reservation);
 }
 
 int64_t remains_of(const char *uuid, int64_t until_ns) {

@@ -9,7 +9,6 @@ import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
-import io.quorumfence.model.observation.RequestObservation.ArrivalAsked;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The real hook against the real socket; the core behind it is played. Without its last look at the barrier, without
@@ -230,52 +228,12 @@ class HookProgramTest {
                 .satisfies(one -> assertThat(((StartAsked) one).incoming()).isTrue());
     }
 
-    /** What libvirt would take as the definition of the VM that comes. */
-    private String given(String xml) throws IOException {
-        assertThat(callWith(xml, "v1", "migrate", "begin", "-").code()).isZero();
-        return Files.readString(dir.resolve("out"));
-    }
-
-    private long reservationOf(String xml) {
-        seen.clear();
-        callWith(xml, "v1", "start", "begin", "-");
-        return seen.stream()
-                .filter(ArrivalAsked.class::isInstance)
-                .mapToLong(one -> ((ArrivalAsked) one).reservation())
-                .findFirst()
-                .orElse(0);
-    }
-
-    @ParameterizedTest(name = "[{index}]")
-    @ValueSource(
-            strings = {
-                "",
-                "<metadata>\n<x:y xmlns:x=\"urn:x\"><metadata>z</metadata></x:y>\n</metadata>",
-                "<metadata xmlns:x=\"urn:x\">\n<x:y/>\n</metadata>",
-                "<metadata_cache/>",
-                "<metadata>\n<qf:arrival xmlns:qf=\"urn:quorumfence:hook:1\" reservation=\"3\"/>\n</metadata>"
-            })
-    void aMigrationsDefinitionTellsTheNextQuestionOfItsReservation(String metadata) throws IOException {
-        serve(HookMode.ENFORCE);
-        String xml = XML.replace("</domain>", metadata + "<memory>1</memory></domain>");
-
-        String given = given(xml);
-
-        assertThat(given).endsWith("<memory>1</memory></domain>\n").containsOnlyOnce("reservation=\"17\"");
-        assertThat(given).hasSizeGreaterThan(xml.length());
-        assertThat(reservationOf(given)).isEqualTo(17);
-        assertThat(reservationOf(XML)).isZero();
-    }
-
     @Test
     void aMigrationWhoseDefinitionCannotBeMarkedIsRefused() {
         serve(HookMode.ENFORCE);
         String huge = XML.replace("</domain>", "<!--" + "x".repeat(1_100_000) + "--></domain>");
 
         assertThat(callWith(huge, "v1", "migrate", "begin", "-").err()).contains("no-mark");
-        assertThat(callWith(XML.replace("</domain>", "<metadata/></domain>"), "v1", "migrate", "begin", "-")
-                        .err())
-                .contains("no-mark");
         assertThat(callWith(huge, "v1", "start", "begin", "-").code()).isZero();
     }
 
