@@ -46,6 +46,9 @@ public final class HostDoctor {
                 "valid for more than 30 days"));
         findings.add(SettingChecks.hook(config.cell().hook().mode(), hook(config)));
         SettingChecks.cloudStack(read.properties(), CLOUDSTACK).ifPresent(findings::add);
+        if (config.vms().driver() == AgentConfig.Driver.LIBVIRT) {
+            GuestShutdownCheck.of(Path.of("/")).ifPresent(findings::add);
+        }
         PtraceScope.notice(PtraceScope.FILE)
                 .ifPresent(text ->
                         findings.add(Finding.warn("ptrace", text, "set kernel.yama.ptrace_scope below 3 and reboot")));
