@@ -82,7 +82,8 @@ final class BeatCodec implements PayloadCodec<BeatCodec.Marked> {
         List<UUID> elements = readElements(from);
         Optional<FenceToken> obeyed = from.hasMore() ? Optional.of(new FenceToken(from.number())) : Optional.empty();
         int tail = MarkTail.start(elements);
-        VmList vms = new VmList(elements.subList(0, tail).stream().map(VmId::new).toList(), complete);
+        VmList vms =
+                new VmList(elements.subList(0, tail).stream().map(VmId::new).toList(), complete);
         return new Marked(
                 new Beat(host, incarnation, phase, sequence, recordVersion, membership, epoch, terms, vms, obeyed),
                 MarkTail.read(elements.subList(tail, elements.size())));

@@ -186,7 +186,9 @@ public final class StorageBlocks {
                 beats,
                 marked -> marked.beat().host().equals(member));
         Optional<BeatCodec.Marked> found = entry.slot().value();
-        found.map(BeatCodec.Marked::marks).filter(any -> !any.equals(BeatMarks.NONE)).ifPresent(marks);
+        found.map(BeatCodec.Marked::marks)
+                .filter(any -> !any.equals(BeatMarks.NONE))
+                .ifPresent(marks);
         return new Entry<>(
                 new Slot<>(found.map(BeatCodec.Marked::beat), entry.slot().unknown()), entry.copies(), entry.detail());
     }

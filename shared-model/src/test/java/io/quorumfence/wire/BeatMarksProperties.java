@@ -56,7 +56,8 @@ class BeatMarksProperties {
         List<VmId> ids = Stream.of(NIL, new UUID(-1, -1), new UUID(1, 0), new UUID(0, 1))
                 .map(VmId::new)
                 .toList();
-        Beat beat = longest(new VmList(ids.stream().filter(id -> random.nextBoolean()).toList(), true));
+        Beat beat = longest(
+                new VmList(ids.stream().filter(id -> random.nextBoolean()).toList(), true));
         BeatMarks marks = new BeatMarks(
                 Stream.generate(() -> new Mark(ids.get(random.nextInt(4)), random.nextInt(2), random.nextInt(2)))
                         .limit(random.nextInt(3))
@@ -70,7 +71,8 @@ class BeatMarksProperties {
         BeatMarks marks = marks(1, 20);
         for (Layout layout : LAYOUTS) {
             for (int over = 0; over <= 1; over++) {
-                List<VmId> vms = new Samples(1).beat(H1, layout.beatVms() + over).vms().vms();
+                List<VmId> vms =
+                        new Samples(1).beat(H1, layout.beatVms() + over).vms().vms();
                 BeatCodec.Marked read = throughBlock(layout, longest(new VmList(vms, true)), marks);
                 assertThat(read.beat()).isEqualTo(longest(new VmList(vms.subList(0, layout.beatVms()), over == 0)));
                 assertThat(read.marks().newest()).isNotEmpty();
@@ -122,8 +124,8 @@ class BeatMarksProperties {
     @Example
     void theMarksOfABeatInTheWrongPlaceAreNotReported() {
         StorageBlocks blocks = Samples.blocks();
-        byte[] block =
-                blocks.sealOwnBeat(0, 0, 5, new Samples(1).beat(H1, 1), marks(1, 1)).bytes();
+        byte[] block = blocks.sealOwnBeat(0, 0, 5, new Samples(1).beat(H1, 1), marks(1, 1))
+                .bytes();
         List<BeatMarks> read = new ArrayList<>();
         assertThat(blocks.openBeat(0, Samples.host(1), pair(block, new byte[Layout.BLOCK]), read::add)
                         .slot())
@@ -164,7 +166,8 @@ class BeatMarksProperties {
         ByteBuffer pair = ByteBuffer.allocate(layout.beatPair())
                 .put(0, blocks.sealOwnBeat(0, 0, 5, beat, marks).bytes());
         List<BeatMarks> read = new ArrayList<>();
-        Beat back = blocks.openBeat(0, beat.host(), pair, read::add).slot().value().orElseThrow();
+        Beat back =
+                blocks.openBeat(0, beat.host(), pair, read::add).slot().value().orElseThrow();
         assertThat(read).doesNotContain(BeatMarks.NONE);
         return new BeatCodec.Marked(back, read.isEmpty() ? BeatMarks.NONE : read.get(0));
     }
@@ -208,6 +211,7 @@ class BeatMarksProperties {
     private static VmList plainList(Payload.Reader from) {
         boolean complete = from.flag();
         int count = from.count();
-        return new VmList(Stream.generate(() -> new VmId(from.uuid())).limit(count).toList(), complete);
+        return new VmList(
+                Stream.generate(() -> new VmId(from.uuid())).limit(count).toList(), complete);
     }
 }

@@ -104,8 +104,10 @@ class BlocklistLoopTest {
     @Test
     void tellsOrphanedSocketsWithUnsentDataFromOthers() {
         String line = "   7: 010200C0:D2F4 FA0200C0:1A90 04 %s:00000000 01:00000014 00000003     0        0 %s 2 0";
-        assertThat(BlocklistCalls.isSendingOrphan(line.formatted("00001001", "0"))).isTrue();
-        assertThat(BlocklistCalls.isSendingOrphan(line.formatted("00000001", "0"))).isFalse();
+        assertThat(BlocklistCalls.isSendingOrphan(line.formatted("00001001", "0")))
+                .isTrue();
+        assertThat(BlocklistCalls.isSendingOrphan(line.formatted("00000001", "0")))
+                .isFalse();
         assertThat(BlocklistCalls.isSendingOrphan(line.formatted("00001001", "4711")))
                 .isFalse();
     }

@@ -147,7 +147,9 @@ final class BlocklistCheck {
     private void called(Pass pass, BlocklistInput.Result result, Turn turn) {
         if (result instanceof Listed listed) {
             pass.entries = listed;
-            addresses.getOrDefault(self, List.of()).stream().filter(pass::isListed).forEach(pass.own::add);
+            addresses.getOrDefault(self, List.of()).stream()
+                    .filter(pass::isListed)
+                    .forEach(pass.own::add);
             liftNext(pass, turn);
         } else if (result instanceof BlocklistInput.SocketsRead read) {
             if (read.sending()) {

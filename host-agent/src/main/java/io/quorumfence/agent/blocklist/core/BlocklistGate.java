@@ -21,7 +21,8 @@ final class BlocklistGate {
     private final BlocklistWatch watch;
     private final List<Held> held = new ArrayList<>();
 
-    private record Held(ReplyId id, Function<AgentSight, Optional<Refusal>> rule, BlocklistCommand pass, long untilNs) {}
+    private record Held(
+            ReplyId id, Function<AgentSight, Optional<Refusal>> rule, BlocklistCommand pass, long untilNs) {}
 
     BlocklistGate(BlocklistWatch watch) {
         this.watch = watch;
@@ -86,8 +87,8 @@ final class BlocklistGate {
             return false;
         } else {
             Refusal no = refusal.get();
-            turn.issue(new BlocklistCommand.Refuse(
-                    new ReplyCommand.ReplyRefused(one.id(), no.code(), no.detail(), true)));
+            turn.issue(
+                    new BlocklistCommand.Refuse(new ReplyCommand.ReplyRefused(one.id(), no.code(), no.detail(), true)));
         }
         return true;
     }

@@ -75,7 +75,10 @@ record InitContent(
         for (int host = 0; host < layout.capacity(); host++) {
             for (int copy = 0; copy < Layout.COPIES; copy++) {
                 Beat beat = beats.get(host);
-                writes.accept(beat == null ? to.sealEmptyBeat(host, copy) : to.sealBeat(host, copy, 1, beat, marks.getOrDefault(beat, BeatMarks.NONE)));
+                writes.accept(
+                        beat == null
+                                ? to.sealEmptyBeat(host, copy)
+                                : to.sealBeat(host, copy, 1, beat, marks.getOrDefault(beat, BeatMarks.NONE)));
             }
         }
         for (int suspect = 0; suspect < layout.capacity(); suspect++) {

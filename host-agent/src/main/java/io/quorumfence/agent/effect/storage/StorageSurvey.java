@@ -71,7 +71,8 @@ record StorageSurvey(
         ByteBuffer head = read(process, storage, new Layout.Range(0, length)).get(0);
         boolean empty = head.equals(ByteBuffer.allocate(length));
         boolean alien = header instanceof HeaderRead.Blank && !empty;
-        return new StorageSurvey(storage, alien ? new HeaderRead.Alien() : header, Map.of(), Map.of(), Map.of(), Map.of(), 0);
+        return new StorageSurvey(
+                storage, alien ? new HeaderRead.Alien() : header, Map.of(), Map.of(), Map.of(), Map.of(), 0);
     }
 
     private static StorageSurvey ofOurs(

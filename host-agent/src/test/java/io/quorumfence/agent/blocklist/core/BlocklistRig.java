@@ -42,8 +42,8 @@ final class BlocklistRig {
     final List<Observation> core = new ArrayList<>();
 
     final List<ReplyCommand> callers = new ArrayList<>();
-    final BlocklistCore guard = new BlocklistCore(
-            H1, Map.of(H1, List.of(OWN), H2, List.of(PEER, PEER_SECOND)), Duration.ofSeconds(10), 0);
+    final BlocklistCore guard =
+            new BlocklistCore(H1, Map.of(H1, List.of(OWN), H2, List.of(PEER, PEER_SECOND)), Duration.ofSeconds(10), 0);
     CellRecord known = record(1);
     /** What a read of the record finds, if that is newer. */
     @Nullable

@@ -10,6 +10,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.StorageObservation;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.wire.MacKeys;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import io.quorumfence.model.recovery.BeatMarks;
 
 /** The lanes of one agent, and the observations they posted. */
 final class StorageAgent implements AutoCloseable {
