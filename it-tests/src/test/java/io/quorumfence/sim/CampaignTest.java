@@ -78,6 +78,7 @@ class CampaignTest {
         assertThat(sum.checks().get("seedsJudged")).isGreaterThan(seeds * 3 / 4);
         assertThat(sum.checks().get("comebacks")).isGreaterThan(seeds / 4);
         assertThat(sum.checks().get("recoveryStarts")).isPositive();
+        assertThat(sum.checks().get("blocklistEntries")).isPositive();
         assertThat(sum.checks().get("vmStops")).isPositive();
         assertThat(sum.permitSeconds(1)).isPositive();
     }

@@ -173,10 +173,9 @@ final class BlocklistAttacks {
         Stage stage = guarded();
         SimCeph ceph = stage.cell.ceph;
         ceph.monitors = Monitors.DENY;
+        ceph.latencyNs = SimCeph.TIMEOUT.minusMillis(100).toNanos();
         lose(stage);
         stage.h(1).powerOn();
-        stage.await(5_000, stage.h(1).agent::isUp);
-        ceph.latencyNs = SimCeph.TIMEOUT.minusMillis(100).toNanos();
         stage.must(stage.await(15_000, () -> stage.leaseLives(1)), "SCRIPT", "h1 does not rejoin");
         ceph.monitors = Monitors.ANSWER;
         ceph.latencyNs = 0;
