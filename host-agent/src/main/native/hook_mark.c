@@ -28,7 +28,8 @@ static bool is_empty(const struct tag *tag) {
 /* The next tag from at on, which may be NULL. Comments, CDATA and processing instructions hold none. */
 static bool next_tag(const char *at, struct tag *tag) {
     while (at != NULL && (at = strchr(at, '<')) != NULL) {
-        const char *until = begins(at, "<!--") ? "-->" : begins(at, "<![CDATA[") ? "]]>" : begins(at, "<?") ? "?>" : NULL;
+        const char *until =
+            begins(at, "<!--") ? "-->" : begins(at, "<![CDATA[") ? "]]>" : begins(at, "<?") ? "?>" : NULL;
         if (until == NULL)
             break;
         at = strstr(at, until);

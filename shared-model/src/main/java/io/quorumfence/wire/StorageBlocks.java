@@ -177,7 +177,7 @@ public final class StorageBlocks {
         return openBeat(host, member, pair, marks -> {});
     }
 
-    /** @param marks is given the marks of a valid beat that has any, before this returns */
+    /** The same, and hands on the marks of a valid beat that has any before it returns. */
     public Entry<Beat> openBeat(int host, HostId member, ByteBuffer pair, Consumer<BeatMarks> marks) {
         Entry<BeatCodec.Marked> entry = open(
                 BlockKind.BEAT,

@@ -35,7 +35,7 @@ public sealed interface BlocklistInput {
 
     record Removed() implements Result {}
 
-    /** @param sending whether the kernel still sends data that an ended process wrote */
+    /** Whether the kernel still sends data that an ended process wrote. */
     record SocketsRead(boolean sending) implements Result {}
 
     /** A change may or may not have been made. */
