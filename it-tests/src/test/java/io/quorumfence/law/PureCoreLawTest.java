@@ -40,6 +40,7 @@ class PureCoreLawTest {
         "io.quorumfence.record..",
         "io.quorumfence.agent.core..",
         "io.quorumfence.agent.recovery.core..",
+        "io.quorumfence.agent.blocklist.core..",
         "io.quorumfence.coordinator.core.."
     };
 
