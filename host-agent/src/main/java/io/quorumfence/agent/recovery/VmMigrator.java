@@ -45,18 +45,9 @@ final class VmMigrator {
                 .map(entry -> entry.profile().name())
                 .orElse("");
         try (Hypervisor.Session session = host.hypervisor().connect()) {
-            String address = address(order);
+            String address = address(peers, order);
             handOver(order);
-            session.migrate(
-                    order.vm(),
-                    switch (order.transport()) {
-                        case SSH -> "qemu+ssh://" + address + "/system?no_tty=1";
-                        case TCP -> "qemu+tcp://" + address + "/system";
-                        // libvirt checks the name in the peer's certificate.
-                        case TLS -> "qemu+tls://" + order.destination() + "/system";
-                    },
-                    address,
-                    order.unsafe());
+            session.migrate(order.vm(), uri(order, address), address, order.unsafe());
             LOG.info("migrated VM {} ({}) to {}", name, order.vm(), order.destination());
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
@@ -80,12 +71,21 @@ final class VmMigrator {
         }
     }
 
-    private String address(Migrate order) throws IOException {
+    static String uri(Migrate order, String address) {
+        return switch (order.transport()) {
+            case SSH -> "qemu+ssh://" + address + "/system?no_tty=1";
+            case TCP -> "qemu+tcp://" + address + "/system";
+            // libvirt checks the name in the peer's certificate.
+            case TLS -> "qemu+tls://" + order.destination() + "/system";
+        };
+    }
+
+    static String address(Map<HostId, List<PeerSettings.Door>> peers, Migrate order) throws IOException {
         return peers.getOrDefault(order.destination(), List.of()).stream()
                 .filter(door -> order.plane().isEmpty() || door.plane().value().equals(order.plane()))
                 .map(door -> door.address().contains(":") ? "[" + door.address() + "]" : door.address())
                 .findFirst()
-                .orElseThrow(() -> new IOException("agent.yaml of " + host.self() + " has no address of "
+                .orElseThrow(() -> new IOException("the source's agent.yaml has no address of "
                         + order.destination() + " on plane '" + order.plane() + "'"));
     }
 }

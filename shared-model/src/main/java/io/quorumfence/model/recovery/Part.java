@@ -114,7 +114,7 @@ public record Part(String need, Use use, List<String> ids) {
                     case UNCHECKED -> "has not checked " + label() + " yet";
                     case MISSING -> use == Use.OPTIONAL ? null : missing();
                     case OTHER_SERVER -> hostIsNamed ? null : "has " + need + " from another server";
-                    case DIFFERENT -> "has another " + need + " than the VM's";
+                    case DIFFERENT -> "has something else under " + need;
                 });
     }
 

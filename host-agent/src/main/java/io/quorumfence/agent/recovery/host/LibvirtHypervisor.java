@@ -144,7 +144,7 @@ public final class LibvirtHypervisor implements Hypervisor {
         Known domain = domains.computeIfAbsent(vm, id -> new Known(seal));
         boolean isActive = state.id() >= 0;
         try {
-            domain.isDescribed = (domain.isDescribed && state.equals(domain.state))
+            domain.isDescribed = (domain.isDescribed && state.equals(domain.state) && !stale.contains(vm))
                     || read(state, found -> {
                         domain.reader.readStored(found, isActive);
                         domain.reader.readDescription(found, isActive, identities.mounts());

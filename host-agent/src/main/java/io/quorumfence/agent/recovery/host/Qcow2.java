@@ -19,8 +19,7 @@ final class Qcow2 {
     private static final int MAGIC = 0x514649fb;
     private static final String READ = """
             for file; do
-              [ -s "$file" ] || [ -b "$file" ] && dd if="$file" bs=8192 count=1 conv=sync status=none ||
-                head -c 8192 /dev/zero
+              { head -c 8192 <"$file"; head -c 8192 /dev/zero; } | head -c 8192
             done
             """;
     private static final Pattern JSON_FILE = Pattern.compile("json:.*\"(?:file\\.)?filename\" ?: ?\"([^\"]+)\".*");

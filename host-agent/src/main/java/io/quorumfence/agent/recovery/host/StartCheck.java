@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import java.util.LinkedHashSet;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -104,17 +105,16 @@ public final class StartCheck {
 
     /** The files below an image, as its header and theirs name them. libvirt shows them only for an active VM. */
     public static List<String> backingChain(String image) throws IOException {
-        Stream.Builder<String> chain = Stream.builder();
+        Set<String> chain = new LinkedHashSet<>();
         Path layer = Path.of(image);
-        for (int depth = 0; depth < CHAIN_MAX; depth++) {
+        while (chain.size() < CHAIN_MAX) {
             Path below = Qcow2.backingFiles(List.of(layer)).get(layer);
-            if (below == null) {
+            if (below == null || !chain.add(below.toString())) {
                 break;
             }
-            chain.add(below.toString());
             layer = below;
         }
-        return chain.build().distinct().toList();
+        return List.copyOf(chain);
     }
 
     public static boolean isImage(Part part) {

@@ -1,5 +1,8 @@
 package io.quorumfence.agent.recovery.host;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.stream.Stream;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
@@ -58,6 +61,7 @@ class LibvirtHypervisorTest {
                             List.of("metadata attribute priority is ignored: it must be a whole number")));
             assertThat(hypervisor.resources()).contains("network default");
             owner.domainLookupByName("recovered").setAutostart(true);
+            hypervisor.invalidate(VM);
             assertThat(hypervisor.describe(VM).orElseThrow().profile().startsAtBoot())
                     .isTrue();
         } finally {
@@ -67,22 +71,41 @@ class LibvirtHypervisorTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"nfs4 rw, false, false", "nfs rw, false, true", "nfs nolock, false, false", "xfs rw, true, false"})
-    void judgesTheFileSystemOfADisk(String mount, boolean pinned, boolean warned) throws IOException {
-        VmProfile profile = DomainXml.profile(
-                new Definition(XML, "", false), Mounts.parse("a / ext4 rw 0 0\nb /pool " + mount + " 0 0\n"));
-        assertThat(profile.pinned().contains("local file system")).isEqualTo(pinned);
-        assertThat(profile.warnings().toString().contains("NFSv3")).isEqualTo(warned);
+    @Test
+    void backsUpADefinitionThatItReplacesAndKeepsOneThatWasJustEdited(@TempDir Path backups) throws Exception {
+        Hypervisor hypervisor = new LibvirtHypervisor("test:///default", () -> true, () -> {}, backups, List.of());
+        Connect owner = LibvirtConnection.open("test:///default");
+        Definition next = new Definition(XML, XML, false);
+        try (Hypervisor.Session session = hypervisor.connect()) {
+            owner.domainDefineXML(XML.replace("a b.qcow2", "old.qcow2"));
+            hypervisor.list();
+            String digest = hypervisor.stored().get(VM).digest();
+            assertThatThrownBy(() -> session.start(new Hypervisor.Launch(VM, next, "older", false, false, Set.of())))
+                    .isInstanceOf(Hypervisor.NotReady.class);
+            session.remove(VM, "older");
+            assertThat(owner.domainLookupByName("recovered").getXMLDesc(0)).contains("old.qcow2");
+
+            session.start(new Hypervisor.Launch(VM, next, digest, false, false, Set.of()));
+            hypervisor.list();
+            assertThat(hypervisor.stored().get(VM).disks()).containsExactly("path /pool/a b.qcow2");
+            try (Stream<Path> kept = Files.list(backups)) {
+                assertThat(kept.findFirst().orElseThrow().resolve("definition.xml"))
+                        .content()
+                        .contains("old.qcow2");
+            }
+        } finally {
+            owner.domainLookupByName("recovered").undefine();
+            owner.domainLookupByName("recovered").destroy();
+            owner.close();
+        }
     }
 
-    @Test
-    void followsALinkToASharedMount(@TempDir Path directory) throws IOException {
-        Path link = Files.createSymbolicLink(directory.resolve("images"), Path.of("/pool/images"));
-        assertThat(Mounts.parse("a / ext4 rw 0 0\nb /pool nfs4 rw 0 0\n")
-                        .of(link + "/a.raw")
-                        .type())
-                .isEqualTo("nfs4");
+    @ParameterizedTest
+    @CsvSource({"nfs4 n:/ rw, false", "nfs n:/ rw, true", "nfs n:/ nolock, false", "xfs d rw, false"})
+    void warnsOfLocksThatOutliveAHost(String mount, boolean warned) throws IOException {
+        VmProfile profile = DomainXml.profile(
+                new Definition(XML, "", false), DiskXml.parts(Xml.parse(XML)), IdentitiesTest.mounts("/", mount));
+        assertThat(profile.warnings().toString().contains("NFSv3")).isEqualTo(warned);
     }
 
     @Test

@@ -1,0 +1,163 @@
+package io.quorumfence.agent.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.wire.api.Messages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The catalog on a host's disk. */
+class ReplicaFilesTest {
+    private static final HostId H1 = new HostId("h1");
+    private static final HostId H2 = new HostId("h2");
+    private static final VmId VM = VmId.of("5f000000-0000-4000-8000-000000000001");
+    private static final Scan.Cell CELL = new Scan.Cell(Optional.empty(), Set.of(), true);
+
+    private final Replica replica = replica();
+
+    @TempDir
+    private Path directory;
+
+    private static Replica replica() {
+        return new Replica(new RecoveryCore(H1, new UUID(0, 1), List.of(H2)));
+    }
+
+    private static Replica loaded(Path from) throws IOException {
+        Replica next = replica();
+        new ReplicaFiles(from, next).load();
+        return next;
+    }
+
+    private static Optional<Bundle.Vm> find(Replica in) {
+        return in.call(core -> core.catalog().find(VM));
+    }
+
+    private void run() {
+        Hypervisor.Description description = new Hypervisor.Description(
+                new Definition("<domain passwd='planted'/>", "<domain/>", false),
+                VmProfile.plain("v1", 128),
+                List.of(),
+                "d1",
+                "");
+        replica.run(core -> core.scanned(
+                new Scan(
+                        0,
+                        CELL,
+                        Map.of(VM, new Hypervisor.Active(1, true)),
+                        Map.of(VM, new Hypervisor.Stored("v1", "d1", List.of(), false)),
+                        Map.of(VM, new Scan.Described(description, Map.of(), List.of())),
+                        Map.of()),
+                0));
+    }
+
+    @Test
+    void storesDefinitionsPrivatelyAndSkipsDamagedFiles() throws Exception {
+        run();
+        ReplicaFiles files = new ReplicaFiles(directory, replica);
+        files.save(0);
+        Path file = directory.resolve("vm-" + VM + ".json");
+        Files.writeString(directory.resolve("cut.json"), Files.readString(file).substring(0, 90));
+        Replica next = loaded(directory);
+        assertThat(find(next)).isPresent().isEqualTo(find(replica));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+        assertThat(find(next) + " " + Messages.toMap(next.since(RecoveryCalls.Cursor.START)))
+                .doesNotContain("planted");
+
+        Scan.Ending stopped = new Scan.Ending(Optional.of(Hypervisor.End.STOPPED), false, false);
+        replica.run(core -> core.scanned(new Scan(1, CELL, Map.of(), Map.of(), Map.of(), Map.of(VM, stopped)), 1));
+        files.save(0);
+        assertThat(file).content().doesNotContain("planted");
+    }
+
+    @Test
+    void remembersItsDefinitionsAndItsUnconfirmedChangesAcrossARestart() throws Exception {
+        run();
+        new ReplicaFiles(directory, replica).save(0);
+        Replica next = loaded(directory);
+        replica.updateMarks();
+        next.updateMarks();
+        assertThat(next.marks()).isNotEqualTo(BeatMarks.NONE).isEqualTo(replica.marks());
+        assertThat(next.call(RecoveryCore::copies)).hasSize(1).isEqualTo(replica.call(RecoveryCore::copies));
+    }
+
+    @Test
+    void remembersThatAnEntryIsBehind() throws Exception {
+        run();
+        replica.heard(H2, new BeatMarks(List.of(new BeatMarks.Mark(VM, 1L << 40, 0)), 0));
+        replica.updateMarks();
+        new ReplicaFiles(directory, replica).save(0);
+        Optional<HostId> behind =
+                loaded(directory).call(core -> core.catalog().entries().isBehind(VM));
+        assertThat(behind).contains(H2);
+    }
+
+    @Test
+    void claimsNoProgressBesideADamagedEntry() throws Exception {
+        replica.run(core -> core.catalog()
+                .merge(Bundle.of(new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, 9)), List.of()))));
+        new ReplicaFiles(directory, replica).save(0);
+        assertThat(reached()).isEqualTo(9);
+        Files.writeString(directory.resolve("vm-" + VM + ".json"), "");
+        assertThat(reached()).isZero();
+    }
+
+    private long reached() throws IOException {
+        return loaded(directory).call(core -> core.catalog().entries().reached(H2));
+    }
+
+    @Test
+    void opensACatalogThatCommit6c12e481Wrote() throws IOException {
+        Replica old = loaded(Path.of("src/test/resources/vm-catalog-6c12e481"));
+        Catalog.Changes all = old.since(RecoveryCalls.Cursor.START).changes();
+        assertThat(find(old))
+                .contains(new Bundle.Vm(
+                        new VmEntry(
+                                VM,
+                                2,
+                                2,
+                                new VmEntry.Location(H1, new UUID(0, 1), 3),
+                                VmEntry.State.CRASHED,
+                                new VmProfile(
+                                        "Büro",
+                                        128,
+                                        List.of("network lan", "path /srv/vm/a.qcow2"),
+                                        new VmPolicy(null, 5, null, List.of("db"), null),
+                                        false,
+                                        "",
+                                        false,
+                                        List.of("its TPM state is not copied to other hosts")),
+                                1,
+                                List.of(new VmFailure(
+                                        H2, VmFailure.Kind.IMAGE_LOCK, 1, "Failed to get \"write\" lock"))),
+                        new Definition("<domain id='3'/>", "<domain/>", true)));
+        assertThat(all.vms()).extracting(VmEntry::state).containsExactly(VmEntry.State.CRASHED, VmEntry.State.STOPPED);
+        assertThat(all.policies())
+                .containsExactly(
+                        new Catalog.Policy(VM, 1_700_000_000_000L, new VmPolicy(true, null, List.of(H1, H2), null, 1)));
+        assertThat(all.drains()).containsExactly(new Catalog.Drain(H2, 1_700_000_000_001L, true, "root", "new disks"));
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorumfence.agent.recovery.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorumfence.agent.recovery.host.Definition.SealedFile;
+import io.quorumfence.model.recovery.Part;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** UEFI variables and TPM state on their way to another host. */
+class FirmwareStateTest {
+    private static final byte[] OLD_KEY = {1};
+    private static final byte[] NEW_KEY = {2};
+    private static final Identities LOCAL = identities("/elsewhere");
+
+    private final FileSeal seal = new FileSeal(List.of(OLD_KEY));
+    private final FirmwareState state = new FirmwareState(seal);
+
+    @TempDir
+    private Path directory;
+
+    private Path file;
+
+    private static Identities identities(String shared) {
+        return new Identities(
+                Mounts.parse("1 0 8:1 / / rw - ext4 a rw\n2 1 0:9 / " + shared + " rw - nfs4 nas:/tpm rw"),
+                BlockDevices.OF_HOST);
+    }
+
+    @BeforeEach
+    void makeTpm() throws IOException {
+        file = Files.writeString(
+                Files.createDirectory(directory.resolve("tpm2")).resolve("tpm2-00.permall"), "planted key");
+    }
+
+    private FirmwareState.Reading read(Identities identities) {
+        return state.read(List.of(Part.of(Part.PATH + directory, Part.Use.SAME)), identities, true);
+    }
+
+    @Test
+    void changesItsCopyOnlyWithTheState() throws IOException {
+        List<SealedFile> first = read(LOCAL).files();
+        assertThat(read(LOCAL).files()).hasSize(1).isEqualTo(first);
+        Files.writeString(file, "another key");
+        assertThat(seal.open(read(LOCAL).files().get(0))).asString().isEqualTo("another key");
+    }
+
+    @Test
+    void opensOnlyWithAKeyOfTheCellAndAtItsOwnPath() throws IOException {
+        SealedFile sealed = read(LOCAL).files().get(0);
+        assertThat(new String(Base64.getDecoder().decode(sealed.content()), StandardCharsets.ISO_8859_1))
+                .doesNotContain("planted");
+        assertThat(new FileSeal(List.of(NEW_KEY, OLD_KEY)).open(sealed))
+                .asString()
+                .isEqualTo("planted key");
+        assertThatThrownBy(() -> new FileSeal(List.of(NEW_KEY)).open(sealed)).hasMessageContaining("no MAC key");
+        assertThatThrownBy(() -> seal.open(new SealedFile("/etc/other", sealed.content())))
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> seal.open(new SealedFile(sealed.path(), "AAAA")))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void leavesASharedDirectoryAlone() throws IOException {
+        List<SealedFile> copy = read(LOCAL).files();
+        Identities shared = identities(directory.toString());
+        assertThat(read(shared).files()).isEmpty();
+        assertThat(read(shared).parts()).hasSize(1);
+        Files.writeString(file, "newer");
+        assertThatThrownBy(() -> new FirmwareInstall().put(copy, seal, shared, false))
+                .hasMessageContaining("shared storage");
+        assertThat(file).hasContent("newer");
+    }
+
+    @Test
+    void tiesTheVmToAStateThatItCannotRead() throws IOException {
+        Files.delete(file);
+        assertThat(read(LOCAL).parts()).singleElement().matches(Part::tiesToHost);
+    }
+
+    @Test
+    void keepsWhatItReplacesAndPutsItBackAfterAFailedStart() throws IOException {
+        List<SealedFile> copy = read(LOCAL).files();
+        Files.writeString(file, "this host's own");
+        new FirmwareInstall().put(copy, seal, LOCAL, true);
+        assertThat(file).hasContent("this host's own");
+
+        FirmwareInstall install = new FirmwareInstall();
+        install.put(copy, seal, LOCAL, false);
+        assertThat(file).hasContent("planted key");
+        assertThat(Path.of(file + FirmwareInstall.REPLACED)).hasContent("this host's own");
+        install.undo();
+        assertThat(file).hasContent("this host's own");
+    }
+}

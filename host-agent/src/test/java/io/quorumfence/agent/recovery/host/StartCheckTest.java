@@ -1,0 +1,132 @@
+package io.quorumfence.agent.recovery.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The look at a VM's files before its start, on real files. */
+class StartCheckTest {
+    private final HostResources resources = new HostResources(Runnable::run);
+
+    @TempDir
+    private Path directory;
+
+    private Path disk;
+
+    @BeforeEach
+    void makeDisk() throws IOException {
+        disk = Files.writeString(directory.resolve("-a $(b) 'c'.raw"), "data");
+        Files.writeString(directory.resolve("!empty"), "");
+    }
+
+    private static byte[] header(String backing) {
+        byte[] name = backing.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1024)
+                .putInt(0x514649fb)
+                .putInt(3)
+                .putLong(200)
+                .putInt(name.length)
+                .put(200, name)
+                .array();
+    }
+
+    private Path overlay(String name, String backing) throws IOException {
+        return Files.write(directory.resolve(name), header(backing));
+    }
+
+    private StartCheck.Result check(Part part, List<Machine.Leftover> leftovers, Set<String> known) throws IOException {
+        return new StartCheck(resources).run(new ProcessHypervisor("none"), List.of(part), leftovers, known);
+    }
+
+    private Optional<String> found(List<Machine.Leftover> leftovers, Set<String> known) throws IOException {
+        return check(Part.of(Part.PATH + disk, Part.Use.DISK), leftovers, known).overlay();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DIR/NAME", "NAME", "./NAME", "json:{\"file\":{\"filename\":\"DIR/NAME\"}}"})
+    void findsAnOverlayHoweverItNamesTheDisk(String form) throws IOException {
+        overlay("of-another", "other.raw");
+        assertThat(found(List.of(), Set.of())).isEmpty();
+        Path overlay = overlay(
+                "s1", form.replace("DIR", directory.toString()).replace("NAME", "" + disk.getFileName()));
+        assertThat(found(List.of(), Set.of())).contains(overlay.toString());
+    }
+
+    @Test
+    void passesOverOverlaysThatAreOldOrAccountedFor() throws IOException {
+        Path overlay = overlay("s1", disk.toString());
+        assertThat(found(List.of(), Set.of(Part.PATH + overlay))).isEmpty();
+        Files.setLastModifiedTime(overlay, FileTime.fromMillis(1_000));
+        assertThat(found(List.of(), Set.of())).isEmpty();
+    }
+
+    @Test
+    void passesOverACommittedOverlayUntilItIsUsedAgain() throws IOException {
+        Path overlay = overlay("s1", disk.toString());
+        List<Machine.Leftover> leftovers = StartCheck.modified(Set.of(overlay.toString()));
+        assertThat(found(leftovers, Set.of())).isEmpty();
+        Files.setLastModifiedTime(overlay, FileTime.fromMillis(Files.getLastModifiedTime(overlay).toMillis() + 1));
+        assertThat(found(leftovers, Set.of())).isPresent();
+    }
+
+    @Test
+    void readsABackingChainAndEndsALoop() throws IOException {
+        overlay("mid", disk.toString());
+        assertThat(StartCheck.backingChain(overlay("top", "mid").toString()))
+                .containsExactly(directory + "/mid", disk.toString());
+        overlay("mid", "top");
+        assertThat(StartCheck.backingChain(directory + "/top")).hasSize(2);
+    }
+
+    @Test
+    void readsAnyHeaderWithoutAnException() {
+        Random random = new Random(1);
+        int named = 0;
+        for (int i = 0; i < 5_000; i++) {
+            byte[] head = header("base.qcow2");
+            head[random.nextBoolean() ? random.nextInt(20) : 200 + random.nextInt(10)] = (byte) random.nextInt();
+            try {
+                named += Qcow2.backingFile(disk, head).isPresent() ? 1 : 0;
+            } catch (RuntimeException e) {
+                throw new AssertionError("header " + i, e);
+            }
+        }
+        assertThat(named).isBetween(1, 4_999);
+    }
+
+    @Test
+    void comparesLocalBackingFilesByTheirContents() throws IOException {
+        Part base = Part.of(Part.PATH + disk, Part.Use.BACKING);
+        resources.probe(Set.of(base.need()), Set.of());
+        Part identified = new Part(
+                base.need(),
+                base.use(),
+                resources.identify(List.of(base)).get(base.need()).ids());
+        assertThat(identified.tiesToHost()).isFalse();
+        assertThat(flaw(identified)).isEmpty();
+        Files.delete(disk);
+        assertThat(flaw(identified)).contains(Part.Flaw.MISSING);
+        Files.setLastModifiedTime(Files.writeString(disk, "atad"), FileTime.fromMillis(1_000));
+        assertThat(flaw(identified)).contains(Part.Flaw.DIFFERENT);
+    }
+
+    private Optional<Part.Flaw> flaw(Part part) throws IOException {
+        return part.flawIn(check(part, List.of(), Set.of()).sights().get(part.need()));
+    }
+}
