@@ -1,7 +1,7 @@
 tier: nightly
 recovery: restart
 profile: normal
-settings: {hook: {mode: enforce}, storm: {limit: 2}}
+settings: {hook: {mode: enforce}}
 version: latest-release
 vms: [{name: v1, on: h1}]
 steps:
