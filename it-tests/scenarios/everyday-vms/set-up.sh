@@ -24,7 +24,7 @@ pool() { # NAME DIRECTORY
     virsh -q "pool-define-as $1 dir --target $2; pool-autostart $1; pool-start $1"
 }
 
-# The UEFI shell runs startup.nsh at every boot. It stores the entry at the first one only, and always lists the entries.
+# The UEFI shell runs startup.nsh at every boot. It stores the entry at the first one, and always lists them.
 uefi_disk() { # VM
     mkdir "/tmp/$1"
     echo "$1" >"/tmp/$1/loader.efi"
@@ -43,7 +43,8 @@ host() {
 
 images() {
     local vm
-    for vm in "Büro 数据库" chain cloud emptymeta iso off panic saved seriallog snap undef virtiofs wdog web-data web-base; do
+    for vm in "Büro 数据库" chain cloud emptymeta iso off panic saved seriallog snap undef virtiofs wdog \
+        web-data web-base; do
         image "/qf/vm/$vm.qcow2" qcow2 "$vm"
     done
     image /qf/vm/cluster.raw raw cluster
@@ -71,8 +72,8 @@ images() {
 cloud() {
     printf '#cloud-config\nhostname: cloud\n' >/tmp/user-data
     virt-install --quiet --name cloud --uuid aa000000-0000-4000-8000-000000000022 --virt-type qemu --memory 64 \
-        --osinfo generic --import --disk /qf/vm/cloud.qcow2,bus=virtio,cache=none --cloud-init user-data=/tmp/user-data \
-        --network none --graphics none --noautoconsole
+        --osinfo generic --import --disk /qf/vm/cloud.qcow2,bus=virtio,cache=none \
+        --cloud-init user-data=/tmp/user-data --network none --graphics none --noautoconsole
 }
 
 case ${1:-} in
