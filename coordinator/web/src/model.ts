@@ -31,6 +31,7 @@ export interface CellState {
     problems: string[];
     warnings: string[];
     failover: { survives: number; survivesAtOnce: number; expectedMs: number | null; limit: string };
+    risks: Risks;
     hosts: Host[];
     visibility: Matrix[];
     unprotected: string[];
@@ -44,6 +45,14 @@ export interface Vm {
     name: string;
     state: string;
     host: string;
+}
+
+/** Running VMs that would not come back. The list holds only the first of those at risk. */
+export interface Risks {
+    atRisk: number;
+    accepted: number;
+    byOlderAgents: number;
+    vms: (Vm & { detail: string })[];
 }
 
 export interface LatencySample {
@@ -81,5 +90,5 @@ export interface CellEvent {
 export interface Recovery {
     mode: string;
     drained: { host: string }[];
-    vms: (Vm & { detail: string | null })[];
+    vms: (Vm & { code: string; detail: string | null })[];
 }

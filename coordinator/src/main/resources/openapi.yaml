@@ -305,7 +305,32 @@ paths:
     post:
       operationId: retryVm
       x-role: operate
-      summary: Forget a VM's crashes and failed starts
+      summary: Clear a VM's crashes and failed starts, or force a held VM to start
+      description: |
+        Without force, a hold other than newer-overlay is refused with its own code: catalog-behind, block-job or
+        definition-gone. With force, a VM that is not down is refused with vm-not-down, and an agent of this release
+        must answer. A VM that is stopped or has no catalog entry is refused with no-definition.
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Retry"}}}
+      responses:
+        "200":
+          description: An agent has the change
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmWithPolicy"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}/forget:
+    post:
+      operationId: forgetVm
+      x-role: operate
+      summary: Stop trying to restart a VM that is down
+      description: |
+        Deletes no definition or disk. Refused with vm-not-down, vm-stopped or no-definition. An agent of this release
+        must answer.
       parameters:
         - {name: vm, in: path, required: true, schema: {type: string}}
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
@@ -762,11 +787,32 @@ components:
       type: object
       required: [survives, survivesAtOnce, expectedMs, storageRoundMs, limit]
       properties:
-        survives: {type: integer, description: "further host failures, one after the other, that need no operator"}
+        survives:
+          type: integer
+          description: |
+            Further host failures, one after the other, that need no operator. Where recovery is on, every VM whose risk
+            is not accepted must also find a host.
         survivesAtOnce: {type: integer}
         expectedMs: {type: [integer, "null"], description: estimate from a power loss to ALLOW}
         storageRoundMs: {type: integer, description: recent peak of one round on a storage majority}
         limit: {type: string, description: why survives is not higher}
+    Risks:
+      type: object
+      description: Running VMs that would not come back after the loss of their host. All zero where recovery is off
+      required: [atRisk, accepted, byOlderAgents, vms]
+      properties:
+        atRisk: {type: integer}
+        accepted: {type: integer, description: Further VMs whose policy accepts the risk}
+        byOlderAgents: {type: integer, description: Other VMs that are placed by the rule of older agents}
+        vms:
+          type: array
+          description: The first 50 at risk, by name; /v1/recovery has all
+          items: {$ref: "#/components/schemas/VmOutlook"}
+    Retry:
+      type: object
+      additionalProperties: false
+      properties:
+        force: {type: boolean, description: "Start the VM as the catalog has it, although that may be out of date"}
     VmId:
       type: string
       format: uuid
@@ -793,6 +839,9 @@ components:
         hosts: {type: array, items: {type: string}, description: Allowed hosts; empty for any}
         apart: {type: array, items: {type: string}, description: Keep-apart groups}
         maxRestarts: {type: integer, minimum: 0, maximum: 1000}
+        acceptRisk:
+          type: boolean
+          description: The cell is healthy although the VM would not come back. Needs an agent of this release
         reset: {type: boolean, writeOnly: true, description: First drop what operators have set}
     VmWithPolicy:
       type: object
@@ -809,7 +858,7 @@ components:
         host: {$ref: "#/components/schemas/HostId"}
         state: {type: string, enum: [running, waiting, starting, migrating, blocked, held, left-alone]}
         destination: {$ref: "#/components/schemas/HostId"}
-        code: {type: string}
+        code: {type: string, description: "Of a running VM: empty, at-risk, risk-accepted or older-agent"}
         detail: {type: string}
         memoryMiB: {type: integer}
         policy: {$ref: "#/components/schemas/VmPolicy"}
@@ -828,14 +877,25 @@ components:
               current: {type: boolean, description: False while the planner waits for the agents}
               drained:
                 type: array
-                items: {type: object, properties: {host: {type: string}, by: {type: string}, why: {type: string}}}
+                items:
+                  type: object
+                  properties:
+                    host: {type: string}
+                    by: {type: string}
+                    why: {type: string}
+                    shutOff:
+                      type: array
+                      items: {type: string}
+                      description: |
+                        Names of the shut-off VMs that stay behind. Absent until the host's agent knows of the drain,
+                        and for an older or a silent agent.
               vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
     LossPlan:
       type: object
       required: [lose, fits, vms]
       properties:
         lose: {$ref: "#/components/schemas/HostId"}
-        fits: {type: boolean}
+        fits: {type: boolean, description: "About all VMs, also those whose risk is accepted"}
         vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
     DrainChange:
       type: object
@@ -1216,6 +1276,7 @@ components:
               verdict: {enum: [healthy, degraded, critical]}
               problems: {type: array, items: {type: string}}
               failover: {$ref: "#/components/schemas/Failover"}
+              risks: {$ref: "#/components/schemas/Risks"}
               recordVersion: {type: [integer, "null"]}
               hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}
               claims: {type: array, items: {type: object}}

@@ -3,6 +3,7 @@ import type { Cell } from "../model";
 import { Panel } from "../parts";
 import { Hosts } from "./Hosts";
 import { Latency } from "./Latency";
+import { Risks } from "./Risks";
 import { Timeline } from "./Timeline";
 import { Visibility } from "./Visibility";
 
@@ -11,6 +12,7 @@ export function Overview(props: { cell: Cell; mayOperate: boolean; anonymous: bo
     const events = useEvents(cell, { limit: 7 });
     return (
         <>
+            <Risks risks={cell.risks} />
             <div class="columns">
                 <div class="stack">
                     <Hosts {...props} />

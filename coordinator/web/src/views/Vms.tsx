@@ -2,7 +2,7 @@ import { useMemo, useState } from "preact/hooks";
 import { useEvents, useRecovery } from "../api";
 import { count } from "../format";
 import type { Cell, Vm } from "../model";
-import { Badge, Panel, Table } from "../parts";
+import { Badge, Panel, Table, type Tone } from "../parts";
 import { link } from "../route";
 import { Timeline } from "./Timeline";
 
@@ -10,18 +10,25 @@ const PAGE_SIZE = 50;
 const NAMES = new Intl.Collator("en", { numeric: true });
 
 interface Row extends Vm {
+    code?: string;
     detail?: string | null;
 }
+
+const RISKS: Record<string, [tone: Tone, label: string] | undefined> = {
+    "at-risk": ["warn", "at risk"],
+    "risk-accepted": ["plain", "risk accepted"],
+    "older-agent": ["plain", "older agent"],
+};
 
 /** The hosts' lists plus the VMs that wait for a restart, with those that do not run first. */
 function useRows(cell: Cell): Row[] {
     const recovery = useRecovery(cell);
     return useMemo(() => {
-        const unsettled = new Map(recovery?.vms.filter((vm) => vm.state !== "running").map((vm) => [vm.vm, vm]));
+        const noted = new Map(recovery?.vms.filter((vm) => vm.state !== "running" || vm.code).map((vm) => [vm.vm, vm]));
         const listed = new Set(cell.vms.map((vm) => vm.vm));
         return [
-            ...cell.vms.map((vm) => ({ ...vm, detail: unsettled.get(vm.vm)?.detail })),
-            ...[...unsettled.values()].filter((vm) => !listed.has(vm.vm)),
+            ...cell.vms.map((vm) => ({ ...vm, code: noted.get(vm.vm)?.code, detail: noted.get(vm.vm)?.detail })),
+            ...[...noted.values()].filter((vm) => vm.state !== "running" && !listed.has(vm.vm)),
         ].sort(
             (a, b) => Number(a.state === "running") - Number(b.state === "running") || NAMES.compare(a.name, b.name),
         );
@@ -29,8 +36,8 @@ function useRows(cell: Cell): Row[] {
 }
 
 /** Some clouds write UUIDs without dashes. */
-function matches({ name, vm, host, state }: Row, words: string[]): boolean {
-    const text = `${name} ${vm} ${vm.replaceAll("-", "")} ${host} ${state}`.toLowerCase();
+function matches({ name, vm, host, state, code }: Row, words: string[]): boolean {
+    const text = `${name} ${vm} ${vm.replaceAll("-", "")} ${host} ${state} ${code ?? ""}`.toLowerCase();
     return words.every((word) => text.includes(word));
 }
 
@@ -82,10 +89,15 @@ export function VmDetail({ cell, vm }: { cell: Cell; vm: string }) {
     );
 }
 
+function RiskBadge({ code = "" }: { code?: string }) {
+    const risk = RISKS[code];
+    return risk ? <Badge tone={risk[0]}>{risk[1]}</Badge> : null;
+}
+
 function VmTable({ cell, rows }: { cell: Cell; rows: Row[] }) {
     return (
         <Table columns={["Name", "Host", "State", "UUID"]}>
-            {rows.map(({ vm, name, host, state, detail }) => (
+            {rows.map(({ vm, name, host, state, code, detail }) => (
                 <tr key={vm + host}>
                     <th scope="row" class="text">
                         <a href={link("vms", { vm })}>{name || vm}</a>
@@ -93,7 +105,8 @@ function VmTable({ cell, rows }: { cell: Cell; rows: Row[] }) {
                     <td>{host}</td>
                     <td>
                         <Badge tone={state === "running" ? "good" : "warn"}>{state}</Badge>{" "}
-                        {cell.unprotected.includes(vm) && <Badge tone="plain">not protected</Badge>} {detail}
+                        {cell.unprotected.includes(vm) && <Badge tone="plain">not protected</Badge>}{" "}
+                        <RiskBadge code={code} /> <span class="text">{detail}</span>
                     </td>
                     <td>
                         <code>{vm}</code>

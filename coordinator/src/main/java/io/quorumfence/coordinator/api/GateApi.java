@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.core.CellHealth;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.StartRequest;
+import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.shell.TurnedAway;
 import io.quorumfence.coordinator.store.History;
@@ -41,13 +42,20 @@ public final class GateApi {
     private final Evacuations evacuations;
     private final ConfirmDead confirmations;
     private final ApiDocument document;
+    private final Function<CellId, Risks> risks;
+
+    /** For cells without recovery. */
+    public GateApi(Vertx vertx, GateLoop gate, History history, Supplier<String> metrics, ApiDocument document) {
+        this(vertx, gate, history, metrics, document, cell -> Risks.NONE);
+    }
 
     /**
      * @param metrics the Prometheus text of now
      * @param document the contract, read beforehand: reading it takes too long for an event loop
      */
-    public GateApi(Vertx vertx, GateLoop gate, History history, Supplier<String> metrics, ApiDocument document) {
+    public GateApi(Vertx vertx, GateLoop gate, History history, Supplier<String> metrics, ApiDocument document, Function<CellId, Risks> risks) {
         this.document = document;
+        this.risks = risks;
         this.vertx = vertx;
         this.gate = gate;
         this.history = history;
@@ -211,7 +219,7 @@ public final class GateApi {
             CellView view = Records.view(gate, id).orElseThrow();
             CellHealth.Level level = CellHealth.of(view).level();
             worst = level.compareTo(worst) > 0 ? level : worst;
-            cells.add(HostsJson.cell(view));
+            cells.add(HostsJson.cell(view, risks.apply(id)));
         }
         Reply.json(
                         200,
@@ -225,7 +233,7 @@ public final class GateApi {
     private void host(RoutingContext request) {
         OneHost.of(request, gate)
                 .ifPresent(one ->
-                        Reply.json(200, HostsJson.host(one.host(), one.view())).send(request));
+                        Reply.json(200, HostsJson.host(one.host(), one.view(), risks.apply(one.view().state().cell()))).send(request));
     }
 
     private void confirmDead(RoutingContext request) {

@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.core.CellHealth;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.FailoverOutlook;
 import io.quorumfence.coordinator.core.LostVms;
+import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
 import io.quorumfence.coordinator.core.status.HostView;
@@ -30,13 +31,14 @@ final class HostsJson {
 
     private HostsJson() {}
 
-    static JsonObject cell(CellView view) {
+    static JsonObject cell(CellView view, Risks risks) {
         CellHealth health = CellHealth.of(view);
         JsonObject json = new JsonObject()
                 .put("cell", view.state().cell().value())
                 .put("verdict", health.level().name().toLowerCase(Locale.ROOT))
                 .put("problems", new JsonArray(health.problems()))
-                .put("failover", failover(view))
+                .put("failover", failover(view, risks))
+                .put("risks", RecoveryJson.risks(risks))
                 .put("recordVersion", view.record().map(RecordView::version).orElse(null));
         JsonArray hosts = new JsonArray();
         view.hosts().forEach(host -> hosts.add(summary(host, view)));
@@ -45,8 +47,8 @@ final class HostsJson {
                 .put("permits", list(view, RecordView::permits, VerdictJson::permit));
     }
 
-    static JsonObject failover(CellView view) {
-        FailoverOutlook outlook = FailoverOutlook.of(view);
+    static JsonObject failover(CellView view, Risks risks) {
+        FailoverOutlook outlook = FailoverOutlook.of(view).limitedTo(risks.survives());
         return new JsonObject()
                 .put("survives", outlook.survives())
                 .put("survivesAtOnce", outlook.survivesAtOnce())
@@ -56,11 +58,11 @@ final class HostsJson {
     }
 
     /** One host in full. */
-    static JsonObject host(HostId host, CellView view) {
+    static JsonObject host(HostId host, CellView view, Risks risks) {
         LostVms lost = LostVms.of(host, view);
         return summary(host, view)
                 .put("cell", view.state().cell().value())
-                .put("failover", failover(view))
+                .put("failover", failover(view, risks))
                 .put("life", life(host, view))
                 .put(
                         "lost",

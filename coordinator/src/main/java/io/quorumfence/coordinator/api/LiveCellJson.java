@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellHealth;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
 import io.quorumfence.coordinator.live.CellChanges;
@@ -19,7 +20,7 @@ final class LiveCellJson {
 
     private LiveCellJson() {}
 
-    static JsonObject of(CellView view, CellChanges changes) {
+    static JsonObject of(CellView view, CellChanges changes, Risks risks) {
         CellHealth health = CellHealth.of(view);
         List<HostId> hosts = view.hosts().stream()
                 .filter(host ->
@@ -32,7 +33,8 @@ final class LiveCellJson {
                         health.problems().stream()
                                 .filter(line -> !line.contains(REPEATED_BY_PEERS))
                                 .toList())
-                .put("failover", HostsJson.failover(view))
+                .put("failover", HostsJson.failover(view, risks))
+                .put("risks", RecoveryJson.risks(risks))
                 .put(
                         "hosts",
                         hosts.stream()

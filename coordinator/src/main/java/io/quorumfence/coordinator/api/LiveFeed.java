@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.AgentReport.Answered;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.GateEvent;
+import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.live.CellChanges;
 import io.quorumfence.coordinator.live.LatencySamples;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Looks at each cell once a second, records what changed, and updates the open pages. Belongs to the gate's loop. */
 public final class LiveFeed implements GateListener {
@@ -31,13 +33,20 @@ public final class LiveFeed implements GateListener {
     private final GateLoop gate;
     private final EventLog log;
     private final AccessControl access;
+    private final Function<CellId, Risks> risks;
     private final Map<CellId, Watched> cells = new LinkedHashMap<>();
     /** Rises with every event and decision, which tells a page to read the history again. */
     private long revision;
 
     private record Watched(CellChanges changes, LatencySamples latency, List<LiveViewer> viewers) {}
 
+    /** For cells without recovery. */
     public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access) {
+        this(vertx, gate, log, access, cell -> Risks.NONE);
+    }
+
+    public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access, Function<CellId, Risks> risks) {
+        this.risks = risks;
         this.vertx = vertx;
         this.gate = gate;
         this.log = log;
@@ -109,7 +118,7 @@ public final class LiveFeed implements GateListener {
         long waiting = gate.state().active().values().stream()
                 .filter(request -> view.state().cell().equals(request.cell()) && !request.isClosed())
                 .count();
-        return LiveCellJson.of(view, watched(view).changes())
+        return LiveCellJson.of(view, watched(view).changes(), risks.apply(view.state().cell()))
                 .put(
                         "cells",
                         gate.state().cells().keySet().stream()

@@ -18,6 +18,7 @@ record PolicyBody(
         @Nullable List<String> hosts,
         @Nullable List<String> apart,
         @Nullable Integer maxRestarts,
+        @Nullable Boolean acceptRisk,
         @Nullable Boolean reset) {
     VmPolicy applyTo(VmPolicy before, Names names, Set<HostId> members) throws BadBody {
         List<HostId> allowed = new ArrayList<>();
@@ -29,7 +30,7 @@ record PolicyBody(
             allowed.add(host);
         }
         try {
-            return new VmPolicy(restart, priority, hosts == null ? null : allowed, apart, maxRestarts)
+            return new VmPolicy(restart, priority, hosts == null ? null : allowed, apart, maxRestarts, acceptRisk)
                     .over(Boolean.TRUE.equals(reset) ? VmPolicy.UNSET : before);
         } catch (IllegalArgumentException e) {
             throw new BadBody(String.valueOf(e.getMessage()));

@@ -16,6 +16,7 @@ import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -38,7 +39,9 @@ public final class RecoveryApi {
 
     record DrainBody(@Nullable String by, @Nullable String why) {}
 
-    record RetryBody() {}
+    record RetryBody(@Nullable Boolean force) {}
+
+    record ForgetBody() {}
 
     private interface Action {
         void run(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage;
@@ -59,6 +62,7 @@ public final class RecoveryApi {
                         Reply.json(200, policy(vm(request, loop), loop)).send(request)));
         post(router, "/v1/vms/:vm/policy", inCell(this::setPolicy));
         post(router, "/v1/vms/:vm/retry", inCell(this::retry));
+        post(router, "/v1/vms/:vm/forget", inCell(this::forget));
     }
 
     private static void post(Router router, String path, Handler<RoutingContext> handler) {
@@ -99,7 +103,7 @@ public final class RecoveryApi {
         List<JsonObject> cells = Records.named(request, gate).stream()
                 .map(view -> RecoveryJson.cell(
                         view,
-                        Optional.ofNullable(loops.get(view.state().cell())).map(RecoveryLoop::planner)))
+                        Optional.ofNullable(loops.get(view.state().cell()))))
                 .toList();
         Reply.json(200, JsonObject.of("cells", new JsonArray(cells))).send(request);
     }
@@ -153,10 +157,9 @@ public final class RecoveryApi {
                                     .isPresent())
                             .map(VmEntry::vm)
                             .toList();
-                    apply(
+                    answer(
                             request,
-                            loop,
-                            new Edit(List.of(), List.of(drain), failed),
+                            loop.edit(new Edit(List.of(), List.of(drain), failed)),
                             () -> JsonObject.of(
                                     "cell",
                                     view.state().cell().value(),
@@ -176,41 +179,62 @@ public final class RecoveryApi {
                         Names.of(request, gate),
                         view.hosts());
         Catalog.Policy next = new Catalog.Policy(vm, after(before.map(Catalog.Policy::revision)), policy);
-        apply(request, loop, new Edit(List.of(next), List.of(), List.of()), () -> policy(vm, loop));
+        answer(request, loop.edit(new Edit(List.of(next), List.of(), List.of())), () -> policy(vm, loop));
     }
 
     private void retry(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
-        body(request, RetryBody.class);
+        boolean force = Boolean.TRUE.equals(body(request, RetryBody.class).force());
         VmId vm = vm(request, loop);
-        if (loop.planner().catalog().wanted().stream()
-                .noneMatch(entry -> entry.vm().equals(vm))) {
-            Reply.problem(
-                            409,
-                            "no-definition",
-                            "Nothing to retry",
-                            "VM " + vm + " was stopped by its owner, or never ran in cell "
-                                    + view.state().cell(),
-                            false)
-                    .send(request);
-            return;
-        }
-        apply(request, loop, new Edit(List.of(), List.of(), List.of(vm)), () -> JsonObject.of("vm", vm.toString()));
+        down(view, loop)
+                .retryRefusal(vm, force)
+                .ifPresentOrElse(
+                        refusal -> refusal.send(request),
+                        () -> answer(
+                                request,
+                                force ? loop.force(vm) : loop.edit(new Edit(List.of(), List.of(), List.of(vm))),
+                                () -> JsonObject.of("vm", vm.toString())));
     }
 
-    /** The catalog also names VMs that this coordinator has never seen running. */
+    private void forget(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
+        body(request, ForgetBody.class);
+        VmId vm = vm(request, loop);
+        down(view, loop)
+                .forgetRefusal(vm)
+                .ifPresentOrElse(
+                        refusal -> refusal.send(request),
+                        () -> answer(request, loop.forget(vm), () -> JsonObject.of("vm", vm.toString())));
+    }
+
+    private static DownVms down(CellView view, RecoveryLoop loop) {
+        return new DownVms(loop.planner(), CellFacts.of(view).orElseThrow());
+    }
+
+    /** The catalog also names VMs that this coordinator has never seen running. A stopped VM's name counts last. */
     private VmId vm(RoutingContext request, RecoveryLoop loop) throws BadBody {
         String text = request.pathParam("vm");
-        List<VmEntry> named = loop.planner().catalog().wanted().stream()
-                .filter(entry -> entry.profile().name().equals(text))
-                .toList();
+        Catalog catalog = loop.planner().catalog();
+        List<VmId> named = named(catalog.wanted(), text);
         if (named.isEmpty() || VmUuid.parse(text).isPresent()) {
-            return Names.of(request, gate).vm("vm", text);
+            try {
+                return Names.of(request, gate).vm("vm", text);
+            } catch (BadBody unknown) {
+                named = named(catalog.since(0).vms(), text);
+                if (named.isEmpty()) {
+                    throw unknown;
+                }
+            }
         }
         if (named.size() > 1) {
-            throw new BadBody("several VMs have this name; use one of "
-                    + named.stream().map(VmEntry::vm).toList());
+            throw new BadBody("several VMs have this name; use one of " + named);
         }
-        return named.get(0).vm();
+        return named.get(0);
+    }
+
+    private static List<VmId> named(List<VmEntry> entries, String name) {
+        return entries.stream()
+                .filter(entry -> entry.profile().name().equals(name))
+                .map(VmEntry::vm)
+                .toList();
     }
 
     private static JsonObject policy(VmId vm, RecoveryLoop loop) {
@@ -235,8 +259,8 @@ public final class RecoveryApi {
                 type);
     }
 
-    private static void apply(RoutingContext request, RecoveryLoop loop, Edit edit, Supplier<JsonObject> answer) {
-        loop.edit(edit)
+    private static void answer(RoutingContext request, Future<?> edit, Supplier<JsonObject> answer) {
+        edit
                 .onSuccess(done -> Reply.json(200, answer.get()).send(request))
                 .onFailure(cause -> unavailable("no agent confirmed the change: " + cause.getMessage())
                         .send(request));

@@ -147,12 +147,13 @@ public final class Coordinator implements AutoCloseable {
             gate.listen(new HistoryFeed(history, Clock.systemUTC()));
             gate.listen(new DecisionLog());
             gate.listen(new GateMetrics(registry, history, gate::state));
-            FailoverMetrics.bind(registry, gate);
-            GateApi api = new GateApi(vertx, gate, history, registry::scrape, document);
+            Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, config, registry);
+            FailoverMetrics.bind(registry, gate, RecoveryLoop.risks(recovery));
+            GateApi api = new GateApi(vertx, gate, history, registry::scrape, document, RecoveryLoop.risks(recovery));
             Router router = api.router();
             new PermitRedemption(gate, calls).mount(router);
-            new RecoveryApi(gate, RecoveryLoop.startAll(vertx, gate, config, registry)).mount(router);
-            new LiveFeed(vertx, gate, history, access).mount(router);
+            new RecoveryApi(gate, recovery).mount(router);
+            new LiveFeed(vertx, gate, history, access, RecoveryLoop.risks(recovery)).mount(router);
             page.mount(router);
             HttpServerOptions options = new HttpServerOptions()
                     .setHost(config.listen().address())

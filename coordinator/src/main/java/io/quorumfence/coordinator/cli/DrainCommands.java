@@ -5,8 +5,10 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -74,16 +76,43 @@ final class DrainCommands {
                 List<JsonObject> left = Screens.objects(cell, "vms").stream()
                         .filter(vm -> occupies(vm, host))
                         .toList();
-                stuck = !left.isEmpty() && left.stream().allMatch(RecoveryScreens::isStuck) ? stuck + 1 : 0;
-                boolean empty = left.isEmpty() && cell.getBoolean("current");
-                if (empty || stuck >= STUCK_LOOKS || System.nanoTime() >= endNs) {
+                boolean current = cell.getBoolean("current");
+                stuck = current && left.stream().allMatch(Drain::stays) ? stuck + 1 : 0;
+                boolean empty = left.isEmpty() && current;
+                Optional<JsonArray> shutOff = shutOff(cell, host);
+                if ((empty && shutOff.isPresent()) || stuck >= STUCK_LOOKS || System.nanoTime() >= endNs) {
                     List<String> lines = new ArrayList<>(RecoveryScreens.table(left));
+                    lines.addAll(shutOffLines(shutOff, host));
                     lines.add((empty ? "DRAINED" : "NOT EMPTY") + ": host " + host
                             + " takes no VM until qf host resume " + host);
+                    shutOff.ifPresent(names -> answer.put("shutOff", names));
                     RecoveryScreens.print(qf, answer.put("vms", new JsonArray(left)), lines);
                     return empty ? Exit.OK : stuck >= STUCK_LOOKS ? Exit.REFUSED : Exit.PENDING;
                 }
             }
+        }
+
+        /** Empty until the host's agent knows of the drain. An older agent never says. */
+        private static Optional<JsonArray> shutOff(JsonObject cell, String host) {
+            return Screens.objects(cell, "drained").stream()
+                    .filter(drain -> host.equals(drain.getString("host")))
+                    .findFirst()
+                    .map(drain -> drain.getJsonArray("shutOff"));
+        }
+
+        private static List<String> shutOffLines(Optional<JsonArray> shutOff, String host) {
+            if (shutOff.isEmpty()) {
+                return List.of("the agent of " + host + " has not listed its shut-off VMs; any there stay behind");
+            }
+            String names = shutOff.get().stream().map(String::valueOf).collect(Collectors.joining(", "));
+            return names.isEmpty()
+                    ? List.of()
+                    : List.of("shut-off VMs that stay on " + host + ": " + Screens.printable(names));
+        }
+
+        /** A VM that still shows as running on a drained host has no entry from which it could be moved. */
+        private static boolean stays(JsonObject vm) {
+            return RecoveryScreens.isStuck(vm) || vm.getString("state").equals("running");
         }
 
         private static boolean occupies(JsonObject vm, String host) {

@@ -26,7 +26,7 @@ final class RecoveryScreens {
             return answer.body();
         }
         throw answer.status() == 409
-                ? new CliFault(Exit.REFUSED, answer.text("code") + ": " + answer.text("detail"))
+                ? new CliFault(Exit.REFUSED, printable(answer.text("code") + ": " + answer.text("detail")))
                 : CoordinatorClient.fault(answer);
     }
 

@@ -25,6 +25,7 @@ final class Screens {
             cell.getJsonArray("problems").forEach(problem -> lines.add("  ! " + problem));
             lines.addAll(indented(hostTable(cell)));
             lines.addAll(indented(failover(cell.getJsonObject("failover"))));
+            lines.addAll(indented(RiskLines.of(cell.getJsonObject("risks"))));
             lines.addAll(indented(ClusterLines.of(objects(cell, "hosts"))));
             objects(cell, "claims").forEach(claim -> lines.add("  claim " + claim(claim)));
             objects(cell, "permits").stream()

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
             VmCommand.ListClasses.class,
             VmCommand.SetClass.class,
             VmRecoveryCommands.Policy.class,
-            VmRecoveryCommands.Retry.class
+            VmRecoveryCommands.Retry.class,
+            VmRecoveryCommands.Forget.class
         })
 final class VmCommand implements Runnable {
     @ParentCommand

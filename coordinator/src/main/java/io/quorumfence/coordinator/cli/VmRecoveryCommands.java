@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code qf vm policy|retry VM}. */
+/** {@code qf vm policy|retry|forget VM}. */
 final class VmRecoveryCommands {
     private VmRecoveryCommands() {}
 
@@ -53,6 +53,12 @@ final class VmRecoveryCommands {
         @Option(names = "--max-restarts", paramLabel = "N", description = "restarts after crashes in a row")
         private @Nullable Integer maxRestarts;
 
+        @Option(
+                names = "--accept-risk",
+                negatable = true,
+                description = "whether the cell is healthy although this VM would not come back")
+        private @Nullable Boolean acceptRisk;
+
         @Option(names = "--reset", description = "go back to the VM's libvirt metadata and the defaults")
         private @Nullable Boolean reset;
 
@@ -70,6 +76,8 @@ final class VmRecoveryCommands {
                     words(apart),
                     "maxRestarts",
                     maxRestarts,
+                    "acceptRisk",
+                    acceptRisk,
                     "reset",
                     reset);
             body.getMap().values().removeIf(Objects::isNull);
@@ -101,13 +109,44 @@ final class VmRecoveryCommands {
         @SuppressWarnings("NullAway.Init")
         private NamedVm vm;
 
+        @Option(
+                names = "--force",
+                description = "start a held VM as the catalog has it, although its disks or definition may have"
+                        + " changed since; this can lose data")
+        private boolean force;
+
+        @Override
+        public void run() {
+            Qf qf = RecoveryScreens.root(spec);
+            String done = force
+                    ? "VM " + vm.name + " may start as the catalog has it"
+                    : "the failures of VM " + vm.name + " are cleared";
+            // An older coordinator refuses the field.
+            JsonObject body = force ? JsonObject.of("force", true) : new JsonObject();
+            RecoveryScreens.print(
+                    qf,
+                    RecoveryScreens.post(qf, vm.path("/retry"), body),
+                    List.of(done + "; qf recovery shows what follows"));
+        }
+    }
+
+    @Command(name = "forget", description = "Stops trying to restart a VM that is down. Deletes no definition or disk.")
+    static final class Forget implements Runnable {
+        @Spec
+        @SuppressWarnings("NullAway.Init")
+        private CommandSpec spec;
+
+        @Mixin
+        @SuppressWarnings("NullAway.Init")
+        private NamedVm vm;
+
         @Override
         public void run() {
             Qf qf = RecoveryScreens.root(spec);
             RecoveryScreens.print(
                     qf,
-                    RecoveryScreens.post(qf, vm.path("/retry"), new JsonObject()),
-                    List.of("the failures of VM " + vm.name + " are cleared; qf recovery shows what follows"));
+                    RecoveryScreens.post(qf, vm.path("/forget"), new JsonObject()),
+                    List.of("VM " + vm.name + " is forgotten, and stays off until its owner starts it"));
         }
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the next host failures would cost, by the agents' latest reports. An estimate for operators: no verdict rests
- * on it. It counts proofs only, not whether the surviving hosts have room for the VMs.
+ * on it. {@link #of} counts proofs, and {@link #limitedTo} adds whether the surviving hosts can take the VMs.
  *
  * @param survives how many more hosts may fail one after the other, in the worst order, with their VMs still getting
  *     permits without an operator
@@ -53,6 +53,16 @@ public record FailoverOutlook(
                 .toList();
         return new FailoverOutlook(
                 voters.survivesInTurn(), voters.survivesAtOnce(), expectedMs, roundMs, voters.limit(), warnings);
+    }
+
+    /** @param placed how many hosts may fail with a place left for every VM */
+    public FailoverOutlook limitedTo(int placed) {
+        if (placed >= survives) {
+            return this;
+        }
+        String why = "memory or placement is the limit, as a VM would find no host after "
+                + (placed == 0 ? "the next failure" : (placed + 1) + " failures");
+        return new FailoverOutlook(placed, Math.min(placed, survivesAtOnce), expectedMs, storageRoundMs, why, warnings);
     }
 
     /** Observers report it for an armed host. For an unarmed one the margin is not published; half a lease is usual. */

@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.recovery;
 
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
@@ -10,6 +9,7 @@ import io.quorumfence.coordinator.core.StartRequest;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
+import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,21 +41,27 @@ public final class RecoveryLoop implements GateListener {
     private static final long TICK_MS = 500;
     private static final long BATCH_MS = 25;
     private static final long POLL_PAUSE_MS = 100;
+    private static final int EFFECT_LOOKS = 30;
+    private static final String ONLY_OLDER = "it needs an agent of this release, and none answers; upgrade one";
 
     private final Vertx vertx;
     private final GateLoop gate;
     private final HttpAgentCalls calls;
     private final CellId cell;
     private final Planner planner;
+    private final RecoveryMetrics metrics;
+    private List<VmOutlook> outlooks = List.of();
+    private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
     private boolean isStepDue;
 
-    private RecoveryLoop(Vertx vertx, GateLoop gate, HttpAgentCalls calls, CellId cell, Planner planner) {
+    private RecoveryLoop(Vertx vertx, GateLoop gate, HttpAgentCalls calls, CellId cell, Planner planner, MeterRegistry meters) {
         this.vertx = vertx;
         this.gate = gate;
         this.calls = calls;
         this.cell = cell;
         this.planner = planner;
+        metrics = new RecoveryMetrics(meters, cell);
     }
 
     /** Starts a loop for each cell that has recovery. The loops end with the gate. */
@@ -69,22 +76,12 @@ public final class RecoveryLoop implements GateListener {
                     config.siblingsRequired().contains(cell));
             // Connections of its own: long polls must not take the gate's.
             RecoveryLoop loop = new RecoveryLoop(
-                    vertx, gate, new HttpAgentCalls(vertx, config.tls(), config.limits(), gate::nowNs), cell, planner);
+                    vertx, gate, new HttpAgentCalls(vertx, config.tls(), config.limits(), gate::nowNs), cell, planner, meters);
             gate.listen(loop);
             vertx.setPeriodic(TICK_MS, id -> loop.stepSoon());
             vertx.runOnContext(later -> config.cells()
                     .getOrDefault(cell, List.of())
                     .forEach(agent -> loop.poll(agent.host(), Cursor.START)));
-            for (VmOutlook.Phase phase : VmOutlook.Phase.values()) {
-                Gauge.builder(
-                                "quorumfence_recovery_vms",
-                                () -> planner.outlooks().stream()
-                                        .filter(vm -> vm.phase() == phase)
-                                        .count())
-                        .description("VMs by their state in recovery")
-                        .tags("cell", cell.value(), "state", phase.word())
-                        .register(meters);
-            }
             loops.put(cell, loop);
         });
         return loops;
@@ -94,14 +91,61 @@ public final class RecoveryLoop implements GateListener {
         return planner;
     }
 
-    /** Sends an operator's edit to all agents. Succeeds once one has it; the others get it from that one. */
+    /** The planner's outlooks, in which a VM without a catalog entry has the name that its host listed. */
+    public List<VmOutlook> outlooks() {
+        return outlooks;
+    }
+
+    /** The latest risks of each cell. */
+    public static Function<CellId, Risks> risks(Map<CellId, RecoveryLoop> loops) {
+        return cell -> Optional.ofNullable(loops.get(cell)).map(loop -> loop.risks).orElse(Risks.NONE);
+    }
+
+    /** Lets a VM that is down start as the catalog has it. */
+    public Future<?> force(VmId vm) {
+        RecoveryCalls.Run run = latestRun(vm);
+        return replace(run, new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null));
+    }
+
+    /** Ends the wish to restart a VM that is down. */
+    public Future<?> forget(VmId vm) {
+        RecoveryCalls.Run run = latestRun(vm);
+        return replace(run, new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run));
+    }
+
+    private RecoveryCalls.Run latestRun(VmId vm) {
+        return new RecoveryCalls.Run(vm, planner.catalog().vm(vm).orElseThrow().run());
+    }
+
+    /** Each agent that took the edit would publish a run of its own, so the next is asked only if one fails. */
+    private Future<?> replace(RecoveryCalls.Run run, RecoveryCalls.Edit edit) {
+        Future<Receipt> receipt = Future.failedFuture(ONLY_OLDER);
+        for (HostId host : planner.reportingCurrent()) {
+            receipt = receipt.recover(cause -> call(host, RecoveryCalls.EDIT, edit, Receipt.class));
+        }
+        return receipt.compose(taken -> replaced(run, EFFECT_LOOKS));
+    }
+
+    /** An agent also confirms an edit that it ignores because it knows another run. */
+    private Future<?> replaced(RecoveryCalls.Run run, int looks) {
+        if (!latestRun(run.vm()).equals(run)) {
+            step();
+            return Future.succeededFuture();
+        }
+        return looks == 0
+                ? Future.failedFuture("the catalog does not show it yet; see qf recovery, and try again")
+                : vertx.timer(POLL_PAUSE_MS).compose(later -> replaced(run, looks - 1));
+    }
+
+    /** Sends an operator's edit to all agents that can take it. Succeeds once one has it, and passes it on. */
     public Future<?> edit(RecoveryCalls.Edit edit) {
-        List<Future<Receipt>> receipts = planner.reporting().stream()
+        List<HostId> agents = planner.takers(edit);
+        if (agents.isEmpty()) {
+            return Future.failedFuture(planner.reporting().isEmpty() ? "no agent answers" : ONLY_OLDER);
+        }
+        List<Future<Receipt>> receipts = agents.stream()
                 .map(host -> call(host, RecoveryCalls.EDIT, edit, Receipt.class))
                 .toList();
-        if (receipts.isEmpty()) {
-            return Future.failedFuture("no agent answers");
-        }
         return Future.any(receipts).andThen(done -> {
             if (done.succeeded()) {
                 planner.catalog().merge(new Catalog.Changes(List.of(), edit.policies(), edit.drains()));
@@ -171,7 +215,21 @@ public final class RecoveryLoop implements GateListener {
                     asks.stream().map(RecoveryCommand.AskGate::question).toList(),
                     0);
         }
+        outlooks = planner.outlooks().stream().map(this::named).toList();
+        risks = Risks.of(planner.survives(), outlooks);
+        metrics.update(outlooks, risks);
         logChanges();
+    }
+
+    private VmOutlook named(VmOutlook vm) {
+        return !vm.name().equals(vm.vm().toString())
+                ? vm
+                : gate.state()
+                        .cell(cell)
+                        .map(state -> state.lastKnown().get(vm.vm()))
+                        .filter(seen -> !seen.name().isEmpty())
+                        .map(seen -> vm.named(seen.name()))
+                        .orElse(vm);
     }
 
     private Future<?> carryOut(RecoveryCommand command) {
@@ -206,7 +264,7 @@ public final class RecoveryLoop implements GateListener {
 
     private void logChanges() {
         Map<VmId, String> now = new HashMap<>();
-        for (VmOutlook vm : planner.outlooks()) {
+        for (VmOutlook vm : outlooks) {
             String state = vm.phase().word() + " host=" + vm.host()
                     + (vm.destination() == null ? "" : " to=" + vm.destination());
             now.put(vm.vm(), state);

@@ -5,24 +5,31 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.FailoverOutlook;
 import io.quorumfence.coordinator.core.GateState;
+import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.model.CellId;
+import java.util.function.Function;
 
 /** Exports what {@code qf status} says about the next host failure. */
 public final class FailoverMetrics {
     private FailoverMetrics() {}
 
     public static void bind(MeterRegistry registry, GateLoop gate) {
+        bind(registry, gate, cell -> Risks.NONE);
+    }
+
+    public static void bind(MeterRegistry registry, GateLoop gate, Function<CellId, Risks> risks) {
         for (CellId cell : gate.state().cells().keySet()) {
-            Gauge.builder("quorumfence_failures_survived", () -> survived(gate, cell))
-                    .description("How many more hosts may fail in turn, with their VMs still getting permits")
+            Gauge.builder("quorumfence_failures_survived", () -> survived(gate, cell, risks.apply(cell)))
+                    .description("How many more hosts may fail in turn, with their VMs still coming back")
                     .tag("cell", cell.value())
                     .register(registry);
         }
     }
 
-    private static int survived(GateLoop gate, CellId cell) {
+    private static int survived(GateLoop gate, CellId cell, Risks risks) {
         GateState state = gate.state();
         return FailoverOutlook.of(CellView.of(state.cell(cell).orElseThrow(), state.policy(), gate.nowNs()))
+                .limitedTo(risks.survives())
                 .survives();
     }
 }

@@ -89,7 +89,7 @@ public record CellFacts(
     }
 
     /** Whether the VM has ended although its owner did not stop it. */
-    boolean isDown(VmEntry entry) {
+    public boolean isDown(VmEntry entry) {
         Host last = host(entry.at().host());
         boolean ended = switch (entry.state()) {
             case RUNNING ->
@@ -99,11 +99,13 @@ public record CellFacts(
             case VANISHED, LOST, CRASHED -> true;
             case STOPPED -> false;
         };
-        return ended
-                && hosts.values().stream()
-                        .noneMatch(host -> host.answers()
-                                && host.health() != Health.GONE
-                                && host.vms().contains(entry.vm()));
+        return ended && !isListed(entry.vm());
+    }
+
+    /** Whether a host that answers has the VM. */
+    public boolean isListed(VmId vm) {
+        return hosts.values().stream()
+                .anyMatch(host -> host.answers() && host.health() != Health.GONE && host.vms().contains(vm));
     }
 
     private static boolean binds(PermitView permit, RecordView record) {

@@ -80,7 +80,7 @@ final class Pass {
         }
         Optional<Machine.Hold> hold = catalog.hold(entry);
         if (hold.isPresent()) {
-            return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), explained(hold.get(), entry)));
+            return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), explained(catalog, hold.get(), entry)));
         }
         if (entry.state() == VmEntry.State.VANISHED) {
             return Optional.of(
@@ -117,7 +117,7 @@ final class Pass {
                 vm, name, host, phase, null, code, "the agent of " + host + " has not published its definition");
     }
 
-    private String explained(Machine.Hold hold, VmEntry entry) {
+    static String explained(Catalog catalog, Machine.Hold hold, VmEntry entry) {
         String wayOut = switch (hold.code()) {
             case Machine.Hold.OVERLAY ->
                 "If the VM last wrote that file, define the VM with it on any host. If not, move it away and run qf vm"

@@ -6,6 +6,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Confirmations;
+import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ public final class Planner {
     private final RecoveryAlerts summary = new RecoveryAlerts();
     private final Map<HostId, Heard> reports = new TreeMap<>();
     private final Map<HostId, Long> unheardSinceNs = new HashMap<>();
+    private final Map<HostId, Catalog.Drain> ownDrains = new HashMap<>();
     private List<VmOutlook> outlooks = List.of();
     private List<RecoveryCalls.Notice> alerts = List.of();
     private boolean isCurrent;
@@ -52,6 +54,9 @@ public final class Planner {
         catalog.merge(report.feed().changes());
         reports.put(host, new Heard(new HostFindings(host, report.capacity()), nowNs));
         confirmations.note(host, report.feed().changes());
+        report.feed().changes().drains().stream()
+                .filter(drain -> drain.host().equals(host))
+                .forEach(drain -> ownDrains.put(host, drain));
         unheardSinceNs.remove(host);
     }
 
@@ -124,12 +129,33 @@ public final class Planner {
                 .toList();
     }
 
-    /** The names of the VMs that are defined on a drained host and do not run, so that they stay behind. */
-    public List<String> shutOff(HostId host) {
+    /**
+     * The agents that get an edit of policies, drains and retries. An older agent refuses {@code acceptRisk}, and its
+     * retry drops what the entry says of the machine, a hold included.
+     */
+    public List<HostId> takers(RecoveryCalls.Edit edit) {
+        boolean needsCurrent =
+                edit.policies().stream().anyMatch(set -> set.policy().acceptRisk() != null)
+                        || edit.retries().stream()
+                                .anyMatch(vm -> catalog.vm(vm).flatMap(catalog::hold).isPresent());
+        List<HostId> current = reportingCurrent();
+        return needsCurrent || (!edit.retries().isEmpty() && !current.isEmpty()) ? current : reporting();
+    }
+
+    /**
+     * The names of the VMs that are defined on a drained host and do not run, so that they stay behind. Empty until its
+     * agent knows of the drain, and for an older or a silent agent.
+     */
+    public Optional<List<String>> shutOff(HostId host) {
         return Optional.ofNullable(reports.get(host))
+                .filter(heard -> catalog.drain(host).equals(Optional.ofNullable(ownDrains.get(host))))
                 .map(heard -> heard.findings().capacity.survey())
-                .map(RecoveryCalls.Survey::shutOff)
-                .orElse(List.of());
+                .map(RecoveryCalls.Survey::shutOff);
+    }
+
+    /** The reason for a hold, and what an operator can do. */
+    public String explained(Machine.Hold hold, VmEntry entry) {
+        return Pass.explained(catalog, hold, entry);
     }
 
     /**

@@ -47,6 +47,10 @@ public record VmOutlook(
         return new VmOutlook(entry.vm(), entry.profile().name(), entry.at().host(), phase, null, code, detail);
     }
 
+    public VmOutlook named(String known) {
+        return new VmOutlook(vm, known, host, phase, destination, code, detail);
+    }
+
     VmOutlook to(HostId target) {
         return new VmOutlook(vm, name, host, phase, target, code, detail);
     }

@@ -1,0 +1,77 @@
+package io.quorumfence.coordinator.recovery;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.model.CellId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Exports one cell's outlooks. Belongs to the gate's event loop. */
+final class RecoveryMetrics {
+    /** Each series is made and removed on the event loop. The count has no such limit. */
+    private static final int NAMED_MAX = 500;
+
+    private final MeterRegistry meters;
+    private final CellId cell;
+    private final Map<Tags, Gauge> named = new HashMap<>();
+    private List<VmOutlook> outlooks = List.of();
+    private Risks risks = Risks.NONE;
+
+    RecoveryMetrics(MeterRegistry meters, CellId cell) {
+        this.meters = meters;
+        this.cell = cell;
+        for (VmOutlook.Phase phase : VmOutlook.Phase.values()) {
+            gauge(
+                    "quorumfence_recovery_vms",
+                    "VMs by their state in recovery",
+                    Tags.of("state", phase.word()),
+                    () -> outlooks.stream().filter(vm -> vm.phase() == phase).count());
+        }
+        gauge(
+                "quorumfence_recovery_vms_at_risk",
+                "Running VMs that would not come back after the loss of their host",
+                Tags.empty(),
+                () -> risks.atRisk().size());
+        gauge(
+                "quorumfence_recovery_vms_risk_accepted",
+                "Running VMs that would not come back, and whose policy accepts that",
+                Tags.empty(),
+                () -> risks.accepted());
+    }
+
+    void update(List<VmOutlook> newOutlooks, Risks newRisks) {
+        outlooks = newOutlooks;
+        risks = newRisks;
+        Set<Tags> due = risks.atRisk().stream()
+                .limit(NAMED_MAX)
+                .map(vm -> Tags.of("vm", vm.vm().toString(), "name", vm.name()))
+                .collect(Collectors.toSet());
+        named.forEach((tags, gauge) -> {
+            if (!due.contains(tags)) {
+                meters.remove(gauge);
+            }
+        });
+        named.keySet().retainAll(due);
+        due.forEach(tags -> named.computeIfAbsent(
+                tags,
+                vm -> gauge(
+                        "quorumfence_recovery_vm_at_risk",
+                        "1 for a running VM that would not come back after the loss of its host",
+                        vm,
+                        () -> 1)));
+    }
+
+    private Gauge gauge(String name, String description, Tags tags, Supplier<Number> value) {
+        return Gauge.builder(name, value)
+                .description(description)
+                .tags(tags.and("cell", cell.value()))
+                .register(meters);
+    }
+}
