@@ -72,6 +72,13 @@ public record Machine(
                 .toList();
     }
 
+    /** The parts to compare on the host. At home, a local backing file is the one that it was described from. */
+    public List<Part> partsOn(HostId host) {
+        return !host.equals(home)
+                ? parts
+                : parts.stream().filter(part -> !part.knownByChecksum()).toList();
+    }
+
     /** Whether every disk that it writes has an id by which another host can have the same one. */
     public boolean sharesDisks() {
         return parts.stream().noneMatch(part -> part.use().writesDisk() && part.tiesToHost());
@@ -84,7 +91,7 @@ public record Machine(
         }
         return parts.stream()
                 .filter(part ->
-                        part.use() == Part.Use.SAME || part.ids().stream().anyMatch(id -> id.startsWith(Part.CHECKSUM)))
+                        part.use() == Part.Use.SAME || part.knownByChecksum())
                 .map(part -> "its " + part.need())
                 .findFirst();
     }

@@ -101,6 +101,11 @@ public record Part(String need, Use use, List<String> ids) {
                         : Flaw.OTHER_SERVER);
     }
 
+    /** Whether only its contents identify it, which takes a host long to find out after its agent has started. */
+    public boolean knownByChecksum() {
+        return !ids.isEmpty() && ids.stream().allMatch(id -> id.startsWith(CHECKSUM));
+    }
+
     /**
      * Completes "the host ..." if the flaw keeps the VM off that host.
      *

@@ -39,7 +39,7 @@ final class HostFindings {
     Optional<String> objection(VmEntry entry, Kind move, boolean isNamed) {
         Machine machine = entry.machine();
         if (machine != null && !isOlder()) {
-            return machine.parts().stream()
+            return machine.partsOn(host).stream()
                     .flatMap(part -> flaw(part).flatMap(flaw -> part.objection(flaw, isNamed)).stream())
                     .findFirst();
         }

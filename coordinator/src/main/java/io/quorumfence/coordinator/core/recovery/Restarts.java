@@ -29,6 +29,7 @@ final class Restarts {
     private final boolean namesSiblings;
     private final Launches launches;
     private final StartPace pace = new StartPace();
+    private final EditPause edits = new EditPause();
     private final Map<VmId, Attempt> attempts = new TreeMap<>();
     private List<Health> healthSeen = List.of();
     private long requests;
@@ -63,6 +64,7 @@ final class Restarts {
         List<VmEntry> due = new ArrayList<>(pass.inOrder(pass.facts::isDown));
         due.addAll(pass.inOrder(entry ->
                 !pass.facts.isDown(entry) && pass.facts.host(entry.at().host()).health() == Health.SUSPECTED));
+        edits.observe(due, pass.nowNs);
         Map<VmId, Attempt> before = new TreeMap<>(attempts);
         attempts.clear();
         for (VmEntry entry : due) {
@@ -94,6 +96,10 @@ final class Restarts {
     }
 
     private VmOutlook place(Pass pass, VmEntry entry, Attempt attempt) {
+        if (edits.holds(entry.vm(), pass.nowNs)) {
+            attempt.cancel(pass);
+            return outlook(entry, Phase.WAITING, "just-edited", "its definition has just changed, and may change again");
+        }
         Optional<HostId> chosen = attempt.pendingDestination()
                 .filter(host ->
                         pass.placer.objection(entry, VmFailure.Kind.START, host).isEmpty())

@@ -112,7 +112,7 @@ public final class HostCatalog {
         publish(entry.numbered(entry.run(), stamp(entry.vm())), definition);
     }
 
-    /** Notes the result of a try, without a new stamp, unless another run has begun since the given one. */
+    /** Notes an end or the result of a try, without a new stamp, unless another run has begun since the given one. */
     void count(VmEntry of, UnaryOperator<VmEntry> change) {
         find(of.vm())
                 .filter(vm -> vm.entry().run() == of.run() && vm.entry().at().equals(of.at()))

@@ -117,7 +117,7 @@ public final class VmStarter {
         Job job = job(order);
         Machine machine = Objects.requireNonNull(job.entry.machine());
         boolean isNamed = catalog.entries().policy(job.entry).hostsOrDefault().contains(self);
-        for (Part part : machine.parts()) {
+        for (Part part : machine.partsOn(self)) {
             Optional<Part.Flaw> flaw = part.flawIn(sights.getOrDefault(part.need(), Part.Sight.of(Part.Flaw.HUNG)))
                     .filter(any -> any != Part.Flaw.SLOW);
             Optional<String> objection = flaw.flatMap(found -> part.objection(found, isNamed));

@@ -176,7 +176,14 @@ final class VmTracker {
                 entry = entry.redefined(entry.profile().startingAtBoot());
             }
             out.add(new HostAction.Note("VM " + entry.profile().name() + " (" + vm + ") ended: " + state));
-            catalog.publishEdit(entry, known.definition());
+            // Hosts that miss a loss or a crash still restart the right machine, so that must not make them hold it.
+            boolean isRestartAsKnown = (state == State.LOST || state == State.CRASHED)
+                    && entry.profile().equals(known.entry().profile());
+            if (isRestartAsKnown) {
+                catalog.count(entry, current -> current.ended(state));
+            } else {
+                catalog.publishEdit(entry, known.definition());
+            }
         });
     }
 }

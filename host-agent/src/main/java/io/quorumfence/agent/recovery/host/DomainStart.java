@@ -102,7 +102,9 @@ record DomainStart(Connect connection, Backups backups, FileSeal seal) {
         if (!keeping.equals(xml)) {
             connection.domainDefineXML(keeping).free();
         }
-        domain.undefine(SNAPSHOTS_METADATA | CHECKPOINTS_METADATA | (xml.contains("<nvram") ? KEEP_NVRAM : 0));
+        // With firmware='efi' a domain has variables that its stored XML does not name.
+        boolean isUefi = xml.contains("<nvram") || xml.contains("<loader") || xml.contains(" firmware=");
+        domain.undefine(SNAPSHOTS_METADATA | CHECKPOINTS_METADATA | (isUefi ? KEEP_NVRAM : 0));
     }
 
     private boolean isAsExpected(VmId vm, String digest) throws LibvirtException, IOException {
