@@ -53,7 +53,13 @@ public final class GateApi {
      * @param metrics the Prometheus text of now
      * @param document the contract, read beforehand: reading it takes too long for an event loop
      */
-    public GateApi(Vertx vertx, GateLoop gate, History history, Supplier<String> metrics, ApiDocument document, Function<CellId, Risks> risks) {
+    public GateApi(
+            Vertx vertx,
+            GateLoop gate,
+            History history,
+            Supplier<String> metrics,
+            ApiDocument document,
+            Function<CellId, Risks> risks) {
         this.document = document;
         this.risks = risks;
         this.vertx = vertx;
@@ -232,8 +238,13 @@ public final class GateApi {
 
     private void host(RoutingContext request) {
         OneHost.of(request, gate)
-                .ifPresent(one ->
-                        Reply.json(200, HostsJson.host(one.host(), one.view(), risks.apply(one.view().state().cell()))).send(request));
+                .ifPresent(one -> Reply.json(
+                                200,
+                                HostsJson.host(
+                                        one.host(),
+                                        one.view(),
+                                        risks.apply(one.view().state().cell())))
+                        .send(request));
     }
 
     private void confirmDead(RoutingContext request) {

@@ -118,7 +118,8 @@ public final class LiveFeed implements GateListener {
         long waiting = gate.state().active().values().stream()
                 .filter(request -> view.state().cell().equals(request.cell()) && !request.isClosed())
                 .count();
-        return LiveCellJson.of(view, watched(view).changes(), risks.apply(view.state().cell()))
+        return LiveCellJson.of(
+                        view, watched(view).changes(), risks.apply(view.state().cell()))
                 .put(
                         "cells",
                         gate.state().cells().keySet().stream()

@@ -102,8 +102,7 @@ public final class RecoveryApi {
     private void status(RoutingContext request) {
         List<JsonObject> cells = Records.named(request, gate).stream()
                 .map(view -> RecoveryJson.cell(
-                        view,
-                        Optional.ofNullable(loops.get(view.state().cell()))))
+                        view, Optional.ofNullable(loops.get(view.state().cell()))))
                 .toList();
         Reply.json(200, JsonObject.of("cells", new JsonArray(cells))).send(request);
     }
@@ -260,8 +259,7 @@ public final class RecoveryApi {
     }
 
     private static void answer(RoutingContext request, Future<?> edit, Supplier<JsonObject> answer) {
-        edit
-                .onSuccess(done -> Reply.json(200, answer.get()).send(request))
+        edit.onSuccess(done -> Reply.json(200, answer.get()).send(request))
                 .onFailure(cause -> unavailable("no agent confirmed the change: " + cause.getMessage())
                         .send(request));
     }

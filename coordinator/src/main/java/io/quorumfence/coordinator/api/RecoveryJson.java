@@ -79,18 +79,19 @@ final class RecoveryJson {
     }
 
     private static JsonObject vm(VmOutlook vm) {
-        return JsonObject.of("vm",
-                    vm.vm().toString(),
-                    "name",
-                    vm.name(),
-                    "host",
-                    vm.host().value(),
-                    "state",
-                    vm.phase().word(),
-                    "code",
-                    vm.code(),
-                    "detail",
-                    vm.detail());
+        return JsonObject.of(
+                "vm",
+                vm.vm().toString(),
+                "name",
+                vm.name(),
+                "host",
+                vm.host().value(),
+                "state",
+                vm.phase().word(),
+                "code",
+                vm.code(),
+                "detail",
+                vm.detail());
     }
 
     static JsonObject policy(VmPolicy policy) {
@@ -105,6 +106,7 @@ final class RecoveryJson {
                 policy.apartOrDefault(),
                 "maxRestarts",
                 policy.maxRestartsOrDefault(),
-"acceptRisk", policy.acceptRiskOrDefault());
+                "acceptRisk",
+                policy.acceptRiskOrDefault());
     }
 }

@@ -55,7 +55,8 @@ public final class RecoveryLoop implements GateListener {
     private Map<VmId, String> logged = Map.of();
     private boolean isStepDue;
 
-    private RecoveryLoop(Vertx vertx, GateLoop gate, HttpAgentCalls calls, CellId cell, Planner planner, MeterRegistry meters) {
+    private RecoveryLoop(
+            Vertx vertx, GateLoop gate, HttpAgentCalls calls, CellId cell, Planner planner, MeterRegistry meters) {
         this.vertx = vertx;
         this.gate = gate;
         this.calls = calls;
@@ -76,7 +77,12 @@ public final class RecoveryLoop implements GateListener {
                     config.siblingsRequired().contains(cell));
             // Connections of its own: long polls must not take the gate's.
             RecoveryLoop loop = new RecoveryLoop(
-                    vertx, gate, new HttpAgentCalls(vertx, config.tls(), config.limits(), gate::nowNs), cell, planner, meters);
+                    vertx,
+                    gate,
+                    new HttpAgentCalls(vertx, config.tls(), config.limits(), gate::nowNs),
+                    cell,
+                    planner,
+                    meters);
             gate.listen(loop);
             vertx.setPeriodic(TICK_MS, id -> loop.stepSoon());
             vertx.runOnContext(later -> config.cells()
@@ -98,7 +104,8 @@ public final class RecoveryLoop implements GateListener {
 
     /** The latest risks of each cell. */
     public static Function<CellId, Risks> risks(Map<CellId, RecoveryLoop> loops) {
-        return cell -> Optional.ofNullable(loops.get(cell)).map(loop -> loop.risks).orElse(Risks.NONE);
+        return cell ->
+                Optional.ofNullable(loops.get(cell)).map(loop -> loop.risks).orElse(Risks.NONE);
     }
 
     /** Lets a VM that is down start as the catalog has it. */

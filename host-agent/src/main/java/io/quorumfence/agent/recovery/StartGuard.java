@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,27 @@ final class StartGuard {
         }
         return host.replica()
                 .call(core -> core.startRefusal(asked.vm(), host.cell().get()))
-                .map(why -> new ReplyCommand.ReplyRefused(asked.reply(), "definition-superseded", why, false));
+                .<ReplyCommand>map(
+                        why -> new ReplyCommand.ReplyRefused(asked.reply(), "definition-superseded", why, false))
+                .or(() -> installFirmware(asked));
+    }
+
+    private Optional<ReplyCommand> installFirmware(StartAsked asked) {
+        try {
+            host.hypervisor()
+                    .installFirmware(
+                            asked.vm(),
+                            host.replica()
+                                    .call(core -> core.firmwareFor(
+                                            asked.vm(), host.cell().get())));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(new ReplyCommand.ReplyRefused(
+                    asked.reply(),
+                    "firmware-state",
+                    "its UEFI variables or TPM state cannot be put in place: " + e.getMessage(),
+                    false));
+        }
     }
 
     /** Waits, within a bound, until this host has the peers' catalogs and, by joining, has read their beats. */

@@ -85,7 +85,7 @@ final class VmMigrator {
                 .filter(door -> order.plane().isEmpty() || door.plane().value().equals(order.plane()))
                 .map(door -> door.address().contains(":") ? "[" + door.address() + "]" : door.address())
                 .findFirst()
-                .orElseThrow(() -> new IOException("the source's agent.yaml has no address of "
-                        + order.destination() + " on plane '" + order.plane() + "'"));
+                .orElseThrow(() -> new IOException("the source's agent.yaml has no address of " + order.destination()
+                        + " on plane '" + order.plane() + "'"));
     }
 }

@@ -1,7 +1,5 @@
 package io.quorumfence.agent.blocklist;
 
-import static io.quorumfence.agent.blocklist.BlocklistRig.PEER;
-import static io.quorumfence.agent.blocklist.BlocklistRig.PEER_SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -35,7 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class CephBlocklistTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final InetAddress LOOPBACK = BlocklistRig.address("127.0.0.1");
+    private static final InetAddress PEER = address("192.0.2.2");
+    private static final InetAddress PEER_SECOND = address("2001:db8::2");
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private Path home;
     private @Nullable Process cluster;
@@ -120,5 +120,13 @@ class CephBlocklistTest {
     void noticesAMissingCapabilityBeforeAnyFailover() {
         admin("auth", "get-or-create", "client.reader", "mon", "allow r", "-o", home + "/reader");
         assertThatThrownBy(() -> blocklist("reader", LOOPBACK).list(LIMIT)).hasMessageContaining("access denied");
+    }
+
+    private static InetAddress address(String literal) {
+        try {
+            return InetAddress.getByName(literal);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(literal, e);
+        }
     }
 }

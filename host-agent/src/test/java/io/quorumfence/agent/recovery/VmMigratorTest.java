@@ -26,7 +26,8 @@ class VmMigratorTest {
 
     @Test
     void migratesOnlyToTheAddressOfAMember() throws IOException {
-        assertThat(VmMigrator.uri(to("h2"), VmMigrator.address(PEERS, to("h2")))).startsWith("qemu+ssh://[::1]/system");
+        assertThat(VmMigrator.uri(to("h2"), VmMigrator.address(PEERS, to("h2"))))
+                .startsWith("qemu+ssh://[::1]/system");
         assertThatThrownBy(() -> VmMigrator.address(PEERS, to("stranger")))
                 .hasMessageContaining("has no address of stranger");
     }

@@ -90,8 +90,7 @@ public record Machine(
             return Optional.of("its UEFI variables or TPM state");
         }
         return parts.stream()
-                .filter(part ->
-                        part.use() == Part.Use.SAME || part.knownByChecksum())
+                .filter(part -> part.use() == Part.Use.SAME || part.knownByChecksum())
                 .map(part -> "its " + part.need())
                 .findFirst();
     }

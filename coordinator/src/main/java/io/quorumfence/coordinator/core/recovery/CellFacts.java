@@ -105,7 +105,9 @@ public record CellFacts(
     /** Whether a host that answers has the VM. */
     public boolean isListed(VmId vm) {
         return hosts.values().stream()
-                .anyMatch(host -> host.answers() && host.health() != Health.GONE && host.vms().contains(vm));
+                .anyMatch(host -> host.answers()
+                        && host.health() != Health.GONE
+                        && host.vms().contains(vm));
     }
 
     private static boolean binds(PermitView permit, RecordView record) {

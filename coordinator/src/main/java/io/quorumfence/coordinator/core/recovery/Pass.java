@@ -80,7 +80,8 @@ final class Pass {
         }
         Optional<Machine.Hold> hold = catalog.hold(entry);
         if (hold.isPresent()) {
-            return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), explained(catalog, hold.get(), entry)));
+            return Optional.of(
+                    VmOutlook.of(entry, Phase.HELD, hold.get().code(), explained(catalog, hold.get(), entry)));
         }
         if (entry.state() == VmEntry.State.VANISHED) {
             return Optional.of(

@@ -134,10 +134,10 @@ public final class Planner {
      * retry drops what the entry says of the machine, a hold included.
      */
     public List<HostId> takers(RecoveryCalls.Edit edit) {
-        boolean needsCurrent =
-                edit.policies().stream().anyMatch(set -> set.policy().acceptRisk() != null)
-                        || edit.retries().stream()
-                                .anyMatch(vm -> catalog.vm(vm).flatMap(catalog::hold).isPresent());
+        boolean needsCurrent = edit.policies().stream()
+                        .anyMatch(set -> set.policy().acceptRisk() != null)
+                || edit.retries().stream()
+                        .anyMatch(vm -> catalog.vm(vm).flatMap(catalog::hold).isPresent());
         List<HostId> current = reportingCurrent();
         return needsCurrent || (!edit.retries().isEmpty() && !current.isEmpty()) ? current : reporting();
     }

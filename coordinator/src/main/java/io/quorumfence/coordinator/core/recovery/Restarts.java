@@ -98,7 +98,8 @@ final class Restarts {
     private VmOutlook place(Pass pass, VmEntry entry, Attempt attempt) {
         if (edits.holds(entry.vm(), pass.nowNs)) {
             attempt.cancel(pass);
-            return outlook(entry, Phase.WAITING, "just-edited", "its definition has just changed, and may change again");
+            return outlook(
+                    entry, Phase.WAITING, "just-edited", "its definition has just changed, and may change again");
         }
         Optional<HostId> chosen = attempt.pendingDestination()
                 .filter(host ->

@@ -119,9 +119,10 @@ public final class HostCatalog {
                 .ifPresent(vm -> merge(change.apply(vm.entry()), vm.definition()));
     }
 
+    /** It also follows all that this host has heard of, which orders the runs of two VMs within one version. */
     private long stamp(VmId vm) {
-        return Math.max(Math.max(catalog.reached(self), catalog.newestStamp(vm)), recordVersion << VERSION_SHIFT)
-                + STEP;
+        long heard = peers.stream().mapToLong(catalog::reached).reduce(catalog.reached(self), Math::max);
+        return Math.max(Math.max(heard, catalog.newestStamp(vm)), recordVersion << VERSION_SHIFT) + STEP;
     }
 
     private void publish(VmEntry entry, @Nullable Definition definition) {

@@ -10,9 +10,12 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
 import io.quorumfence.model.recovery.VmProfile;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to the catalog what owners and operators do to a VM that is down. */
@@ -85,11 +88,12 @@ final class OwnerActs {
     /** Only the host that last ran the VM has its firmware state and its snapshots. */
     private void publish(VmEntry entry, Definition old, Scan.Described found, boolean isAct) {
         Definition.Extras here = found.description().definition().extrasOrNone();
-        Definition.Extras extras = !entry.at().host().equals(self)
-                ? old.extrasOrNone()
-                : here.firmware().isEmpty()
-                        ? here.withFirmware(old.extrasOrNone().firmware())
-                        : here;
+        // A stored definition need not name the file of its UEFI variables.
+        Map<String, Definition.SealedFile> firmware = new LinkedHashMap<>();
+        Stream.concat(old.extrasOrNone().firmware().stream(), here.firmware().stream())
+                .forEach(file -> firmware.put(file.path(), file));
+        Definition.Extras extras =
+                entry.at().host().equals(self) ? here.withFirmware(List.copyOf(firmware.values())) : old.extrasOrNone();
         Machine machine = sharingAsBefore(Descriptions.machine(self, found, extras, entry.machine()), entry);
         VmProfile profile = Descriptions.profile(found.description().profile(), machine);
         VmEntry next = new VmEntry(
@@ -161,7 +165,11 @@ final class OwnerActs {
             Machine released = machine == null ? null : machine.released(machine.isHeldFor(Machine.Hold.OVERLAY));
             catalog.publishRun(entry.described(entry.profile(), released), known.definition());
         });
-        of(edit.forget()).ifPresent(known -> catalog.publishRun(known.entry().ended(State.STOPPED), null));
+        // Without its parts, or the new number would say that it was the last to use its disks.
+        of(edit.forget())
+                .map(Bundle.Vm::entry)
+                .ifPresent(
+                        entry -> catalog.publishRun(entry.ended(State.STOPPED).described(entry.profile(), null), null));
         catalog.merge(new Bundle(List.of(), edit.policies(), edit.drains(), null));
     }
 

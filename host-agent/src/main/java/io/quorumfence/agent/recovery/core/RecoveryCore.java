@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.core;
 
+import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
@@ -141,6 +142,17 @@ public final class RecoveryCore {
     /** Why the hook must refuse a start of the VM that recovery did not order. */
     public Optional<String> startRefusal(VmId vm, Scan.Cell cell) {
         return jobs.starting.contains(vm) || cell.ignores(vm) ? Optional.empty() : stored.refusal(vm);
+    }
+
+    /** The firmware state to put in place when somebody else starts a VM here that last ran on another host. */
+    public List<Definition.SealedFile> firmwareFor(VmId vm, Scan.Cell cell) {
+        return catalog.find(vm)
+                .filter(known -> !jobs.starting.contains(vm)
+                        && acts.isDown(known.entry(), cell)
+                        && !known.entry().at().host().equals(self))
+                .map(Bundle.Vm::definition)
+                .map(definition -> definition.extrasOrNone().firmware())
+                .orElse(List.of());
     }
 
     /** The parts of all VMs that this host may be asked to take. */

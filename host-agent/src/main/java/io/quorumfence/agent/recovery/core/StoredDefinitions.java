@@ -67,6 +67,17 @@ final class StoredDefinitions {
                 }
             }
         }
+        if (!hasPast) {
+            // An older agent took no notice of an undefine.
+            catalog.entries().wanted().stream()
+                    .filter(entry -> entry.state() != State.RUNNING
+                            && entry.at().bootId().equals(bootId))
+                    .map(VmEntry::vm)
+                    .filter(vm -> !scan.stored().containsKey(vm)
+                            && !scan.active().containsKey(vm)
+                            && !jobs.hasOvertaken(vm, scan))
+                    .forEach(vm -> acts.undefined(vm, true, out));
+        }
         new TreeMap<>(scan.stored()).forEach((vm, stored) -> {
             if (jobs.hasOvertaken(vm, scan)) {
                 return;
@@ -98,7 +109,9 @@ final class StoredDefinitions {
                 vm,
                 stored.digest(),
                 stored.disks(),
-                isHome && stored.saved() ? Standing.LEFT_BEHIND : standing(before, end, entry),
+                stored.saved() && (isHome || (!hasPast && entry != null))
+                        ? Standing.LEFT_BEHIND
+                        : standing(before, end, entry),
                 entry != null && isHome ? entry.run() : before == null ? 0 : before.run(),
                 isHome ? "" : basis,
                 bootId);

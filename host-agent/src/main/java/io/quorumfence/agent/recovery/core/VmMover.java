@@ -33,7 +33,9 @@ public final class VmMover {
         if (here(order).isEmpty()) {
             return new Receipt(false, "the VM does not run here");
         }
-        if (jobs.migrating.size() >= JOBS_MAX || jobs.migrating.putIfAbsent(order.vm(), order) != null) {
+        if (tracker.isRestoring(order.vm())
+                || jobs.migrating.size() >= JOBS_MAX
+                || jobs.migrating.putIfAbsent(order.vm(), order) != null) {
             return new Receipt(false, "migrations are under way");
         }
         return Receipt.ACCEPTED;

@@ -129,7 +129,7 @@ public final class VmStarter {
             }
         }
         if (overlay.isPresent() && !machine.overlaysIgnored()) {
-            String why = overlay.get() + " lies on top of one of its disks and may be newer";
+            String why = overlay.get() + " may be a newer overlay of one of its disks";
             Machine held = machine.held(new Machine.Hold(Machine.Hold.OVERLAY, why));
             if (isCurrent(job)) {
                 catalog.count(job.entry, current -> current.described(current.profile(), held));

@@ -72,6 +72,11 @@ final class VmTracker {
         return states;
     }
 
+    /** Whether the VM's extras are being applied, or that does not show in the catalog yet. */
+    boolean isRestoring(VmId vm) {
+        return restoredNs.containsKey(vm);
+    }
+
     void restored(VmId vm, long nowNs) {
         restoredNs.replace(vm, nowNs);
     }
@@ -105,7 +110,7 @@ final class VmTracker {
                 .map(Bundle.Vm::definition)
                 .map(Definition::extrasOrNone)
                 .filter(Definition.Extras::inTransit);
-        if (sent.isEmpty() || restoredNs.getOrDefault(vm, NOT_YET) < scan.begunNs()) {
+        if (sent.isEmpty() || (restoredNs.getOrDefault(vm, NOT_YET) < scan.begunNs() && !jobs.isMigrating(vm))) {
             restoredNs.remove(vm);
             return here;
         }

@@ -4,6 +4,7 @@ import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Use;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,6 +43,8 @@ final class DeviceXml {
     private static final Pattern LIBVIRTS_OWN = Pattern.compile("(/var/lib/libvirt/qemu|(/var)?/run/libvirt)(/.*)?");
     private static final Pattern FILE_ARGUMENT = Pattern.compile("(?:file|filename|path)\"?[=:] ?\"?(/[^,\"]+)");
 
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,6}");
+
     private final List<Part> parts = new ArrayList<>();
 
     private DeviceXml() {}
@@ -63,6 +66,7 @@ final class DeviceXml {
             });
         }
         found.cpu(started, running);
+        found.tuning(started);
         return found.parts;
     }
 
@@ -118,6 +122,38 @@ final class DeviceXml {
             named(HostResources.INTERFACE, device);
         }
         named(FILTER, Xml.attribute(nic, "filterref", "filter"));
+    }
+
+    /** Pinned processors and memory, huge pages, and the address on which its console listens. */
+    private void tuning(Element domain) {
+        highest(
+                        Stream.concat(
+                                Xml.all(domain, "vcpu"),
+                                Xml.all(domain, "cputune").flatMap(Xml::children)),
+                        "cpuset")
+                .ifPresent(cpu -> add(Part.PATH + "/sys/devices/system/cpu/cpu" + cpu, Use.AS_AT_HOME));
+        highest(Xml.all(domain, "numatune").flatMap(Xml::children), "nodeset")
+                .ifPresent(node -> add(Part.PATH + "/sys/devices/system/node/node" + node, Use.AS_AT_HOME));
+        Xml.all(domain, "memoryBacking", "hugepages").forEach(pages -> {
+            add(HostResources.HUGE_PAGES, Use.AS_AT_HOME);
+            Xml.all(pages, "page")
+                    .forEach(page ->
+                            add(HostResources.HUGE_PAGES + " of " + page.getAttribute("size") + "kB", Use.AS_AT_HOME));
+        });
+        Xml.all(domain, "devices", "graphics", "listen")
+                .filter(listen -> listen.getAttribute("type").equals("address"))
+                .map(listen -> listen.getAttribute("address"))
+                .filter(address ->
+                        address.matches("[0-9.]+") && !address.equals("0.0.0.0") && Identities.isRemote(address))
+                .forEach(address -> add(HostResources.ADDRESS + address, Use.AS_AT_HOME));
+    }
+
+    /** In sets such as {@code 0-3,^2,8}. */
+    private static Optional<Integer> highest(Stream<Element> elements, String attribute) {
+        return elements.flatMap(element ->
+                        NUMBER.matcher(element.getAttribute(attribute)).results())
+                .map(number -> Integer.valueOf(number.group()))
+                .max(Integer::compare);
     }
 
     /** The words are those that {@link LibvirtPlaces} reads. The other CPU modes adapt to the host. */

@@ -31,6 +31,7 @@ final class DomainReader {
 
     private record Parsed(
             Texts texts,
+            String start,
             Definition.Extras history,
             List<Part> parts,
             List<Part> firmware,
@@ -41,6 +42,7 @@ final class DomainReader {
     private @Nullable Parsed parsed;
     private Optional<Stored> stored = Optional.empty();
     private String persistent = "";
+    private String variables = "";
     private boolean autostart;
 
     DomainReader(FileSeal seal) {
@@ -72,6 +74,11 @@ final class DomainReader {
         return stored;
     }
 
+    /** The file of its UEFI variables, as far as that is known; empty for none. */
+    String variables() {
+        return variables;
+    }
+
     boolean autostart() {
         return autostart;
     }
@@ -83,7 +90,9 @@ final class DomainReader {
         if (xml.isEmpty()) {
             stored = Optional.empty();
         } else if (!xml.equals(persistent) || stored.isEmpty() || stored.get().saved() != isSaved) {
-            List<String> disks = DiskXml.parts(Xml.parse(xml)).stream()
+            Element definition = Xml.parse(xml);
+            variables = FirmwareState.variables(definition);
+            List<String> disks = DiskXml.parts(definition).stream()
                     .filter(part -> part.use().writesDisk())
                     .map(Part::need)
                     .toList();
@@ -101,7 +110,9 @@ final class DomainReader {
             return;
         }
         Element running = Xml.parse(texts.running);
-        Element started = Xml.parse(texts.started);
+        String start = DomainXml.withStoredCpuMode(texts.started, persistent);
+        Element started = Xml.parse(start);
+        variables = FirmwareState.variables(running);
         List<Part> disks = DiskXml.parts(running);
         if (!written(disks).equals(written(DiskXml.parts(started)))) {
             throw new IOException("its disks changed while it was read");
@@ -111,6 +122,7 @@ final class DomainReader {
                 .toList();
         parsed = new Parsed(
                 texts,
+                start,
                 Snapshots.read(domain, texts.history),
                 parts,
                 FirmwareState.places(running),
@@ -125,7 +137,7 @@ final class DomainReader {
             Definition.Extras extras = new Definition.Extras(
                     autostart, state.files(), known.history.snapshots(), known.history.checkpoints(), false);
             return new Description(
-                    new Definition(known.texts.started, known.texts.persistent, isPaused, extras),
+                    new Definition(known.start, known.texts.persistent, isPaused, extras),
                     known.profile,
                     Stream.concat(known.parts.stream(), state.parts().stream()).toList(),
                     stored.map(Stored::digest).orElse(""),

@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.host.Hypervisor.Launch;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.libvirt.Connect;
 import org.libvirt.Domain;
@@ -13,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts a domain from the catalog, and removes definitions, without deleting anything that the VM needs. */
-record DomainStart(Connect connection, Backups backups, FileSeal seal) {
+record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
     private static final Logger LOG = LoggerFactory.getLogger(DomainStart.class);
     private static final int START_PAUSED = 1;
     private static final int SNAPSHOTS_METADATA = 1 << 1;
@@ -49,25 +50,27 @@ record DomainStart(Connect connection, Backups backups, FileSeal seal) {
         if (!isAsExpected(launch.vm(), launch.stored())) {
             throw new Hypervisor.NotReady("the VM was just started or edited on this host");
         }
-        if (!launch.keepsStored() && !launch.stored().isEmpty()) {
-            remove(launch.vm(), launch.stored());
-        }
         boolean defines = !launch.keepsStored() && !definition.persistent().isEmpty();
-        if (defines) {
-            connection.domainDefineXML(definition.persistent()).free();
-        }
-        FirmwareInstall firmware = new FirmwareInstall();
+        Optional<Definition> replaced = launch.keepsStored() ? Optional.empty() : remove(launch.vm(), launch.stored());
+        FirmwareInstall installed = new FirmwareInstall();
         try {
-            firmware.put(
-                    definition.extrasOrNone().firmware(),
-                    seal,
-                    new Identities(Mounts.read(), BlockDevices.OF_HOST),
-                    launch.keepsFirmware());
+            if (defines) {
+                connection.domainDefineXML(definition.persistent()).free();
+            }
+            firmware.put(installed, launch.vm(), definition.extrasOrNone().firmware(), launch.keepsFirmware());
             return create(DomainXml.without(definition.live(), launch.ejected()), definition.paused());
         } catch (LibvirtException | IOException e) {
-            undo(launch.vm(), firmware, defines);
+            undo(launch.vm(), installed, defines, replaced);
             throw e;
         }
+    }
+
+    /** Returns libvirt's reasons for what it refused. */
+    static List<String> restore(Domain domain, Definition.Extras extras) throws LibvirtException {
+        if (extras.autostart() && domain.isPersistent() == 1) {
+            domain.setAutostart(true);
+        }
+        return Snapshots.define(domain, extras);
     }
 
     long create(String xml, boolean paused) throws LibvirtException, IOException {
@@ -79,20 +82,24 @@ record DomainStart(Connect connection, Backups backups, FileSeal seal) {
         }
     }
 
-    void remove(VmId vm, String digest) throws LibvirtException, IOException {
+    /** Returns what it has removed. */
+    Optional<Definition> remove(VmId vm, String digest) throws LibvirtException, IOException {
         if (!isAsExpected(vm, digest)) {
-            return;
+            return Optional.empty();
         }
-        with(connection, vm, domain -> {
-                    Path backup = backups.keep(
-                            vm, DomainReader.storedXml(domain), Snapshots.read(domain, Snapshots.names(domain)));
-                    if (domain.hasManagedSaveImage() == 1) {
-                        Backups.takeSavedImage(domain.getName(), backup);
-                    }
-                    undefine(domain);
-                    return backup;
-                })
-                .ifPresent(backup -> LOG.info("the old definition of VM {} is now in {}", vm, backup));
+        return with(connection, vm, domain -> {
+            String xml = DomainReader.storedXml(domain);
+            Definition.Extras history = Snapshots.read(domain, Snapshots.names(domain));
+            Definition.Extras extras = new Definition.Extras(
+                    domain.getAutostart(), List.of(), history.snapshots(), history.checkpoints(), false);
+            Path backup = backups.keep(vm, xml, extras);
+            if (domain.hasManagedSaveImage() == 1) {
+                Backups.takeSavedImage(domain.getName(), backup);
+            }
+            undefine(domain);
+            LOG.info("the old definition of VM {} is now in {}", vm, backup);
+            return new Definition(xml, xml, false, extras);
+        });
     }
 
     /** UEFI variables and TPM state stay, because other hosts may share them. */
@@ -104,7 +111,8 @@ record DomainStart(Connect connection, Backups backups, FileSeal seal) {
         }
         // With firmware='efi' a domain has variables that its stored XML does not name.
         boolean isUefi = xml.contains("<nvram") || xml.contains("<loader") || xml.contains(" firmware=");
-        domain.undefine(SNAPSHOTS_METADATA | CHECKPOINTS_METADATA | (isUefi ? KEEP_NVRAM : 0));
+        boolean hasCheckpoints = !Snapshots.names(domain).checkpoints().isEmpty();
+        domain.undefine(SNAPSHOTS_METADATA | (hasCheckpoints ? CHECKPOINTS_METADATA : 0) | (isUefi ? KEEP_NVRAM : 0));
     }
 
     private boolean isAsExpected(VmId vm, String digest) throws LibvirtException, IOException {
@@ -118,17 +126,21 @@ record DomainStart(Connect connection, Backups backups, FileSeal seal) {
     }
 
     /** Only if libvirt says that the VM is not active: after a lost connection it may be starting. */
-    private void undo(VmId vm, FirmwareInstall firmware, boolean wasDefined) {
+    private void undo(VmId vm, FirmwareInstall installed, boolean wasDefined, Optional<Definition> replaced) {
         try {
             if (with(connection, vm, domain -> domain.isActive() == 1).orElse(false)) {
                 return;
             }
-            firmware.undo();
+            installed.undo();
             if (wasDefined) {
                 with(connection, vm, domain -> {
                     undefine(domain);
                     return domain;
                 });
+            }
+            if (replaced.isPresent()) {
+                connection.domainDefineXML(replaced.get().persistent()).free();
+                with(connection, vm, domain -> restore(domain, replaced.get().extrasOrNone()));
             }
         } catch (LibvirtException | IOException e) {
             LOG.warn("cannot clean up after the failed start of VM {}: {}", vm, e.getMessage());

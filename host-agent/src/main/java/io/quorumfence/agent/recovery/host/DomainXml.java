@@ -83,6 +83,31 @@ final class DomainXml {
         return Xml.print(domain);
     }
 
+    /** libvirt may show a running VM's host-model CPU as this host's model, but its owner's start adapts to any host. */
+    static String withStoredCpuMode(String live, String stored) throws IOException {
+        Optional<Element> wanted =
+                stored.contains("host-model") ? Xml.first(Xml.parse(stored), "cpu") : Optional.empty();
+        if (wanted.isEmpty() || !wanted.get().getAttribute("mode").equals("host-model")) {
+            return live;
+        }
+        Element domain = Xml.parse(live);
+        Element cpu = Xml.first(domain, "cpu").orElse(null);
+        if (cpu == null || !cpu.getAttribute("mode").equals("custom")) {
+            return live;
+        }
+        Set<String> ofModel = Set.of("model", "vendor", "feature");
+        Xml.children(cpu)
+                .filter(item -> ofModel.contains(item.getTagName()))
+                .toList()
+                .forEach(cpu::removeChild);
+        Xml.all(wanted.get(), "feature")
+                .forEach(item -> cpu.appendChild(domain.getOwnerDocument().importNode(item, true)));
+        cpu.setAttribute("mode", "host-model");
+        cpu.removeAttribute("match");
+        cpu.removeAttribute("check");
+        return Xml.print(domain);
+    }
+
     /** Otherwise libvirt deletes the TPM's state with the domain, also after a failed start or migration. */
     static String keepingTpmState(String xml) throws IOException {
         if (!xml.contains("<tpm")) {

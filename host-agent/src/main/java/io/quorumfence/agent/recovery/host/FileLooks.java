@@ -23,6 +23,14 @@ final class FileLooks {
             exec stat -L --printf '%n\\0%f %i %s %.9Y %t %T\\0' -- "$@"
             """;
 
+    /** Defines {@code on FILE COMMAND...}, which tries again as the file's owner: an NFS server may not trust root. */
+    static final String AS_OWNER = """
+            on() {
+              owned=$1; shift
+              "$@" || setpriv --reuid "$(stat -Lc %u "$owned")" --regid "$(stat -Lc %g "$owned")" --clear-groups "$@"
+            }
+            """;
+
     private static final int TYPE_BITS = 0xf000;
 
     private FileLooks() {}

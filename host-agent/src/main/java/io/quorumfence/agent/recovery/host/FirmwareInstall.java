@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
@@ -29,10 +30,14 @@ final class FirmwareInstall {
             if (exists && identities.isShared(sealed.path())) {
                 throw new IOException(file + " is on shared storage here, but the VM had its own copy on its host");
             }
+            byte[] content = seal.open(sealed);
+            if (exists && Arrays.equals(content, Files.readAllBytes(file))) {
+                continue;
+            }
             Path directory = Objects.requireNonNull(file.getParent());
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
-            Path fresh = PrivateFiles.write(Path.of(file + ".new"), seal.open(sealed));
+            Path fresh = PrivateFiles.write(Path.of(file + ".new"), content);
             Files.setOwner(fresh, Files.getOwner(directory));
             if (exists) {
                 Files.move(file, Path.of(file + REPLACED), StandardCopyOption.ATOMIC_MOVE);

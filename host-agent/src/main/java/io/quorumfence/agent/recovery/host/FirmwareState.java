@@ -50,6 +50,14 @@ final class FirmwareState {
                 .toList();
     }
 
+    /** With firmware='efi', libvirt names the file only at the start. Empty without UEFI. */
+    static String variables(Element domain) {
+        String named = Xml.text(domain, "os", "nvram").strip();
+        return named.isEmpty() && Xml.attribute(domain, "os", "firmware").equals("efi")
+                ? "/var/lib/libvirt/qemu/nvram/" + Xml.text(domain, "name") + "_VARS.fd"
+                : named;
+    }
+
     static Stream<String> tpmStates(Element domain) {
         return DomainXml.emulatedTpms(domain)
                 .map(backend -> Xml.attribute(backend, "source", "path"))

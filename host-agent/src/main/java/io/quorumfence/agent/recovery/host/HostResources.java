@@ -5,10 +5,13 @@ import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Flaw;
 import io.quorumfence.model.recovery.Part.Sight;
 import java.io.IOException;
+import java.net.NetworkInterface;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +28,8 @@ import java.util.stream.Stream;
  */
 public final class HostResources {
     static final String INTERFACE = "interface ";
+    static final String ADDRESS = "address ";
+    static final String HUGE_PAGES = "huge pages";
 
     private static final Pattern MEMINFO = Pattern.compile("(?m)^(\\w+): +(\\d+)");
 
@@ -56,9 +61,28 @@ public final class HostResources {
         Map<String, Long> kiB = MEMINFO.matcher(Files.readString(Path.of("/proc/meminfo")))
                 .results()
                 .collect(Collectors.toMap(line -> line.group(1), line -> Long.valueOf(line.group(2))));
-        long huge = kiB.getOrDefault("HugePages_Free", 0L) * kiB.getOrDefault("Hugepagesize", 0L);
+        long huge = hugePages("free_hugepages").entrySet().stream()
+                .mapToLong(pool -> pool.getKey() * pool.getValue())
+                .sum();
         return new Memory(
                 kiB.getOrDefault("MemTotal", 0L) / 1024, (kiB.getOrDefault("MemAvailable", 0L) + huge) / 1024);
+    }
+
+    /** One count of each pool of huge pages, by page size in KiB, where it is above 0. */
+    private static Map<Long, Long> hugePages(String count) throws IOException {
+        Map<Long, Long> pools = new HashMap<>();
+        Path all = Path.of("/sys/kernel/mm/hugepages");
+        if (Files.isDirectory(all)) {
+            try (DirectoryStream<Path> sizes = Files.newDirectoryStream(all)) {
+                for (Path size : sizes) {
+                    pools.put(
+                            Long.valueOf(String.valueOf(size.getFileName()).replaceAll("\\D", "")),
+                            Long.valueOf(Files.readString(size.resolve(count)).strip()));
+                }
+            }
+        }
+        pools.values().removeIf(pages -> pages == 0);
+        return pools;
     }
 
     /** Whether only {@link Hypervisor.Session#locate} can find it. */
@@ -121,10 +145,18 @@ public final class HostResources {
 
     /** Begins to look for these needs. */
     public void probe(Set<String> needs, Set<String> ofHypervisor) throws IOException {
+        Set<String> found = new HashSet<>(ofHypervisor);
         try (Stream<Path> interfaces = Files.list(Path.of("/sys/class/net"))) {
-            others = Stream.concat(ofHypervisor.stream(), interfaces.map(nic -> INTERFACE + nic.getFileName()))
-                    .collect(Collectors.toSet());
+            interfaces.forEach(nic -> found.add(INTERFACE + nic.getFileName()));
         }
+        if (needs.stream().anyMatch(need -> need.startsWith(ADDRESS))) {
+            NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .forEach(address -> found.add(ADDRESS + address.getHostAddress()));
+        }
+        hugePages("nr_hugepages")
+                .forEach((kiB, count) -> found.addAll(List.of(HUGE_PAGES, HUGE_PAGES + " of " + kiB + "kB")));
+        others = found;
         Mounts mounts = Mounts.read();
         identities = new Identities(mounts, BlockDevices.OF_HOST);
         Map<Path, List<String>> byMount = byMount(mounts, needs.stream().flatMap(need -> path(need).stream()));

@@ -49,6 +49,8 @@ public final class LibvirtHypervisor implements Hypervisor {
     private final BooleanSupplier hookEnforces;
     private final Backups backups;
     private final FileSeal seal;
+    private final FirmwareHome firmware;
+    private final Map<String, Long> rescannedNs = new ConcurrentHashMap<>();
     private final Map<VmId, Known> domains = new HashMap<>();
     private final Map<String, VmId> vmOfName = new ConcurrentHashMap<>();
     private final Set<VmId> stale = ConcurrentHashMap.newKeySet();
@@ -92,6 +94,7 @@ public final class LibvirtHypervisor implements Hypervisor {
         this.uri = uri;
         this.backups = new Backups(backups);
         seal = new FileSeal(keys);
+        firmware = new FirmwareHome(seal, new ConcurrentHashMap<>());
         this.hookEnforces = hookEnforces;
         this.changed = changed;
     }
@@ -108,6 +111,7 @@ public final class LibvirtHypervisor implements Hypervisor {
         files.renew();
         domains.keySet().retainAll(states.keySet());
         vmOfName.values().retainAll(states.keySet());
+        firmware.variables().keySet().retainAll(states.keySet());
         stale.retainAll(states.keySet());
         return states.values().stream()
                 .filter(state -> state.id() >= 0)
@@ -133,6 +137,7 @@ public final class LibvirtHypervisor implements Hypervisor {
                     domain.readNs = System.nanoTime();
                 }
             }
+            firmware.variables().put(state.vm(), domain.reader.variables());
             domain.reader.stored().ifPresent(stored -> all.put(state.vm(), stored));
         }
         return all;
@@ -165,6 +170,11 @@ public final class LibvirtHypervisor implements Hypervisor {
                                 found.parts(),
                                 found.stored(),
                                 found.blockJob()));
+    }
+
+    @Override
+    public void installFirmware(VmId vm, List<Definition.SealedFile> files) throws IOException {
+        firmware.put(new FirmwareInstall(), vm, files, false);
     }
 
     @Override
@@ -215,7 +225,7 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public Session connect() throws IOException {
-        return LibvirtSession.open(uri, backups, seal);
+        return LibvirtSession.open(uri, backups, firmware, rescannedNs);
     }
 
     @Override

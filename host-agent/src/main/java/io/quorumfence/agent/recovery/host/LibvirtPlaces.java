@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.libvirt.LibvirtException;
 import org.libvirt.Secret;
 import org.libvirt.StoragePool;
@@ -20,21 +21,26 @@ import org.w3c.dom.Element;
 /** Asks libvirt for volumes, CPU models, network filters and secrets. One object serves one question. */
 final class LibvirtPlaces {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtPlaces.class);
+    private static final long RESCAN_NS = TimeUnit.MINUTES.toNanos(1);
     private static final Place HERE = new Place("", List.of());
     /** Pools whose volumes lie in the target directory under their own names, also before a refresh. */
     private static final Set<String> BY_NAME = Set.of("dir", "fs", "netfs", "logical", "vstorage");
 
     private final LibvirtConnection connection;
     private final boolean refreshes;
+    private final Map<String, Long> rescannedNs;
     private final Map<String, Element> pools = new HashMap<>();
 
-    private LibvirtPlaces(LibvirtConnection connection, boolean refreshes) {
+    private LibvirtPlaces(LibvirtConnection connection, boolean refreshes, Map<String, Long> rescannedNs) {
+        this.rescannedNs = rescannedNs;
         this.connection = connection;
         this.refreshes = refreshes;
     }
 
-    static Map<String, Place> locate(LibvirtConnection connection, Set<String> needs, boolean refresh) {
-        LibvirtPlaces places = new LibvirtPlaces(connection, refresh);
+    /** @param rescannedNs when each pool of devices was last refreshed without being asked to */
+    static Map<String, Place> locate(
+            LibvirtConnection connection, Set<String> needs, boolean refresh, Map<String, Long> rescannedNs) {
+        LibvirtPlaces places = new LibvirtPlaces(connection, refresh, rescannedNs);
         Map<String, Place> found = new HashMap<>();
         for (String need : needs) {
             try {
@@ -109,11 +115,18 @@ final class LibvirtPlaces {
         return xml;
     }
 
+    /** Only a refresh shows a new LUN, and no start is tried before it shows. */
+    private boolean isRescanDue(String pool) {
+        long nowNs = System.nanoTime();
+        rescannedNs.values().removeIf(atNs -> nowNs - atNs > RESCAN_NS);
+        return rescannedNs.putIfAbsent(pool, nowNs) == null;
+    }
+
     /** libvirt starts a VM only from a volume in its own list, which lacks those that other hosts have made. */
     private String listedPath(String poolName, String name) throws LibvirtException, IOException {
         StoragePool pool = connection.storagePoolLookupByName(poolName);
         try {
-            if (refreshes && !List.of(pool.listVolumes()).contains(name)) {
+            if (!List.of(pool.listVolumes()).contains(name) && (refreshes || isRescanDue(poolName))) {
                 pool.refresh(0);
             }
             StorageVol volume = pool.storageVolLookupByName(name);

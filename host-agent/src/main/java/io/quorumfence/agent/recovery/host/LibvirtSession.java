@@ -2,15 +2,19 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.libvirt.Connect;
 import org.libvirt.Domain;
 import org.libvirt.LibvirtException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.w3c.dom.Element;
 
 /**
  * Does one job with libvirt. The connection has no keepalive on purpose: a hung daemon would still carry out a start
@@ -31,19 +35,23 @@ final class LibvirtSession implements Hypervisor.Session {
     private final LibvirtConnection connection;
     private final Backups backups;
     private final DomainStart starts;
+    private final Map<String, Long> rescannedNs;
 
     private interface Call<T> {
         T run() throws LibvirtException, IOException;
     }
 
-    private LibvirtSession(LibvirtConnection connection, Backups backups, FileSeal seal) {
+    private LibvirtSession(
+            LibvirtConnection connection, Backups backups, FirmwareHome firmware, Map<String, Long> rescannedNs) {
+        this.rescannedNs = rescannedNs;
         this.connection = connection;
         this.backups = backups;
-        starts = new DomainStart(connection, backups, seal);
+        starts = new DomainStart(connection, backups, firmware);
     }
 
-    static LibvirtSession open(String uri, Backups backups, FileSeal seal) throws IOException {
-        return call(() -> new LibvirtSession(LibvirtConnection.open(uri), backups, seal));
+    static LibvirtSession open(String uri, Backups backups, FirmwareHome firmware, Map<String, Long> rescannedNs)
+            throws IOException {
+        return call(() -> new LibvirtSession(LibvirtConnection.open(uri), backups, firmware, rescannedNs));
     }
 
     @Override
@@ -61,25 +69,17 @@ final class LibvirtSession implements Hypervisor.Session {
 
     @Override
     public Map<String, Hypervisor.Place> locate(Set<String> needs, boolean refresh) {
-        return LibvirtPlaces.locate(connection, needs, refresh);
+        return LibvirtPlaces.locate(connection, needs, refresh, rescannedNs);
     }
 
     @Override
     public void remove(VmId vm, String digest) throws IOException {
-        call(() -> {
-            starts.remove(vm, digest);
-            return vm;
-        });
+        call(() -> starts.remove(vm, digest));
     }
 
     @Override
     public void restore(VmId vm, Definition.Extras extras) throws IOException {
-        List<String> refused = with(vm, domain -> {
-            if (extras.autostart() && domain.isPersistent() == 1) {
-                domain.setAutostart(true);
-            }
-            return Snapshots.define(domain, extras);
-        });
+        List<String> refused = with(vm, domain -> DomainStart.restore(domain, extras));
         if (!refused.isEmpty()) {
             throw new IOException(String.join("; ", refused) + "; the metadata is in " + backups.keep(vm, "", extras));
         }
@@ -112,6 +112,7 @@ final class LibvirtSession implements Hypervisor.Session {
         Identities identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
         boolean sharesTpm = FirmwareState.tpmStates(Xml.parse(live)).anyMatch(identities::isShared);
         boolean isPersistent = domain.isPersistent() == 1;
+        refreshPools(uri, Xml.parse(live));
         Snapshots.Names history = Snapshots.names(domain);
         if (!history.snapshots().isEmpty() || !history.checkpoints().isEmpty()) {
             backups.keep(vm, DomainReader.storedXml(domain), Snapshots.read(domain, history));
@@ -128,6 +129,27 @@ final class LibvirtSession implements Hypervisor.Session {
                 uri, "tcp://" + address, DomainXml.forMigration(live, sharesTpm).orElse(null), flags, null, 0);
         if (isPersistent && sharesTpm) {
             starts.undefine(domain);
+        }
+    }
+
+    /** If this fails, the migration gives libvirt's own reason. */
+    private static void refreshPools(String uri, Element domain) {
+        Set<String> volumes = DiskXml.parts(domain).stream()
+                .map(Part::need)
+                .filter(need -> need.startsWith(DiskXml.VOLUME))
+                .collect(Collectors.toSet());
+        if (volumes.isEmpty()) {
+            return;
+        }
+        try {
+            LibvirtConnection destination = LibvirtConnection.open(uri);
+            try {
+                LibvirtPlaces.locate(destination, volumes, true, new HashMap<>());
+            } finally {
+                close(destination);
+            }
+        } catch (LibvirtException e) {
+            LOG.warn("cannot refresh the pools of {}: {}", uri, e.getMessage());
         }
     }
 

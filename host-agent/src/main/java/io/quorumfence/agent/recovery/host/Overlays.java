@@ -19,7 +19,8 @@ final class Overlays {
     /** An overlay is made before qemu flushes the disk below it, and an idle guest does not write it afterwards. */
     private static final long EARLIER_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final String LIST = "exec find \"$0\"/ -maxdepth 1 -type f -printf '%T@\\0%f\\0'";
+    private static final String LIST =
+            FileLooks.AS_OWNER + "on \"$0\" find \"$0\"/ -maxdepth 1 -type f -printf '%T@\\0%f\\0'";
 
     private final Map<Path, Directory> directories = new ConcurrentHashMap<>();
 
@@ -46,7 +47,8 @@ final class Overlays {
     }
 
     /**
-     * An image that lies on one of the disks and is not older than it. Blocks for as long as the file system does.
+     * An image that lies on one of the disks and is not older than it, or a recent one that cannot be read.
+     * Blocks for as long as the file system does.
      *
      * @param disks the files that the VM would write, by their paths
      * @param places the directories to search
@@ -79,8 +81,9 @@ final class Overlays {
                     });
         }
         return Qcow2.backingFiles(candidates.keySet().stream().sorted().toList()).entrySet().stream()
-                .filter(image -> candidates.getOrDefault(image.getKey(), 0L)
-                        >= sinceNs.getOrDefault(image.getValue(), Long.MAX_VALUE))
+                .filter(image -> image.getKey().equals(image.getValue())
+                        || candidates.getOrDefault(image.getKey(), 0L)
+                                >= sinceNs.getOrDefault(image.getValue(), Long.MAX_VALUE))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }

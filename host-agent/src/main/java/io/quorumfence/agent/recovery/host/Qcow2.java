@@ -17,16 +17,21 @@ import java.util.regex.Pattern;
 final class Qcow2 {
     private static final int HEAD = 8192;
     private static final int MAGIC = 0x514649fb;
-    private static final String READ = """
+    private static final String UNREADABLE = "unreadable";
+    private static final String READ = FileLooks.AS_OWNER + """
             for file; do
-              { head -c 8192 <"$file"; head -c 8192 /dev/zero; } | head -c 8192
+              { on "$file" head -c 8192 "$file" || [ ! -e "$file" ] || printf unreadable; head -c 8192 /dev/zero; } |
+                head -c 8192
             done
             """;
     private static final Pattern JSON_FILE = Pattern.compile("json:.*\"(?:file\\.)?filename\" ?: ?\"([^\"]+)\".*");
 
     private Qcow2() {}
 
-    /** The backing file of each of these files that has one. Blocks for as long as the file system does. */
+    /**
+     * The backing file of each of these files that has one; for a file that cannot be read, the file itself. Blocks for
+     * as long as the file system does.
+     */
     static Map<Path, Path> backingFiles(List<Path> images) throws IOException {
         Map<Path, Path> found = new LinkedHashMap<>();
         if (images.isEmpty()) {
@@ -43,6 +48,9 @@ final class Qcow2 {
 
     /** Empty also if the backing image is on a server, such as {@code rbd:pool/base}. */
     static Optional<Path> backingFile(Path image, byte[] head) {
+        if (new String(head, StandardCharsets.ISO_8859_1).startsWith(UNREADABLE + "\0")) {
+            return Optional.of(image);
+        }
         ByteBuffer header = ByteBuffer.wrap(head);
         if (head.length < 20 || header.getInt(0) != MAGIC) {
             return Optional.empty();

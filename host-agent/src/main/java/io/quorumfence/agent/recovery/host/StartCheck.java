@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery.host;
 
-import java.util.LinkedHashSet;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -8,6 +7,7 @@ import io.quorumfence.model.recovery.Part.Sight;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -82,11 +82,16 @@ public final class StartCheck {
             List<Machine.Leftover> leftovers,
             Set<String> known)
             throws IOException {
+        List<String> images = paths.entrySet().stream()
+                .filter(image -> isImage(image.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+        // A server that the VM has left may be off for good.
+        Mounts mounts = Mounts.read();
+        Set<Mounts.Mount> used = images.stream().map(mounts::of).collect(Collectors.toSet());
         Set<Path> directories = Stream.concat(
-                        paths.entrySet().stream()
-                                .filter(image -> isImage(image.getKey()))
-                                .map(Map.Entry::getValue),
-                        leftovers.stream().map(Machine.Leftover::path))
+                        images.stream(),
+                        leftovers.stream().map(Machine.Leftover::path).filter(path -> used.contains(mounts.of(path))))
                 .map(path -> Path.of(path).getParent())
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
@@ -109,7 +114,7 @@ public final class StartCheck {
         Path layer = Path.of(image);
         while (chain.size() < CHAIN_MAX) {
             Path below = Qcow2.backingFiles(List.of(layer)).get(layer);
-            if (below == null || !chain.add(below.toString())) {
+            if (below == null || below.equals(layer) || !chain.add(below.toString())) {
                 break;
             }
             layer = below;

@@ -118,6 +118,24 @@ class DomainPartsTest {
     }
 
     @Test
+    void needsWhatItIsPinnedTo() throws IOException {
+        assertThat(parts("""
+                        <domain><vcpu cpuset='0-3'/><cputune><vcpupin cpuset='2,11'/></cputune>
+                        <memoryBacking><hugepages><page size='2048'/></hugepages></memoryBacking><devices><graphics>
+                        <listen type='address' address='192.0.2.7'/><listen type='address' address='0.0.0.0'/>
+                        </graphics></devices></domain>""").replace("AS_AT_HOME ", ""))
+                .isEqualTo("path /sys/devices/system/cpu/cpu11; huge pages; huge pages of 2048kB; address 192.0.2.7");
+    }
+
+    @Test
+    void restartsAHostModelCpuOnTheModelOfItsNewHost() throws IOException {
+        String live = "<domain><cpu mode='custom' match='exact'><model>M</model><topology cores='2'/></cpu></domain>";
+        assertThat(DomainXml.withStoredCpuMode(live, "<domain><cpu mode='host-model'/></domain>"))
+                .isEqualTo("<domain><cpu mode=\"host-model\"><topology cores=\"2\"/></cpu></domain>");
+        assertThat(DomainXml.withStoredCpuMode(live, live)).isEqualTo(live);
+    }
+
+    @Test
     void asksForTheCpuAsTheGuestHasIt() throws IOException {
         String xml = "<domain type='kvm'><os><type arch='x86_64' machine='q35'/></os><cpu mode='%s'>%s</cpu></domain>";
         Element running = Xml.parse(xml.formatted("custom", "<model>M</model><feature policy='require' name='f'/>"));

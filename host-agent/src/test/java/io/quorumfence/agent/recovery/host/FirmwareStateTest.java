@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +81,16 @@ class FirmwareStateTest {
         assertThatThrownBy(() -> new FirmwareInstall().put(copy, seal, shared, false))
                 .hasMessageContaining("shared storage");
         assertThat(file).hasContent("newer");
+    }
+
+    @Test
+    void leavesTheVariablesOfAnotherVmAlone() throws IOException {
+        List<SealedFile> copy = read(LOCAL).files();
+        Files.writeString(file, "another VM's");
+        FirmwareHome home = new FirmwareHome(seal, Map.of(new VmId(new UUID(0, 2)), file.toString()));
+        assertThatThrownBy(() -> home.put(new FirmwareInstall(), new VmId(new UUID(0, 1)), copy, false))
+                .hasMessageContaining("holds the UEFI variables of VM");
+        assertThat(file).hasContent("another VM's");
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -63,8 +64,8 @@ class StartCheckTest {
     void findsAnOverlayHoweverItNamesTheDisk(String form) throws IOException {
         overlay("of-another", "other.raw");
         assertThat(found(List.of(), Set.of())).isEmpty();
-        Path overlay = overlay(
-                "s1", form.replace("DIR", directory.toString()).replace("NAME", "" + disk.getFileName()));
+        Path overlay =
+                overlay("s1", form.replace("DIR", directory.toString()).replace("NAME", "" + disk.getFileName()));
         assertThat(found(List.of(), Set.of())).contains(overlay.toString());
     }
 
@@ -81,8 +82,15 @@ class StartCheckTest {
         Path overlay = overlay("s1", disk.toString());
         List<Machine.Leftover> leftovers = StartCheck.modified(Set.of(overlay.toString()));
         assertThat(found(leftovers, Set.of())).isEmpty();
-        Files.setLastModifiedTime(overlay, FileTime.fromMillis(Files.getLastModifiedTime(overlay).toMillis() + 1));
+        Files.setLastModifiedTime(
+                overlay, FileTime.fromMillis(Files.getLastModifiedTime(overlay).toMillis() + 1));
         assertThat(found(leftovers, Set.of())).isPresent();
+    }
+
+    @Test
+    void takesAFileThatItCannotReadForUnknown() throws IOException {
+        assertThat(Qcow2.backingFiles(List.of(directory, directory.resolve("deleted"), disk)))
+                .containsExactly(Map.entry(directory, directory));
     }
 
     @Test
