@@ -1,7 +1,5 @@
 package io.quorumfence.law;
 
-import io.quorumfence.agent.recovery.host.Hypervisor;
-import io.quorumfence.agent.recovery.host.Definition;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -20,6 +18,8 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.SplittableRandom;
@@ -67,7 +67,8 @@ class PureCoreLawTest {
             .as("Duration or TimeUnit");
 
     /** Released values that live beside their adapters. */
-    private static final DescribedPredicate<JavaClass> RECOVERY_VALUES = belongToAnyOf(Definition.class, Hypervisor.class)
+    private static final DescribedPredicate<JavaClass> RECOVERY_VALUES = belongToAnyOf(
+                    Definition.class, Hypervisor.class)
             .and(DescribedPredicate.describe("records and enums", type -> type.isRecord() || type.isEnum()));
 
     private static final DescribedPredicate<JavaClass> BANNED_TYPES = belongToAnyOf(
