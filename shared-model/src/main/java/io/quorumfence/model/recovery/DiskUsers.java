@@ -3,6 +3,7 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.HostId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ import java.util.stream.Stream;
 public final class DiskUsers {
     private record User(VmEntry entry, Part part) {}
 
-    /** By each disk's name and by each of its ids. */
-    private final Map<String, List<User>> users = new HashMap<>();
+    /** By each disk's name and by each of its ids, and then by use: a base image may have thousands of readers. */
+    private final Map<String, Map<Part.Use, List<User>>> users = new HashMap<>();
 
     private final Set<String> needs;
 
@@ -30,7 +31,8 @@ public final class DiskUsers {
         for (VmEntry entry : entries) {
             images(entry)
                     .forEach(part -> keys(part)
-                            .forEach(key -> users.computeIfAbsent(key, any -> new ArrayList<>())
+                            .forEach(key -> users.computeIfAbsent(key, any -> new EnumMap<>(Part.Use.class))
+                                    .computeIfAbsent(part.use(), any -> new ArrayList<>())
                                     .add(new User(entry, part))));
         }
     }
@@ -47,10 +49,8 @@ public final class DiskUsers {
      */
     public Optional<String> conflict(VmEntry entry, HostId destination, Predicate<VmEntry> runs) {
         return images(entry)
-                .flatMap(mine -> keys(mine)
-                        .flatMap(key -> users.getOrDefault(key, List.of()).stream())
-                        .filter(other -> !other.entry.vm().equals(entry.vm())
-                                && clash(new User(entry, mine), other, runs)
+                .flatMap(mine -> rivals(entry, mine)
+                        .filter(other -> clash(new User(entry, mine), other, runs)
                                 && isSameDisk(new User(entry, mine), other, destination))
                         .map(other -> "VM " + other.entry.profile().name()
                                 + (runs.test(other.entry) ? " uses" : " has since used") + " its disk, "
@@ -58,12 +58,23 @@ public final class DiskUsers {
                 .findFirst();
     }
 
+    /** If not, the VM has no {@link #conflict} on any host. */
+    public boolean isContested(VmEntry entry) {
+        return images(entry).anyMatch(mine -> rivals(entry, mine).findAny().isPresent());
+    }
+
+    /** Other VMs that use an image of this name or id, unless both only read it or both share it. */
+    private Stream<User> rivals(VmEntry entry, Part mine) {
+        return keys(mine)
+                .flatMap(key -> users.getOrDefault(key, Map.of()).entrySet().stream())
+                .filter(byUse -> byUse.getKey() != mine.use() || mine.use() == Part.Use.DISK)
+                .flatMap(byUse -> byUse.getValue().stream())
+                .filter(other -> !other.entry.vm().equals(entry.vm()));
+    }
+
     private static boolean clash(User mine, User other, Predicate<VmEntry> runs) {
         Part.Use one = mine.part.use();
         Part.Use two = other.part.use();
-        if (one == two && one != Part.Use.DISK) {
-            return false;
-        }
         if (mine.entry.machine() == null || other.entry.machine() == null) {
             // An older agent does not say how a VM uses a path.
             return (one == Part.Use.DISK || two == Part.Use.DISK) && runs.test(other.entry);

@@ -138,10 +138,13 @@ public record VmEntry(
     }
 
     public int failuresOn(HostId destination, VmFailure.Kind kind) {
-        return failures.stream()
-                .filter(failure -> failure.host().equals(destination) && failure.kind() == kind)
-                .mapToInt(VmFailure::count)
-                .sum();
+        int count = 0;
+        for (VmFailure failure : failures) {
+            if (failure.host().equals(destination) && failure.kind() == kind) {
+                count += failure.count();
+            }
+        }
+        return count;
     }
 
     public Optional<VmFailure> lastFailure() {

@@ -39,9 +39,13 @@ final class HostFindings {
     Optional<String> objection(VmEntry entry, Kind move, boolean isNamed) {
         Machine machine = entry.machine();
         if (machine != null && !isOlder()) {
-            return machine.partsOn(host).stream()
-                    .flatMap(part -> flaw(part).flatMap(flaw -> part.objection(flaw, isNamed)).stream())
-                    .findFirst();
+            for (Part part : machine.partsOn(host)) {
+                Optional<String> objection = flaw(part).flatMap(flaw -> part.objection(flaw, isNamed));
+                if (objection.isPresent()) {
+                    return objection;
+                }
+            }
+            return Optional.empty();
         }
         if (machine != null && !host.equals(entry.at().host())) {
             Optional<String> beyond = move == Kind.MIGRATION && machine.hasSnapshots()
@@ -69,6 +73,7 @@ final class HostFindings {
     private boolean has(VmEntry entry, Predicate<Part.Flaw> kind) {
         Machine machine = entry.machine();
         return machine != null
+                && !flaws.isEmpty()
                 && machine.parts().stream()
                         .anyMatch(part -> flaw(part).filter(kind).isPresent());
     }

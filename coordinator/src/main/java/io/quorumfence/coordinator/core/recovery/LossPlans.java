@@ -19,6 +19,10 @@ import java.util.function.Function;
 final class LossPlans {
     private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int HOSTS_PER_STEP = 4;
+    /** Each plan reads the whole catalog, on an event loop. */
+    private static final int ENTRIES_PER_STEP = 4_000;
+    /** A failover makes many steps, which must stay short. */
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     /** A VM is listed from the beginning of its start, and published at the end. */
     private static final long UNPUBLISHED_NS = TimeUnit.SECONDS.toNanos(15);
 
@@ -32,6 +36,7 @@ final class LossPlans {
     private final Map<VmId, Long> unpublishedSinceNs = new HashMap<>();
     private int memorySurvives = Integer.MAX_VALUE;
     private long memoryNs = Long.MIN_VALUE;
+    private long nextPlansNs = Long.MIN_VALUE;
     private boolean hasUnpublished;
 
     /** Where the VMs of a host would go, in start order. The pass assumes that the host is lost. */
@@ -56,12 +61,16 @@ final class LossPlans {
                 .filter(host -> now.facts.host(host).health() != CellFacts.Health.GONE)
                 .toList();
         plans.keySet().retainAll(living);
-        living.stream()
-                .filter(host -> plannedNs(host) <= now.nowNs - PERIOD_NS)
-                .sorted(Comparator.comparingLong(this::plannedNs))
-                .limit(HOSTS_PER_STEP)
-                .toList()
-                .forEach(host -> plans.put(host, replan(passes.apply(now.facts.without(host)), host)));
+        if (now.nowNs >= nextPlansNs) {
+            nextPlansNs = now.nowNs + PAUSE_NS;
+            int affordable = ENTRIES_PER_STEP / Math.max(1, now.catalog.wanted().size());
+            living.stream()
+                    .filter(host -> plannedNs(host) <= now.nowNs - PERIOD_NS)
+                    .sorted(Comparator.comparingLong(this::plannedNs))
+                    .limit(Math.max(1, Math.min(HOSTS_PER_STEP, affordable)))
+                    .toList()
+                    .forEach(host -> plans.put(host, replan(passes.apply(now.facts.without(host)), host)));
+        }
         if (memoryNs <= now.nowNs - PERIOD_NS) {
             memoryNs = now.nowNs;
             memorySurvives = MemoryReserve.survives(now);

@@ -31,6 +31,11 @@ final class Placer {
     /** The VMs that run, or are placed in this pass. */
     private final Set<VmId> active = new HashSet<>();
 
+    private final Map<VmId, Traits> traits = new HashMap<>();
+
+    /** What is the same for a start of the VM on any host. */
+    private record Traits(VmPolicy policy, Optional<String> tie, boolean isContested) {}
+
     private static final class Load {
         private final Set<VmId> vms = new HashSet<>();
         private final Map<String, VmEntry> groups = new HashMap<>();
@@ -133,14 +138,14 @@ final class Placer {
     }
 
     private Optional<String> forbidden(VmEntry entry, Kind move, HostId host) {
-        VmPolicy policy = catalog.policy(entry);
+        VmPolicy policy = traits(entry).policy();
         List<HostId> allowed = policy.hostsOrDefault();
         if (!allowed.isEmpty() && !allowed.contains(host)) {
             return Optional.of("is not an allowed host");
         }
         // A migration leaves no definition behind, and libvirt judges the disks of an older agent's VM.
         Optional<String> tie = move == Kind.START
-                ? entry.tie(policy)
+                ? traits(entry).tie()
                 : Optional.ofNullable(entry.machine())
                         .filter(machine -> allowed.isEmpty())
                         .flatMap(Machine::tie);
@@ -153,6 +158,9 @@ final class Placer {
                 return Optional.of("has " + other.profile().name() + " of keep-apart group " + group);
             }
         }
+        if (entry.failures().isEmpty()) {
+            return Optional.empty();
+        }
         return entry.failures().stream()
                 .filter(failure ->
                         failure.host().equals(host) && failure.kind() == move && failure.count() >= TRIES_PER_HOST)
@@ -161,7 +169,7 @@ final class Placer {
     }
 
     private Optional<String> unequipped(VmEntry entry, Kind move, HostId host) {
-        Optional<String> conflict = move == Kind.START
+        Optional<String> conflict = move == Kind.START && traits(entry).isContested()
                 ? catalog.diskUsers().conflict(entry, host, other -> active.contains(other.vm()))
                 : Optional.empty();
         return conflict.map(why -> "must not start it: " + why)
@@ -169,7 +177,14 @@ final class Placer {
                         .objection(
                                 entry,
                                 move,
-                                catalog.policy(entry).hostsOrDefault().contains(host)));
+                                traits(entry).policy().hostsOrDefault().contains(host)));
+    }
+
+    private Traits traits(VmEntry entry) {
+        return traits.computeIfAbsent(entry.vm(), vm -> {
+            VmPolicy policy = catalog.policy(entry);
+            return new Traits(policy, entry.tie(policy), catalog.diskUsers().isContested(entry));
+        });
     }
 
     private Optional<String> crowded(VmEntry entry, HostId host) {
