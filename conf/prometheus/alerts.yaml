@@ -143,6 +143,14 @@ groups:
           summary: "The next host failure in cell {{ $labels.cell }} would need an operator"
           description: "qf status names the cause. This is expected in shadow mode."
 
+      - alert: QuorumfenceVmAtRisk
+        expr: max by (cell, vm, name) (quorumfence_recovery_vm_at_risk) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "VM {{ $labels.name }} in cell {{ $labels.cell }} would not come back after the loss of its host"
+          description: "qf recovery gives the reason. Remove it, or run qf vm policy VM --accept-risk."
+
       - alert: QuorumfenceAccessUnsafe
         expr: quorumfence_access_warnings > 0
         for: 1m

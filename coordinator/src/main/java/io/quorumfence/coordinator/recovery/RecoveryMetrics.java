@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Exports one cell's outlooks. Belongs to the gate's event loop. */
@@ -28,22 +27,23 @@ final class RecoveryMetrics {
         this.meters = meters;
         this.cell = cell;
         for (VmOutlook.Phase phase : VmOutlook.Phase.values()) {
-            gauge(
-                    "quorumfence_recovery_vms",
-                    "VMs by their state in recovery",
-                    Tags.of("state", phase.word()),
-                    () -> outlooks.stream().filter(vm -> vm.phase() == phase).count());
+            Gauge.builder(
+                            "quorumfence_recovery_vms",
+                            () -> outlooks.stream()
+                                    .filter(vm -> vm.phase() == phase)
+                                    .count())
+                    .description("VMs by their state in recovery")
+                    .tags("cell", cell.value(), "state", phase.word())
+                    .register(meters);
         }
-        gauge(
-                "quorumfence_recovery_vms_at_risk",
-                "Running VMs that would not come back after the loss of their host",
-                Tags.empty(),
-                () -> risks.atRisk().size());
-        gauge(
-                "quorumfence_recovery_vms_risk_accepted",
-                "Running VMs that would not come back, and whose policy accepts that",
-                Tags.empty(),
-                () -> risks.accepted());
+        Gauge.builder("quorumfence_recovery_vms_at_risk", () -> risks.atRisk().size())
+                .description("Running VMs that would not come back after the loss of their host")
+                .tag("cell", cell.value())
+                .register(meters);
+        Gauge.builder("quorumfence_recovery_vms_risk_accepted", () -> risks.accepted())
+                .description("Running VMs that would not come back, and whose policy accepts that")
+                .tag("cell", cell.value())
+                .register(meters);
     }
 
     void update(List<VmOutlook> newOutlooks, Risks newRisks) {
@@ -59,19 +59,13 @@ final class RecoveryMetrics {
             }
         });
         named.keySet().retainAll(due);
-        due.forEach(tags -> named.computeIfAbsent(
-                tags,
-                vm -> gauge(
-                        "quorumfence_recovery_vm_at_risk",
-                        "1 for a running VM that would not come back after the loss of its host",
-                        vm,
-                        () -> 1)));
+        due.forEach(tags -> named.computeIfAbsent(tags, this::atRisk));
     }
 
-    private Gauge gauge(String name, String description, Tags tags, Supplier<Number> value) {
-        return Gauge.builder(name, value)
-                .description(description)
-                .tags(tags.and("cell", cell.value()))
+    private Gauge atRisk(Tags vm) {
+        return Gauge.builder("quorumfence_recovery_vm_at_risk", () -> 1)
+                .description("1 for a running VM that would not come back after the loss of its host")
+                .tags(vm.and("cell", cell.value()))
                 .register(meters);
     }
 }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
+import io.quorumfence.coordinator.fake.FakeRecovery;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.testkit.BrowserScript;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -63,6 +66,27 @@ class LivePageTest {
                     .extracting(sent -> sent.getString("by"))
                     .containsExactly("operate-user");
             assertThat(rig.cell.agent("h2").received).contains("POST /v1/release");
+        }
+    }
+
+    @Test
+    void namesAVmAtRiskUntilTheRiskIsAccepted() throws Exception {
+        try (Rig rig = new Rig(directory);
+                FakeRecovery cell = new FakeRecovery(rig)) {
+            VmId db = cell.publish(MARKUP, "h1", List.of(Part.of("path /local/db.img", Part.Use.DISK)), vm -> vm);
+            cell.publish("old", "h2", List.of(), vm -> vm.described(vm.profile(), null));
+            rig.cell.run("h1", db);
+            BrowserScript.run(
+                    "risks.js",
+                    Map.of("QF_COORDINATOR", cell.url(), "MARKUP", MARKUP),
+                    Map.of(
+                            "accept",
+                            () -> rig.send(
+                                    cell.url(),
+                                    "POST",
+                                    "/v1/vms/" + db + "/policy",
+                                    "{\"acceptRisk\":true}",
+                                    "application/json")));
         }
     }
 

@@ -19,6 +19,15 @@ class FailoverOutlookTest {
     }
 
     @Test
+    void placementLowersTheCountsAndNeverRaisesThem() {
+        assertThat(outlook().limitedTo(2)).isEqualTo(outlook());
+        assertThat(outlook().limitedTo(1).limit()).contains("memory or placement", "after 2 failures");
+        assertThat(outlook().limitedTo(0))
+                .extracting(FailoverOutlook::survives, FailoverOutlook::survivesAtOnce)
+                .containsExactly(0, 0);
+    }
+
+    @Test
     void anIdleHostThatTimeCannotProveCostsOneFailure() {
         unprovable(bench.h3);
         assertThat(outlook().survives()).isEqualTo(1);

@@ -14,6 +14,7 @@ import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,9 @@ public final class FakeAgent implements AutoCloseable {
 
     /** What it tells of its host, by path; other paths are unknown to it. */
     public final Map<String, JsonObject> pages = new ConcurrentHashMap<>();
+
+    /** Further calls that it serves, by path; an empty answer is an error. */
+    public final Map<String, Function<JsonObject, Optional<JsonObject>>> calls = new ConcurrentHashMap<>();
 
     private volatile @Nullable HttpServer server;
     private volatile int port;

@@ -75,7 +75,11 @@ final class FakeAnswers {
         } else if (path.matches("/v1/permits/[0-9]+/end")) {
             end(cell, request, Long.parseLong(part(path)), Boolean.TRUE.equals(body.getBoolean("idle")));
         } else {
-            problem(request, 404, "not-found", "this agent does not serve the path");
+            Optional.ofNullable(agent.calls.get(path))
+                    .flatMap(call -> call.apply(body))
+                    .ifPresentOrElse(
+                            answer -> send(request, 200, answer),
+                            () -> problem(request, 404, "not-found", "this agent does not serve the path"));
         }
     }
 

@@ -10,6 +10,8 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
@@ -47,8 +49,22 @@ final class PlannerRig {
         planner = new Planner(new CellId("c"), RecoverySettings.standard(mode), "p", false);
         for (HostId host : List.of(H1, H2, H3)) {
             set(host, Health.FIT);
-            capacities.put(host, new Capacity("", 4_608, 4_608, List.of(), List.of()));
+            older(host);
         }
+    }
+
+    /** The host reports as an older agent does. */
+    void older(HostId host) {
+        capacities.put(host, new Capacity("", 4_608, 4_608, List.of(), List.of()));
+    }
+
+    void survey(HostId host, Map<Part, Part.Flaw> flaws) {
+        List<RecoveryCalls.Finding> findings = flaws.entrySet().stream()
+                .map(found -> new RecoveryCalls.Finding(found.getKey().key(), found.getValue()))
+                .toList();
+        capacities.put(
+                host,
+                new Capacity("", 4_608, 4_608, List.of(), List.of(), new RecoveryCalls.Survey(findings, List.of())));
     }
 
     void set(HostId host, Health health) {
@@ -68,6 +84,28 @@ final class PlannerRig {
 
     VmEntry vm(HostId host) {
         return vm(host, 128, VmPolicy.UNSET);
+    }
+
+    /** A VM as a current agent describes it. */
+    VmEntry machine(HostId host, Part... parts) {
+        return describe(vm(host), new Machine(host, "", List.of(parts), false, false, null, false, List.of()));
+    }
+
+    VmEntry describe(VmEntry vm, Machine machine) {
+        VmEntry next = catalog.vm(vm.vm()).orElseThrow().described(vm.profile(), machine);
+        catalog.merge(next);
+        return next;
+    }
+
+    /** The heartbeat of the VM's host speaks of this edit. */
+    void announce(VmEntry vm, long edit) {
+        catalog.merge(new Catalog.Sync(
+                List.of(new Catalog.Change(vm.vm(), vm.run(), edit, vm.at().host())), List.of(), List.of()));
+    }
+
+    void policy(VmId vm, VmPolicy policy) {
+        catalog.merge(
+                new Catalog.Changes(List.of(), List.of(new Catalog.Policy(vm, catalog.sequence(), policy)), List.of()));
     }
 
     void fail(VmEntry vm, HostId host, VmFailure.Kind kind, int times) {

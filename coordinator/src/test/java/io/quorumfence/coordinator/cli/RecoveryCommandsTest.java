@@ -1,0 +1,238 @@
+package io.quorumfence.coordinator.cli;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.fake.FakeRecovery;
+import io.quorumfence.coordinator.fake.FakeRecovery.Sent;
+import io.quorumfence.coordinator.fake.Rig;
+import io.quorumfence.coordinator.fake.Waits;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine.Hold;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry.State;
+import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What operators see and type for recovery, through a real coordinator. */
+class RecoveryCommandsTest {
+    private static final List<Part> LOCAL_DISK = List.of(Part.of("path /local/a.img", Part.Use.DISK));
+
+    @TempDir
+    Path directory;
+
+    private final QfRun qf = new QfRun();
+
+    @SuppressWarnings("NullAway.Init")
+    private Rig rig;
+
+    @SuppressWarnings("NullAway.Init")
+    private FakeRecovery cell;
+
+    private void start(String... olderHosts) {
+        rig = new Rig(directory);
+        cell = new FakeRecovery(rig, olderHosts);
+        Waits.until("planning", () -> run("recovery") == 0 && run("status") == 0);
+    }
+
+    @AfterEach
+    void close() {
+        cell.close();
+        rig.close();
+    }
+
+    private int run(String... args) {
+        return qf.run(Map.of("QF_COORDINATOR", cell.url()), args);
+    }
+
+    private void awaitOutput(String text, String... args) {
+        Waits.until(text, () -> run(args) >= 0 && qf.out.contains(text));
+    }
+
+    private String get(String path) {
+        return rig.send(cell.url(), "GET", path, "", "").body();
+    }
+
+    private HttpResponse<String> post(String path, String body) {
+        return rig.send(cell.url(), "POST", path, body, "application/json");
+    }
+
+    private VmId running(String name, List<Part> parts) {
+        return cell.publish(name, "h1", parts, entry -> entry);
+    }
+
+    private VmId held(String name, String code) {
+        VmId vm = cell.publish(
+                name,
+                "h1",
+                List.of(),
+                entry -> entry.described(
+                                entry.profile(), requireNonNull(entry.machine()).held(new Hold(code, "the doubt")))
+                        .ended(State.LOST));
+        awaitOutput(name, "recovery");
+        return vm;
+    }
+
+    @Test
+    void aVmAtRiskIsNamedEverywhereUntilItsRiskIsAccepted() {
+        start();
+        VmId vm = running("db\u001b", LOCAL_DISK);
+        awaitOutput("survives 0 more host failures (0 at once): memory or placement is the limit", "status");
+        assertThat(qf.out).contains("at risk: VM db? on h1: ", "/local/a.img, is local to h1");
+        assertThat(get("/v1/hosts/h2")).contains("\"survives\":0");
+        assertThat(get("/metrics"))
+                .contains(
+                        "quorumfence_recovery_vms_at_risk{cell=\"lab1\"} 1.0",
+                        "quorumfence_failures_survived{cell=\"lab1\"} 0.0",
+                        "quorumfence_recovery_vm_at_risk{cell=\"lab1\",name=\"db\u001b\",vm=\"" + vm + "\"} 1.0");
+
+        assertThat(run("vm", "policy", vm.toString(), "--accept-risk")).isZero();
+        assertThat(qf.out).containsPattern("acceptRisk +true");
+        awaitOutput("survives 2 more", "status");
+        assertThat(qf.out).contains("HEALTHY", "risk accepted for 1 VM").doesNotContain("at risk");
+        assertThat(get("/metrics"))
+                .contains("quorumfence_recovery_vms_at_risk{cell=\"lab1\"} 0.0")
+                .doesNotContain("quorumfence_recovery_vm_at_risk{");
+        assertThat(run("plan", "--lose", "h1")).isEqualTo(Exit.DEGRADED);
+
+        assertThat(run("vm", "policy", vm.toString(), "--no-accept-risk")).isZero();
+        awaitOutput("at risk: VM db?", "status");
+    }
+
+    @Test
+    void statusNamesTenVmsAndCountsTheRest() {
+        start();
+        IntStream.range(0, 60).forEach(n -> running("vm" + n, LOCAL_DISK));
+        awaitOutput("at risk: 50 more", "status");
+        assertThat(qf.out.lines().filter(line -> line.contains("at risk: VM"))).hasSize(10);
+        JsonObject risks = new JsonObject(get("/v1/hosts"))
+                .getJsonArray("cells")
+                .getJsonObject(0)
+                .getJsonObject("risks");
+        assertThat(risks.getInteger("atRisk")).isEqualTo(60);
+        assertThat(risks.getJsonArray("vms")).hasSize(50);
+    }
+
+    @Test
+    void vmsOfOlderAgentsGetAWarningAndLeaveTheCellHealthy() {
+        start("h1");
+        cell.publish("old", "h1", List.of(), entry -> entry.described(entry.profile(), null));
+        awaitOutput("warning: older agents describe 1 VM", "status");
+        assertThat(run("status")).isZero();
+    }
+
+    @Test
+    void theRiskOfAVmWithoutAnEntryIsAcceptedByNameAndOnlyCurrentAgentsHearOfIt() {
+        start("h1");
+        VmId vm = new VmId(UUID.randomUUID());
+        rig.cell.run("h2", vm);
+        Waits.until("listed", () -> run("vm", "policy", "vm-1") == 0);
+        assertThat(run("vm", "policy", "vm-1", "--accept-risk")).isZero();
+        assertThat(qf.out).contains(vm.toString()).containsPattern("acceptRisk +true");
+        Waits.until("both have it", () -> cell.edits.size() >= 2);
+        assertThat(cell.edits).extracting(Sent::host).containsExactlyInAnyOrder("h2", "h3");
+    }
+
+    @Test
+    void forgetGoesToOneCurrentAgentAndToTheNextIfThatFails() {
+        start("h1");
+        VmId vm = held("web", Hold.UNDEFINED);
+        cell.failing.add("h2");
+        assertThat(run("vm", "forget", "web")).as(qf.err).isZero();
+        assertThat(cell.edits).extracting(Sent::host).containsExactly("h2", "h3");
+        assertThat(cell.entry(vm).state()).isEqualTo(State.STOPPED);
+        assertThat(run("recovery")).isZero();
+
+        assertThat(run("vm", "forget", "web")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("vm-stopped: VM web is already stopped");
+    }
+
+    @Test
+    void aVmThatRunsIsNeitherForgottenNorForced() {
+        start();
+        running("web", List.of());
+        awaitOutput("web", "recovery");
+        assertThat(run("vm", "forget", "web")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("vm-not-down: VM web runs");
+        assertThat(run("vm", "retry", "web", "--force")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("vm-not-down");
+        assertThat(post("/v1/vms/" + UUID.randomUUID() + "/forget", "{}").body())
+                .contains("no-definition");
+        assertThat(post("/v1/vms/web/forget", "{\"force\":true}").statusCode()).isEqualTo(400);
+        assertThat(post("/v1/vms/web/retry", "{\"force\":\"yes\"}").statusCode())
+                .isEqualTo(400);
+        assertThat(cell.edits).isEmpty();
+    }
+
+    @Test
+    void aPlainRetryLiftsOnlyTheOverlayHold() {
+        start("h1");
+        for (String code : List.of(Hold.BEHIND, Hold.BLOCK_JOB, Hold.UNDEFINED)) {
+            held("vm-" + code, code);
+            assertThat(run("vm", "retry", "vm-" + code)).isEqualTo(Exit.REFUSED);
+            assertThat(qf.err).contains(code + ": ", "stays held: the doubt", "qf vm retry --force");
+        }
+        assertThat(cell.edits).isEmpty();
+
+        assertThat(run("vm", "retry", "vm-block-job", "--force")).as(qf.err).isZero();
+        assertThat(cell.edits).singleElement().satisfies(sent -> {
+            assertThat(sent.host()).isEqualTo("h2");
+            assertThat(sent.body().fieldNames()).contains("force").doesNotContain("forget");
+        });
+
+        held("snap", Hold.OVERLAY);
+        assertThat(run("vm", "retry", "snap")).isZero();
+        assertThat(cell.edits).extracting(Sent::host).doesNotContain("h1");
+    }
+
+    @Test
+    void anEditWithoutEffectIsNoSuccess() {
+        start();
+        held("web", Hold.BEHIND);
+        cell.knowsAnotherRun = true;
+        assertThat(run("vm", "forget", "web")).isNotZero();
+        assertThat(qf.err).contains("the catalog does not show it");
+    }
+
+    @Test
+    void olderAgentsGetNoNewField() {
+        start("h1", "h2", "h3");
+        held("snap", Hold.OVERLAY);
+        for (String words : List.of("forget snap", "retry snap --force", "retry snap", "policy snap --accept-risk")) {
+            assertThat(run(("vm " + words).split(" "))).as(words).isNotZero();
+            assertThat(qf.err).contains("needs an agent of this release");
+        }
+        assertThat(cell.edits).isEmpty();
+
+        assertThat(run("vm", "policy", "snap", "--priority", "3")).isZero();
+        assertThat(cell.edits.get(0).body().encode())
+                .contains("priority")
+                .doesNotContain("acceptRisk", "force", "forget");
+    }
+
+    @Test
+    void aDrainNamesTheShutOffVms() {
+        start();
+        cell.shutOff = List.of("spare", "template");
+        assertThat(run("host", "drain", "h2")).isZero();
+        assertThat(qf.out).contains("shut-off VMs that stay on h2: spare, template", "DRAINED");
+        assertThat(get("/v1/recovery")).contains("\"shutOff\":[\"spare\",\"template\"]");
+    }
+
+    @Test
+    void aDrainIsNotDoneWhileAVmAtRiskStays() {
+        start("h1");
+        running("db", LOCAL_DISK);
+        awaitOutput("db", "recovery");
+        assertThat(run("host", "drain", "h1")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.out).contains("not-migrated", "has not listed its shut-off VMs", "NOT EMPTY");
+    }
+}

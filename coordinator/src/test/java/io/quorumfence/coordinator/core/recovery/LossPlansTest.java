@@ -1,0 +1,128 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H1;
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H2;
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.core.recovery.CellFacts.Health;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmPolicy;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the planner says before a failure. */
+class LossPlansTest {
+    private static final VmPolicy ACCEPTED = new VmPolicy(null, null, null, null, null, true);
+    private static final Part NETWORK = Part.of("network lan", Part.Use.PRESENT);
+
+    private final PlannerRig rig = new PlannerRig(RecoverySettings.Mode.RESTART);
+
+    @Test
+    void namesAVmForWhichNoHostHasMemoryUntilOneHas() {
+        VmEntry large = rig.vm(H1, 3_000, VmPolicy.UNSET);
+        VmEntry other = rig.vm(H2, 2_000, VmPolicy.UNSET);
+        rig.vm(H3, 2_000, VmPolicy.UNSET);
+        rig.run(1);
+        assertThat(rig.outlook(large).code()).isEqualTo(VmOutlook.AT_RISK);
+        assertThat(rig.outlook(large).detail()).contains("if h1 failed", "h2 has 2096 MiB of memory free");
+        assertThat(rig.planner.survives()).isZero();
+        assertThat(rig.alerts()).isEmpty();
+        rig.run(3);
+        assertThat(rig.alerts()).containsExactly("recovery-at-risk");
+
+        rig.catalog.merge(other.ended(VmEntry.State.STOPPED));
+        rig.run(2);
+        assertThat(rig.alerts()).isEmpty();
+        assertThat(rig.planner.survives()).isEqualTo(1);
+    }
+
+    @Test
+    void anAcceptedRiskRaisesNoAlertAndCostsNoFailure() {
+        VmEntry vm = rig.machine(H1, Part.of("path /local/a", Part.Use.DISK));
+        rig.vm(H2);
+        rig.policy(vm.vm(), ACCEPTED);
+        rig.run(5);
+        assertThat(rig.outlook(vm).code()).isEqualTo(VmOutlook.RISK_ACCEPTED);
+        assertThat(rig.alerts()).isEmpty();
+        assertThat(rig.planner.survives()).isEqualTo(2);
+        assertThat(rig.planner.planLoss(H1, rig.facts(), 0))
+                .extracting(VmOutlook::code)
+                .containsExactly("no-host");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 2", "2000, 1", "3000, 0"})
+    void memoryLimitsTheFailuresSurvived(long memoryMiB, int failures) {
+        List.of(H1, H2, H3).forEach(host -> rig.vm(host, memoryMiB, VmPolicy.UNSET));
+        rig.run(1);
+        assertThat(rig.planner.survives()).isEqualTo(failures);
+    }
+
+    @Test
+    void eachHostThatLacksAPartCostsAFailure() {
+        VmEntry vm = rig.machine(H1, NETWORK);
+        rig.survey(H2, Map.of(NETWORK, Part.Flaw.MISSING));
+        rig.run(1);
+        assertThat(rig.planner.survives()).isEqualTo(1);
+        assertThat(rig.outlook(vm).code()).isEmpty();
+        rig.survey(H3, Map.of(NETWORK, Part.Flaw.MISSING));
+        rig.run(2);
+        assertThat(rig.planner.survives()).isZero();
+        assertThat(rig.outlook(vm).detail()).contains("h3 does not see network lan");
+    }
+
+    @Test
+    void vmsThatNeedNoPlaceSetNoLimit() {
+        rig.vm(H1, 9_000, new VmPolicy(false, null, null, null, null));
+        rig.ignored.add(rig.vm(H2, 9_000, VmPolicy.UNSET).vm());
+        rig.run(5);
+        assertThat(rig.planner.survives()).isEqualTo(Integer.MAX_VALUE);
+        assertThat(rig.alerts()).isEmpty();
+    }
+
+    @Test
+    void aVmOfAnOlderAgentIsNotedWithoutAnAlert() {
+        VmEntry vm = rig.vm(H1);
+        rig.run(5);
+        assertThat(rig.outlook(vm).code()).isEqualTo(VmOutlook.OLDER_AGENT);
+        assertThat(rig.alerts()).isEmpty();
+    }
+
+    @Test
+    void aVmThatStaysUnpublishedIsAtRiskUntilThatIsAccepted() {
+        VmId vm = new VmId(new UUID(9, 9));
+        rig.hosts.put(H1, new CellFacts.Host(Health.FIT, PlannerRig.BOOT, true, Set.of(vm)));
+        rig.run(10);
+        assertThat(rig.planner.outlooks()).isEmpty();
+        rig.run(10);
+        assertThat(rig.alerts()).containsExactly("recovery-at-risk");
+        assertThat(rig.planner.survives()).isZero();
+        rig.policy(vm, ACCEPTED);
+        rig.run(1);
+        assertThat(rig.planner.outlooks()).extracting(VmOutlook::code).containsExactly(VmOutlook.RISK_ACCEPTED);
+        assertThat(rig.planner.survives()).isPositive();
+    }
+
+    @Test
+    void everyHostOfALargeCellGetsItsTurn() {
+        List<HostId> hosts =
+                IntStream.range(0, 20).mapToObj(n -> new HostId("k" + n)).toList();
+        for (HostId host : hosts) {
+            rig.set(host, Health.FIT);
+            rig.older(host);
+            IntStream.range(0, 30).forEach(n -> rig.vm(host, 5_000, VmPolicy.UNSET));
+        }
+        rig.run(hosts.size());
+        assertThat(rig.planner.outlooks()).hasSize(600).allMatch(vm -> vm.code().equals(VmOutlook.AT_RISK));
+    }
+}

@@ -1,0 +1,122 @@
+package io.quorumfence.coordinator.fake;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+
+/** FAKE. A real coordinator with recovery, before fake agents that share one catalog and start nothing. */
+public final class FakeRecovery implements AutoCloseable {
+    /** An edit as it was on the wire. */
+    public record Sent(String host, JsonObject body) {}
+
+    public final List<Sent> edits = new CopyOnWriteArrayList<>();
+    /** Hosts that report as an agent of an earlier release does. */
+    public final Set<String> older = ConcurrentHashMap.newKeySet();
+    /** Hosts that answer an edit with an error. */
+    public final Set<String> failing = ConcurrentHashMap.newKeySet();
+    /** What a drained host says stays behind. */
+    public volatile List<String> shutOff = List.of();
+    /** Confirms force and forget without effect, as an agent that knows another run does. */
+    public volatile boolean knowsAnotherRun;
+
+    private final Catalog catalog = new Catalog();
+    private final Rig rig;
+    private final Coordinator coordinator;
+
+    public FakeRecovery(Rig rig, String... olderHosts) {
+        this.rig = rig;
+        older.addAll(List.of(olderHosts));
+        for (FakeAgent agent : rig.cell.agents()) {
+            agent.calls.put(RecoveryCalls.POLL, body -> Optional.of(report(agent.host())));
+            agent.calls.put(RecoveryCalls.EDIT, body -> edit(agent.host().value(), body));
+        }
+        coordinator = Coordinator.start(rig.config("recovery.db")
+                .recovering(Map.of(FakeCell.CELL, RecoverySettings.standard(RecoverySettings.Mode.RESTART))));
+    }
+
+    public String url() {
+        return Rig.url(coordinator);
+    }
+
+    /** Publishes a VM of 1 GiB, changed as given. Each host has room for three. */
+    public synchronized VmId publish(String name, String host, List<Part> parts, UnaryOperator<VmEntry> change) {
+        FakeAgent agent = rig.cell.agent(host);
+        VmProfile profile = VmProfile.plain(name, 1_024);
+        VmEntry entry = VmEntry.first(
+                        new VmId(new UUID(1, catalog.sequence())),
+                        new VmEntry.Location(agent.host(), agent.life().bootId(), 1),
+                        profile)
+                .described(profile, new Machine(agent.host(), "", parts, false, false, null, false, List.of()));
+        catalog.merge(change.apply(entry));
+        return entry.vm();
+    }
+
+    public synchronized VmEntry entry(VmId vm) {
+        return catalog.vm(vm).orElseThrow();
+    }
+
+    private synchronized JsonObject report(HostId host) {
+        RecoveryCalls.Survey survey = older.contains(host.value())
+                ? null
+                : new RecoveryCalls.Survey(List.of(), catalog.isDrained(host) ? shutOff : List.of());
+        return json(new RecoveryCalls.Report(
+                new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, catalog.since(0)),
+                new RecoveryCalls.Capacity("", 3_584, 3_584, List.of(), List.of(), survey)));
+    }
+
+    private synchronized Optional<JsonObject> edit(String host, JsonObject body) {
+        edits.add(new Sent(host, body));
+        if (failing.contains(host)) {
+            return Optional.empty();
+        }
+        RecoveryCalls.Edit edit;
+        try {
+            edit = Messages.readResponse(Messages.parse(body.toBuffer().getBytes()), RecoveryCalls.Edit.class);
+        } catch (InvalidMessage e) {
+            throw new AssertionError(e);
+        }
+        catalog.merge(new Catalog.Changes(List.of(), edit.policies(), edit.drains()));
+        if (edit.forget() != null && !knowsAnotherRun) {
+            replace(entry(edit.forget().vm()).ended(VmEntry.State.STOPPED));
+        }
+        if (edit.force() != null && !knowsAnotherRun) {
+            VmEntry entry = entry(edit.force().vm());
+            replace(entry.described(
+                    entry.profile(), requireNonNull(entry.machine()).released(false)));
+        }
+        return Optional.of(json(RecoveryCalls.Receipt.ACCEPTED));
+    }
+
+    private void replace(VmEntry entry) {
+        catalog.merge(entry.numbered(entry.run() + 1, 0));
+    }
+
+    private static JsonObject json(Record message) {
+        return new JsonObject(Messages.toMap(message));
+    }
+
+    @Override
+    public void close() {
+        coordinator.close();
+    }
+}
