@@ -3,6 +3,7 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,6 +219,9 @@ public final class Catalog {
 
     private final class Table<K extends Comparable<K>, V> {
         private final Map<K, Row<V>> rows = new TreeMap<>();
+        /** The planner looks up every VM several times in a step. */
+        private final Map<K, V> index = new HashMap<>();
+
         private final Function<V, K> key;
         private final Comparator<V> order;
 
@@ -228,7 +232,7 @@ public final class Catalog {
         }
 
         Optional<V> find(K of) {
-            return Optional.ofNullable(rows.get(of)).map(Row::value);
+            return Optional.ofNullable(index.get(of));
         }
 
         boolean lacks(V value) {
@@ -240,6 +244,7 @@ public final class Catalog {
         void merge(V value) {
             if (lacks(value)) {
                 rows.put(key.apply(value), new Row<>(value, ++sequence));
+                index.put(key.apply(value), value);
             }
         }
 

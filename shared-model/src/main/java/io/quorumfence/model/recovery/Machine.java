@@ -97,14 +97,21 @@ public record Machine(
 
     /** Why it cannot be shown to be the same machine on another host. */
     public Optional<String> tie() {
-        return parts.stream()
-                .filter(Part::tiesToHost)
-                .findFirst()
+        return firstLocalPart()
                 .map(part -> switch (part.use()) {
                             case DISK, SHARED_DISK -> "its disk, ";
                             case BACKING -> "its backing file, ";
                             default -> "its ";
                         }
                         + part.need() + (part.use() == Part.Use.SAME ? "" : ",") + " is local to " + home);
+    }
+
+    private Optional<Part> firstLocalPart() {
+        for (Part part : parts) {
+            if (part.tiesToHost()) {
+                return Optional.of(part);
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -85,6 +85,11 @@ public record Part(String need, Use use, List<String> ids) {
         return need + "#" + Integer.toHexString(ids.hashCode());
     }
 
+    /** The need of the part with this {@link #key}. */
+    public static String needOf(String key) {
+        return key.substring(0, Math.max(0, key.lastIndexOf('#')));
+    }
+
     /** Whether nothing can show that another host has the same one. */
     public boolean tiesToHost() {
         return use.needsIdentity() && ids.isEmpty();

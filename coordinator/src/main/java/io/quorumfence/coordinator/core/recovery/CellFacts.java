@@ -12,6 +12,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,7 @@ public record CellFacts(
             Map<HostId, Host> hosts = new TreeMap<>();
             view.hosts().forEach(host -> hosts.put(host, host(host, view, record)));
             return new CellFacts(
-                    hosts,
+                    new LinkedHashMap<>(hosts),
                     record.permits().stream()
                             .filter(permit -> binds(permit, record))
                             .sorted(Comparator.comparingLong(PermitView::id))
@@ -81,7 +82,7 @@ public record CellFacts(
 
     /** The same cell after the loss of a host. */
     CellFacts without(HostId lost) {
-        Map<HostId, Host> left = new TreeMap<>(hosts);
+        Map<HostId, Host> left = new LinkedHashMap<>(hosts);
         left.put(
                 lost,
                 new Host(Health.GONE, host(lost).bootId(), false, host(lost).vms()));

@@ -7,6 +7,7 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +19,8 @@ final class HostFindings {
     private final HostId host;
     private final Set<String> missing;
     private final Map<String, Part.Flaw> flaws = new HashMap<>();
+    /** Spares making the key of each sound part. */
+    private final Set<String> flawedNeeds = new HashSet<>();
 
     HostFindings(HostId host, RecoveryCalls.Capacity capacity) {
         this.host = host;
@@ -25,6 +28,7 @@ final class HostFindings {
         missing = Set.copyOf(capacity.missing());
         Optional.ofNullable(capacity.survey())
                 .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found.flaw())));
+        flaws.keySet().forEach(key -> flawedNeeds.add(Part.needOf(key)));
     }
 
     boolean isOlder() {
@@ -79,6 +83,6 @@ final class HostFindings {
     }
 
     private Optional<Part.Flaw> flaw(Part part) {
-        return flaws.isEmpty() ? Optional.empty() : Optional.ofNullable(flaws.get(part.key()));
+        return flawedNeeds.contains(part.need()) ? Optional.ofNullable(flaws.get(part.key())) : Optional.empty();
     }
 }

@@ -90,16 +90,15 @@ final class LossPlans {
         List<String> risks = new ArrayList<>(entry.profile().warnings());
         entry.tie(pass.catalog.policy(entry))
                 .map(why -> "it restarts only on its own host: " + why)
-                .or(() -> Optional.ofNullable(plans.get(entry.at().host()))
-                        .map(plan -> plan.risks.get(entry.vm()))
-                        .map(why -> "it would stay down if " + entry.at().host() + " failed: " + why))
+                .or(() -> Optional.ofNullable(plans.get(entry.at().host())).map(plan -> plan.risks.get(entry.vm())))
                 .ifPresent(risks::add);
         if (risks.isEmpty() || pass.isLeftAlone(entry)) {
             boolean isOlder = entry.machine() == null && !pass.isLeftAlone(entry);
             return VmOutlook.of(entry, Phase.RUNNING, isOlder ? VmOutlook.OLDER_AGENT : "", isOlder ? OLDER : "");
         }
         String code = pass.catalog.policy(entry).acceptRiskOrDefault() ? VmOutlook.RISK_ACCEPTED : VmOutlook.AT_RISK;
-        return VmOutlook.of(entry, Phase.RUNNING, code, String.join("; ", risks));
+        // A plan's reason has a part for each host, which is too much to copy for all VMs in every step.
+        return VmOutlook.of(entry, Phase.RUNNING, code, risks.size() == 1 ? risks.get(0) : String.join("; ", risks));
     }
 
     private static Plan replan(Pass pass, HostId lost) {
@@ -111,7 +110,7 @@ final class LossPlans {
                 continue;
             }
             if (vm.destination() == null) {
-                risks.put(vm.vm(), vm.detail());
+                risks.put(vm.vm(), "it would stay down if " + lost + " failed: " + vm.detail());
             }
             if (pass.counts(entry)) {
                 survives =

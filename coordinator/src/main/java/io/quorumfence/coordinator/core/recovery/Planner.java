@@ -10,6 +10,7 @@ import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,7 +184,7 @@ public final class Planner {
     }
 
     private Pass pass(CellFacts facts, long nowNs) {
-        Map<HostId, HostFindings> findings = new TreeMap<>();
+        Map<HostId, HostFindings> findings = new LinkedHashMap<>();
         reports.forEach((host, heard) -> findings.put(host, heard.findings()));
         return new Pass(settings, catalog, facts, findings, nowNs);
     }
