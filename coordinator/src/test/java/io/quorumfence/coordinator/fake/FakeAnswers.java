@@ -75,12 +75,16 @@ final class FakeAnswers {
         } else if (path.matches("/v1/permits/[0-9]+/end")) {
             end(cell, request, Long.parseLong(part(path)), Boolean.TRUE.equals(body.getBoolean("idle")));
         } else {
-            Optional.ofNullable(agent.calls.get(path))
-                    .flatMap(call -> call.apply(body))
-                    .ifPresentOrElse(
-                            answer -> send(request, 200, answer),
-                            () -> problem(request, 404, "not-found", "this agent does not serve the path"));
+            further(agent, request, body);
         }
+    }
+
+    private static void further(FakeAgent agent, HttpServerRequest request, JsonObject body) {
+        Optional.ofNullable(agent.calls.get(request.path()))
+                .flatMap(call -> call.apply(body))
+                .ifPresentOrElse(
+                        answer -> send(request, 200, answer),
+                        () -> problem(request, 404, "not-found", "this agent does not serve the path"));
     }
 
     /** What stands between the second and the third slash after v1. */

@@ -96,7 +96,7 @@ final class Drains {
                 entry, Phase.WAITING, "permit-open", permit.destination() + " still has permit " + permit.id()));
     }
 
-    /** A host reports no flaw in a part that it has not heard of, and unlike a start, a migration is not checked again. */
+    /** A host reports no flaw in a part that it has not heard of, and only a start is checked again. */
     private static boolean knows(Confirmations confirmations, Pass pass, HostId host, VmEntry entry) {
         return pass.isOlder(host)
                 || entry.machine() == null
