@@ -4,6 +4,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.BlocklistDraw;
 import io.quorumfence.sim.schedule.Injector;
+import io.quorumfence.sim.schedule.OwnerDraw;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.schedule.Story;
 import io.quorumfence.sim.world.Limit;
@@ -132,6 +133,7 @@ public final class Run {
         cell.powerOnAll();
         openGates();
         if (recovery != null) {
+            recovery.owners.setups = vm -> OwnerDraw.setup(schedule.seed(), vm);
             startCoordinators(recovery);
         }
         Injector injector = new Injector(cell);

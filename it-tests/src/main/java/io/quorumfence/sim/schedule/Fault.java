@@ -92,7 +92,18 @@ public record Fault(Kind kind, long atNs, long forNs, int host, int other, Optio
         EMPTY_HOST_DIES,
         /** Each storage request of the host takes {@code other} ms longer, also after the faults have ended. */
         LATENCY,
-        LATENCY_FOR_ALL
+        LATENCY_FOR_ALL,
+        /** From here on, only in a cell with recovery. An owner takes an external snapshot of a VM of the host. */
+        SNAPSHOT,
+        /** A block copy or commit, which switches the disk at its end. */
+        BLOCK_JOB,
+        /** An owner defines a VM there with another disk; one that is down, if there is any. */
+        VM_EDITED,
+        /** An owner undefines a VM, and a new one takes its disk. */
+        VM_DELETED,
+        VM_CRASHES,
+        /** Somebody starts every definition that the host has stored; only where a hook asks. */
+        STORED_START
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorumfence.sim.world.SimMove;
 import io.quorumfence.sim.world.SimOperators;
 import io.quorumfence.sim.world.SimStorage;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -117,6 +118,8 @@ public final class Injector {
             case LATENCY_FOR_ALL ->
                 cell.hosts().forEach(any -> cell.faults.latency(any.index, fault.other() * SimCell.MILLI));
             case CLOCK_RATE -> host.changeRate(fault.other() * host.config.rhoPpm());
+            case SNAPSHOT, BLOCK_JOB, VM_EDITED, VM_DELETED, VM_CRASHES, STORED_START ->
+                OwnerDraw.happen(cell, Objects.requireNonNull(cell.recovery).owners, host, fault);
             default -> lasting(host, fault);
         }
     }

@@ -124,6 +124,7 @@ public record Schedule(
             faults = operators.faults(members.faults(faults, hosts, until), hosts, until);
         }
         faults = failover.faults(faults, cell);
+        faults = failover.recovers ? OwnerDraw.faults(seed, faults, hosts, plan.takeoverNs()) : faults;
         until = any ? until : Math.max(until, endNs(faults.stream())); // a story is told to its end
         long tail = simple ? Math.max(0, pausesEndNs(faults) - until) : 0;
         return new Schedule(

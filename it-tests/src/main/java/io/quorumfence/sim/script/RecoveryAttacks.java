@@ -22,11 +22,11 @@ final class RecoveryAttacks {
 
     private RecoveryAttacks(int hosts, boolean enforcing) {
         stage = enforcing ? DefaultCell.enforcing(hosts, Profile.FAST, STOP_VMS) : DefaultCell.withSsh(hosts, STOP_VMS);
+        recovery = new SimRecovery(stage.cell);
         for (int host = 1; host <= hosts; host++) {
             stage.h(host).adopt(vmOf(host));
             stage.h(host).vms.heardEnds = 1;
         }
-        recovery = new SimRecovery(stage.cell);
         coordinator = recovery.startCoordinator();
         stage.run(4_000);
         stage.cell.gated = true;

@@ -70,6 +70,9 @@ public final class SimCell {
     /** Sees what every agent's core begins with and takes in; null for nobody. */
     public @Nullable SimTap tap;
 
+    /** Null where callers ask for the VMs. */
+    public @Nullable SimRecovery recovery;
+
     private long disturbedNs;
     private int activeFaults;
     private final SplittableRandom random;

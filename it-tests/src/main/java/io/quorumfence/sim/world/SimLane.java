@@ -264,6 +264,9 @@ public final class SimLane {
     private void begin(StorageCommand command) {
         Op mine = new Op(command, host.agent.process(), host.nowNs(), host.cell.time.nowNs());
         op = mine;
+        if (host.cell.recovery != null) {
+            host.cell.recovery.marks.begins(host, storage, command);
+        }
         if (SimStorage.writes(command)) {
             host.cell.time.after(latency(), () -> write(mine));
         } else {
@@ -367,10 +370,12 @@ public final class SimLane {
             boolean heard = mine.process == host.agent.process() && !shut;
             if (heard) {
                 long endNs = host.nowNs();
-                host.agent.offer(reading.at(
-                        ok
-                                ? IoResult.success(mine.startNs, endNs)
-                                : IoResult.failure(mine.startNs, endNs, "injected")));
+                StorageObservation result = reading.at(
+                        ok ? IoResult.success(mine.startNs, endNs) : IoResult.failure(mine.startNs, endNs, "injected"));
+                if (host.cell.recovery != null) {
+                    host.cell.recovery.marks.read(host, storage, result);
+                }
+                host.agent.offer(result);
             } else {
                 openIfFree();
             }

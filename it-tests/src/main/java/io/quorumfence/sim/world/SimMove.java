@@ -34,13 +34,12 @@ public final class SimMove {
     }
 
     public void begin() {
-        boolean possible = from != to && from.vms.isRunning(vm) && !from.vms.isArriving(vm);
+        boolean possible = from != to && from.vms.isRunning(vm) && !from.vms.isArriving(vm) && isMovable();
         if (!possible || from.vms.isHandedOver(vm) || to.vms.isRunning(vm) || !from.vms.leaving.add(vm)) {
             return;
         }
         to.note("a migration of " + vm + " from " + from.id + " begins");
-        long askedNs = to.nowNs();
-        to.vms.ask(id -> new RequestObservation.StartAsked(id, vm, true, 0, askedNs), yes -> {
+        to.vms.hook.askStart(vm, true, yes -> {
             if (yes.isEmpty()) {
                 to.note("the hook refuses the migration of " + vm);
                 over();
@@ -50,6 +49,16 @@ public final class SimMove {
         });
     }
 
+    /** Libvirt refuses a VM with a local disk or a block job. */
+    private boolean isMovable() {
+        SimRecovery recovery = from.cell.recovery;
+        return recovery == null
+                || recovery.domains(from)
+                        .running(vm)
+                        .filter(spec -> spec.disk().isOn(to) && !recovery.domains(from).hasJob(vm))
+                        .isPresent();
+    }
+
     private void prepare(long reservation) {
         long mine = to.vms.comes(vm);
         long askedNs = to.nowNs();
@@ -57,7 +66,7 @@ public final class SimMove {
             over();
             return;
         }
-        to.vms.ask(id -> new RequestObservation.ArrivalAsked(id, vm, reservation, 0, askedNs), yes -> {
+        to.vms.hook.ask(vm, id -> new RequestObservation.ArrivalAsked(id, vm, reservation, 0, askedNs), yes -> {
             if (!to.vms.isStarting(vm, mine)) {
                 over();
             } else if (yes.isEmpty()) {

@@ -6,6 +6,9 @@ import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -19,6 +22,7 @@ public final class SimPlanner {
     private final SimRecovery recovery;
     private final SimCoordinator gate;
     private final Planner planner;
+    private final Map<HostId, Cursor> cursors = new HashMap<>();
     private boolean isAlive = true;
     private boolean isStepDue;
 
@@ -49,7 +53,11 @@ public final class SimPlanner {
     private void tick() {
         if (isAlive) {
             for (SimHost host : cell.hosts()) {
-                call(host.id, SimRecoveryAgent::report, report -> planner.reported(host.id, report, gate.nowNs()));
+                Cursor seen = cursors.getOrDefault(host.id, Cursor.START);
+                call(host.id, agent -> agent.report(seen), report -> {
+                    cursors.put(host.id, report.feed().next());
+                    planner.reported(host.id, report, gate.nowNs());
+                });
             }
             stepSoon();
             cell.time.after(TICK_NS, this::tick);
@@ -81,30 +89,29 @@ public final class SimPlanner {
         } else if (command instanceof RecoveryCommand.CancelRequest cancel) {
             gate.cancel(cancel.id());
         } else if (command instanceof RecoveryCommand.StartVm start) {
-            call(start.agent(), agent -> agent.start(start.order()), accepted -> {
+            call(start.agent(), agent -> agent.jobs.start(start.order()), accepted -> {
                 if (accepted) {
                     planner.accepted(start.order().permit(), gate.nowNs());
                 }
             });
+        } else if (command instanceof RecoveryCommand.MigrateVm move) {
+            call(move.agent(), agent -> agent.jobs.migrate(move.order()), accepted -> {});
         } else if (command instanceof RecoveryCommand.DropPermit drop) {
-            cell.calls.call(
-                    cell.faults.gates(),
-                    cell.host(drop.agent()),
-                    id -> new RequestObservation.EndAsked(id, drop.permit(), false),
-                    reply -> {});
-        } else {
-            throw new IllegalStateException("no host is drained, and the planner orders " + command);
+            end(drop.agent(), drop.permit(), false);
+        } else if (command instanceof RecoveryCommand.EndReservation failed) {
+            end(failed.agent(), failed.permit(), true);
         }
     }
 
-    private <T> void call(HostId id, Function<SimRecoveryAgent, T> question, Consumer<T> answered) {
-        SimHost host = cell.host(id);
-        cell.network.call(cell.faults.gates(), host.index, () -> {
-            SimRecoveryAgent agent = recovery.agent(host);
-            if (agent.isAwake()) {
-                T answer = question.apply(agent);
-                cell.network.answer(host.index, cell.faults.gates(), () -> answered.accept(answer));
-            }
-        });
+    private void end(HostId agent, long permit, boolean idle) {
+        cell.calls.call(
+                cell.faults.gates(),
+                cell.host(agent),
+                id -> new RequestObservation.EndAsked(id, permit, idle),
+                reply -> {});
+    }
+
+    private <T> void call(HostId id, Function<SimRecoveryProcess, T> question, Consumer<T> answered) {
+        recovery.agent(cell.host(id)).call(cell.faults.gates(), question, answered);
     }
 }

@@ -2,36 +2,48 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
-import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** Automatic recovery in a simulated cell: the agents' catalogs, the coordinators, and the checks of their starts. */
+/** Automatic recovery in a simulated cell: the VMs' definitions and disks, the agents' cores and the coordinators. */
 public final class SimRecovery {
-    private static final long SCAN_NS = 500 * SimCell.MILLI;
+    static final String NOT_LISTED = "not listed";
+    private static final long TICK_NS = 500 * SimCell.MILLI;
+    private static final long BATCH_NS = 100 * SimCell.MILLI;
 
-    /** A start or stop reaches the other hosts and the coordinators within this time. */
-    private static final long COPIED_NS = 4 * SCAN_NS;
-
-    private final SimCell cell;
-    private final List<SimRecoveryAgent> agents = new ArrayList<>();
-    private final List<SimPlanner> planners = new ArrayList<>();
-
-    /** By host: since when its agent runs and is connected to all hosts. */
-    private final Map<SimHost, Long> connectedNs = new HashMap<>();
+    public final SimOwners owners;
 
     /** Starts that recovery handed to libvirt. */
     public int starts;
 
+    /** How long an agent dawdles between the check of a start and its redemption. */
+    public long redeemPauseNs;
+
+    final SimImages images = new SimImages();
+    final SimMarks marks = new SimMarks(this);
+    final VmHistory history;
+    final DefinitionWatch watch;
+
+    private final SimCell cell;
+    private final List<SimDomains> domains = new ArrayList<>();
+    private final List<SimRecoveryAgent> agents = new ArrayList<>();
+    private final List<SimPlanner> planners = new ArrayList<>();
+    private boolean isFollowDue;
+
+    /** No VM may run yet. */
     public SimRecovery(SimCell cell) {
         this.cell = cell;
-        cell.hosts().forEach(host -> agents.add(new SimRecoveryAgent(host, this)));
-        scan();
+        history = new VmHistory(cell);
+        owners = new SimOwners(cell, this);
+        watch = new DefinitionWatch(cell, this);
+        for (SimHost host : cell.hosts()) {
+            domains.add(new SimDomains(host, this));
+            agents.add(new SimRecoveryAgent(host, this));
+        }
+        cell.recovery = this;
+        tick();
     }
 
     public SimPlanner startCoordinator() {
@@ -45,87 +57,55 @@ public final class SimRecovery {
         return planners.stream()
                 .flatMap(planner -> planner.outlook(vm).stream())
                 .findFirst()
-                .orElse("not listed");
+                .orElse(NOT_LISTED);
+    }
+
+    /** Why recovery leaves a VM down that its owner did not stop. */
+    public Optional<Limit> obstacle(VmId vm, List<SimHost> destinations) {
+        return new RecoveryObstacles(cell, this, vm, destinations).find(outlook(vm));
+    }
+
+    public SimDomains domains(SimHost host) {
+        return domains.get(host.index);
+    }
+
+    /** A host that is off loses its catalog and its stored definitions. */
+    public void reinstall(SimHost host) {
+        agent(host).wipe();
+        List.copyOf(domains(host).stored.keySet()).forEach(domains(host)::undefine);
+        history.forget(host);
+    }
+
+    /** An operator drains the host. */
+    public void drain(SimHost host) {
+        Catalog.Drain drain = new Catalog.Drain(host.id, 1, true, "operator", "");
+        edit(host, new RecoveryCalls.Edit(List.of(), List.of(drain), List.of()));
+    }
+
+    private void edit(SimHost host, RecoveryCalls.Edit edit) {
+        agent(host).now(process -> process.core.edit(edit, process.view()));
     }
 
     SimRecoveryAgent agent(SimHost host) {
         return agents.get(host.index);
     }
 
-    private void scan() {
-        for (SimHost host : cell.hosts()) {
-            boolean awake = agent(host).isAwake();
-            if (awake) {
-                agent(host).scan();
-                publish(host);
-            }
-            boolean connected = awake
-                    && cell.faults.isLinkWell(host.index, cell.faults.gates())
-                    && cell.hosts().stream().allMatch(peer -> cell.faults.isLinkWell(host.index, peer.index));
-            connectedNs.compute(
-                    host, (key, since) -> !connected ? null : since == null ? (Long) cell.time.nowNs() : since);
-        }
-        cell.time.after(SCAN_NS, this::scan);
-    }
-
-    private void publish(SimHost from) {
-        Catalog.Changes changes = agent(from).catalog.since(0);
-        for (SimHost to : cell.hosts()) {
-            if (changes.vms().stream().anyMatch(agent(to).catalog::lacks)) {
-                cell.network.call(from.index, to.index, () -> {
-                    if (agent(to).isAwake()) {
-                        agent(to).catalog.merge(changes);
-                    }
-                });
-            }
+    /** A catalog has changed. */
+    void followSoon() {
+        if (!isFollowDue) {
+            isFollowDue = true;
+            cell.time.after(BATCH_NS, () -> {
+                isFollowDue = false;
+                agents.forEach(agent -> agent.now(SimRecoveryProcess::follow));
+            });
         }
     }
 
-    private Optional<VmEntry> newest(VmId vm, Stream<SimHost> hosts) {
-        return hosts.flatMap(host -> agent(host).catalog.vm(vm).stream())
-                .max(Comparator.comparingLong(VmEntry::run)
-                        .thenComparing(entry -> entry.at().host())
-                        .thenComparing(VmEntry::state)
-                        .thenComparingLong(VmEntry::edit));
-    }
-
-    /** Recovery is about to start the VM. */
-    void starts(SimHost on, VmId vm) {
-        starts++;
-        if (!cell.oracle.fates.isStoppedByOwner(vm)) {
-            return;
-        }
-        long sinceNs = cell.time.nowNs() - COPIED_NS;
-        Stream<SimHost> connected =
-                cell.hosts().stream().filter(host -> connectedNs.getOrDefault(host, Long.MAX_VALUE) <= sinceNs);
-        boolean known = connectedNs.getOrDefault(on, Long.MAX_VALUE) <= sinceNs
-                && cell.oracle.fates.stoppedNs(vm) <= sinceNs
-                && newest(vm, connected)
-                        .filter(entry -> entry.state() == VmEntry.State.STOPPED)
-                        .isPresent();
-        if (known) {
-            cell.oracle.broken("OWNER", "recovery starts " + vm + " on " + on.id + ", which its owner stopped");
-        } else {
-            cell.oracle.excuses.use(Limit.CATALOG_BEHIND, "start of " + vm);
-        }
-    }
-
-    /** Why recovery leaves a VM down that its owner did not stop. */
-    public Optional<Limit> obstacle(VmId vm, List<SimHost> destinations) {
-        long run = newest(vm, cell.hosts().stream()).map(VmEntry::run).orElse(0L);
-        boolean known = newest(vm, cell.hosts().stream().filter(host -> host.powered))
-                .filter(entry -> entry.run() == run && entry.state() != VmEntry.State.STOPPED)
-                .isPresent();
-        if (!known) {
-            return Optional.of(Limit.CATALOG_BEHIND);
-        }
-        if (destinations.stream().anyMatch(Obstacles::hasShortHookDeadline)) {
-            return Optional.of(Limit.HOOK_DEADLINE);
-        }
-        long givenUp = cell.hosts().stream()
-                .filter(host -> host.vms.failedStarts(vm) >= 2)
-                .count();
-        boolean everywhere = destinations.stream().allMatch(host -> host.vms.failedStarts(vm) >= 2);
-        return givenUp >= 3 || (givenUp > 0 && everywhere) ? Optional.of(Limit.START_FAILED) : Optional.empty();
+    private void tick() {
+        domains.forEach(SimDomains::look);
+        agents.forEach(agent -> agent.now(SimRecoveryProcess::tick));
+        history.look(host -> !host.vms.libvirtHangs
+                && agent(host).awake().filter(SimRecoveryProcess::isWatching).isPresent());
+        cell.time.after(TICK_NS, this::tick);
     }
 }

@@ -1,192 +1,139 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.model.Permit;
-import io.quorumfence.model.PermitStage;
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.agent.recovery.core.HostCatalog;
+import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.command.ReplyCommand;
-import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.Catalog;
-import io.quorumfence.model.recovery.RecoveryCalls;
-import io.quorumfence.model.recovery.VmEntry;
-import io.quorumfence.model.recovery.VmFailure;
-import io.quorumfence.model.recovery.VmProfile;
-import io.quorumfence.record.CellRecord;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/**
- * An agent's part in recovery, as a model of VmTracker, VmStarter and PeerFeed around the production catalog. The
- * catalog is on the host's disk and survives a reboot.
- */
+/** Recovery on one host across its agent's processes: the catalog on its disk, and the calls that reach it. */
 final class SimRecoveryAgent {
-    private static final long INHERITED_NS = 10_000 * SimCell.MILLI;
-    private static final long REDEEM_NS = 300_000 * SimCell.MILLI;
-    private static final long REDEEM_PAUSE_NS = 500 * SimCell.MILLI;
-    private static final int REDEEM_TRIES = 6;
-    private static final long HOST_MIB = 65_536;
+    private static final long SOON_NS = 50 * SimCell.MILLI;
 
-    final Catalog catalog = new Catalog();
+    final SimHost host;
 
-    private final SimHost host;
     private final SimRecovery recovery;
-    private final Set<VmId> starting = new HashSet<>();
-    private final Set<Long> taken = new HashSet<>();
-    private int process = -1;
-    private long answeringSinceNs;
+    private @Nullable SimRecoveryProcess process;
+    private Bundle savedCatalog = Bundle.of(List.of());
+    private @Nullable List<LocalCopy> savedCopies;
+    private long savedSequence;
+    private long savedRevision;
+    private long scanDueNs;
 
     SimRecoveryAgent(SimHost host, SimRecovery recovery) {
         this.host = host;
         this.recovery = recovery;
     }
 
-    /** Whether the agent can work now. A new process has forgotten its starts. */
-    boolean isAwake() {
-        if (process != host.agent.process()) {
-            process = host.agent.process();
-            starting.clear();
-            taken.clear();
-            answeringSinceNs = host.cell.time.nowNs();
+    /** The present process, which may be paused. A new one begins with what the disk holds. */
+    Optional<SimRecoveryProcess> present() {
+        if (!host.agent.isUp()) {
+            return Optional.empty();
         }
-        return host.agent.isResponsive();
+        if (process == null || process.number != host.agent.process()) {
+            process = new SimRecoveryProcess(host, recovery);
+            process.core.catalog().merge(savedCatalog);
+            Optional.ofNullable(savedCopies).ifPresent(process.core::remember);
+            savedSequence = process.core.catalog().entries().sequence();
+            savedRevision = 0;
+        }
+        return Optional.of(process);
     }
 
-    void scan() {
-        if (host.vms.libvirtHangs) {
-            answeringSinceNs = host.cell.time.nowNs();
-            return;
-        }
-        for (VmId vm : host.vms.all()) {
-            if (!host.vms.isArriving(vm) && !host.vms.isHandedOver(vm)) {
-                running(vm);
-            }
-        }
-        for (VmEntry entry : catalog.wanted()) {
-            boolean here =
-                    entry.at().host().equals(host.id) && entry.at().bootId().equals(host.bootId);
-            if (here && entry.state() == VmEntry.State.RUNNING && !host.vms.isRunning(entry.vm())) {
-                catalog.merge(entry.ended(host.vms.endOf(entry.vm())));
-            }
-        }
-        boolean settled = host.cell.time.nowNs() - answeringSinceNs >= INHERITED_NS;
-        for (Permit permit : redeemed()) {
-            if (!host.vms.isActive(permit.vm())
-                    && !starting.contains(permit.vm())
-                    && (settled || taken.contains(permit.id()))) {
-                end(permit.id(), true);
-            }
-        }
+    Optional<SimRecoveryProcess> awake() {
+        return host.agent.isResponsive() ? present() : Optional.empty();
     }
 
-    private VmEntry.Location location(VmId vm) {
-        return new VmEntry.Location(host.id, host.bootId, host.vms.domainId(vm));
+    void wipe() {
+        savedCatalog = Bundle.of(List.of());
+        savedCopies = null;
     }
 
-    private void running(VmId vm) {
-        VmEntry.Location at = location(vm);
-        VmEntry known = catalog.vm(vm).orElse(null);
-        if (known == null) {
-            catalog.merge(
-                    VmEntry.first(vm, at, VmProfile.plain("vm" + vm.value().getLeastSignificantBits(), 1_024)));
-        } else if (known.state() != VmEntry.State.RUNNING || !known.at().equals(at)) {
-            catalog.merge(known.started(at, known.profile()));
+    /** Writes what has changed to the disk, and wakes the peers' long polls. */
+    void save(SimRecoveryProcess from) {
+        if (from.core.copiesRevision() != savedRevision) {
+            savedRevision = from.core.copiesRevision();
+            savedCopies = from.core.copies();
+        }
+        HostCatalog catalog = from.core.catalog();
+        if (catalog.entries().sequence() != savedSequence) {
+            savedSequence = catalog.entries().sequence();
+            Catalog.Changes all = catalog.entries().since(0);
+            savedCatalog = new Bundle(
+                    all.vms().stream()
+                            .flatMap(entry -> catalog.find(entry.vm()).stream())
+                            .toList(),
+                    all.policies(),
+                    all.drains(),
+                    all.sync());
+            recovery.followSoon();
         }
     }
 
-    private List<Permit> redeemed() {
-        CellRecord record = host.tmpfs.applied;
-        return record == null
-                ? List.of()
-                : record.permits().stream()
-                        .filter(permit -> permit.stage() == PermitStage.REDEEMED
-                                && permit.destination().equals(host.id)
-                                && permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX))
-                        .toList();
-    }
-
-    RecoveryCalls.Report report() {
-        String trouble = host.tmpfs.isShuttingDown ? "is shutting down" : host.vms.libvirtHangs ? "has no libvirt" : "";
-        return new RecoveryCalls.Report(
-                new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, catalog.since(0)),
-                new RecoveryCalls.Capacity(trouble, HOST_MIB, HOST_MIB, List.of(), List.of()));
-    }
-
-    /** Returns whether it took the order. */
-    boolean start(RecoveryCalls.Start order) {
-        if (taken.contains(order.permit()) || redeemed().stream().anyMatch(permit -> permit.id() == order.permit())) {
-            return starting.contains(order.vm());
-        }
-        Optional<VmEntry> entry = startable(order);
-        if (entry.isEmpty() || !starting.add(order.vm())) {
-            return false;
-        }
-        taken.add(order.permit());
-        redeem(order, entry.get(), REDEEM_TRIES);
-        return true;
-    }
-
-    private Optional<VmEntry> startable(RecoveryCalls.Start order) {
-        return catalog.vm(order.vm())
-                .filter(entry -> entry.run() == order.run() && entry.state() != VmEntry.State.STOPPED);
-    }
-
-    private void redeem(RecoveryCalls.Start order, VmEntry entry, int tries) {
-        int mine = process;
-        host.cell.calls.local(
-                host,
-                REDEEM_NS,
-                id -> new RequestObservation.RedeemAsked(id, order.permit(), order.vm()),
-                reply -> host.agent.run(mine, () -> {
-                    if (reply instanceof ReplyCommand.ReplyPermit got
-                            && got.permit().stage() == PermitStage.REDEEMED) {
-                        launch(order, entry, mine);
-                    } else if (tries > 1 && reply instanceof ReplyCommand.ReplyRefused no && no.retryable()) {
-                        host.after(REDEEM_PAUSE_NS, () -> host.agent.run(mine, () -> redeem(order, entry, tries - 1)));
-                    } else {
-                        failed(order, entry, VmFailure.Kind.REFUSED);
-                    }
-                }));
-    }
-
-    private void launch(RecoveryCalls.Start order, VmEntry entry, int mine) {
-        if (startable(order).isEmpty()) {
-            starting.remove(order.vm());
-            return;
-        }
-        recovery.starts(host, order.vm());
-        host.vms.start(order.vm(), 20 * SimCell.MILLI, host.cell.upTo(300 * SimCell.MILLI), outcome -> {
-            VmEntry.Location at = outcome == SimVms.Start.RUNS ? location(order.vm()) : null;
-            host.agent.run(mine, () -> {
-                if (at != null) {
-                    edit(entry, current -> current.started(at, current.profile()));
-                    starting.remove(order.vm());
-                } else {
-                    failed(
-                            order,
-                            entry,
-                            outcome == SimVms.Start.FAILED ? VmFailure.Kind.START : VmFailure.Kind.REFUSED);
-                }
-            });
+    void now(Consumer<SimRecoveryProcess> action) {
+        awake().ifPresent(running -> {
+            action.accept(running);
+            save(running);
         });
     }
 
-    private void failed(RecoveryCalls.Start order, VmEntry entry, VmFailure.Kind kind) {
-        host.note("recovery could not start " + order.vm() + ": " + kind);
-        edit(entry, current -> current.failed(host.id, kind, "simulated"));
-        end(order.permit(), false);
-        starting.remove(order.vm());
+    void scanSoon() {
+        if (host.cell.time.nowNs() >= scanDueNs) {
+            scanDueNs = host.cell.time.nowNs() + SOON_NS;
+            host.after(SOON_NS, () -> now(SimRecoveryProcess::scan));
+        }
     }
 
-    private void edit(VmEntry of, UnaryOperator<VmEntry> change) {
-        catalog.vm(of.vm())
-                .filter(entry -> entry.run() == of.run() && entry.at().equals(of.at()))
-                .ifPresent(entry -> catalog.merge(change.apply(entry)));
+    /** A call from a peer or a coordinator. It is lost if the agent does not answer at once. */
+    <T> void call(int from, Function<SimRecoveryProcess, T> question, Consumer<T> answered) {
+        SimNetwork network = host.cell.network;
+        network.call(
+                from,
+                host.index,
+                () -> now(running -> {
+                    T answer = question.apply(running);
+                    network.answer(host.index, from, () -> answered.accept(answer));
+                }));
     }
 
-    private void end(long permit, boolean idle) {
-        host.cell.calls.local(
-                host, SimCalls.TIMEOUT_NS, id -> new RequestObservation.EndAsked(id, permit, idle), reply -> {});
+    /** Whether the other host is off, and {@code qf status} on this one says that it is suspected. */
+    boolean considersDead(SimHost other) {
+        return !other.powered
+                && awake().filter(running -> running.view().suspects().contains(other.id))
+                        .isPresent();
+    }
+
+    /** Answers the hook as StartGuard does. The hook refuses by itself if no answer comes within its deadline. */
+    void guard(VmId vm, Runnable passes, Runnable refuses) {
+        guard(vm, 0, passes, refuses);
+    }
+
+    private void guard(VmId vm, long waitedNs, Runnable passes, Runnable refuses) {
+        SimRecoveryProcess running = awake().orElse(null);
+        if (waitedNs >= host.config.hook().deadline().toNanos()) {
+            refuses.run();
+        } else if (running == null
+                || (running.core.dependsOnPeers(vm)
+                        && !running.hasNews()
+                        && waitedNs < SimRecoveryProcess.NEWS_WAIT_NS)) {
+            host.after(SOON_NS, () -> guard(vm, waitedNs + SOON_NS, passes, refuses));
+        } else {
+            running.core
+                    .startRefusal(vm, running.view())
+                    .ifPresentOrElse(
+                            why -> {
+                                host.note("definition-superseded: " + why);
+                                refuses.run();
+                            },
+                            () -> {
+                                recovery.domains(host).passedGuard(vm);
+                                passes.run();
+                            });
+        }
     }
 }

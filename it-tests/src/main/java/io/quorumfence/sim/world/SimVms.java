@@ -1,22 +1,18 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
-import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.LocalObservation;
-import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The VM processes of one host, starts that are under way, and the libvirt that lists them. */
 public final class SimVms {
@@ -26,6 +22,9 @@ public final class SimVms {
         REFUSED,
         FAILED
     }
+
+    final SimHook hook;
+    VmEvents events = VmEvents.IGNORED;
 
     private final SimHost host;
     private final Map<VmId, Long> running = new TreeMap<>();
@@ -70,6 +69,7 @@ public final class SimVms {
 
     SimVms(SimHost host) {
         this.host = host;
+        hook = new SimHook(host);
     }
 
     public boolean isRunning(VmId vm) {
@@ -90,6 +90,10 @@ public final class SimVms {
 
     boolean isActive(VmId vm) {
         return running.containsKey(vm) || starting.containsKey(vm);
+    }
+
+    Stream<VmId> active() {
+        return Stream.concat(running.keySet().stream(), starting.keySet().stream());
     }
 
     /** Differs for each run. */
@@ -142,6 +146,7 @@ public final class SimVms {
         long mine = ++starts;
         forget(vm);
         starting.put(vm, mine);
+        events.prepares(vm);
         changed();
         host.after(prepareNs, () -> {
             if (!isStarting(vm, mine)) {
@@ -158,26 +163,13 @@ public final class SimVms {
     }
 
     private void ask(VmId vm, long mine, long execNs) {
-        long askedNs = host.nowNs();
-        ask(id -> new RequestObservation.StartAsked(id, vm, false, 0, askedNs), yes -> {
+        hook.askStart(vm, false, yes -> {
             if (isStarting(vm, mine) && yes.isPresent()) {
                 exec(vm, mine, execNs);
             } else if (isStarting(vm, mine)) {
                 fails(vm);
             }
         });
-    }
-
-    /** The hook asks the agent, and looks at what a sibling's shell left as the last thing. Gives the claim, if any. */
-    void ask(Function<ReplyId, RequestObservation> question, Consumer<Optional<Long>> result) {
-        host.cell.calls.local(
-                host,
-                host.config.hook().deadline().toNanos(),
-                question,
-                reply -> result.accept(
-                        reply instanceof ReplyCommand.ReplyAdmitted yes && !host.tmpfs.isShut(host.keeper.latched())
-                                ? Optional.of(yes.claim())
-                                : Optional.empty()));
     }
 
     /** Libvirt begins to take the VM in; 0 if it has one of that name. */
@@ -222,6 +214,7 @@ public final class SimVms {
         to.vms.arriving.remove(vm);
         to.cell.oracle.guestMoved(host, to, vm);
         to.cell.oracle.fates.runs(to, vm, to.cell.oracle.latest());
+        events.migrated(vm, to);
         to.vms.changed();
     }
 
@@ -284,6 +277,7 @@ public final class SimVms {
         host.cell.oracle.vmBegan(host, vm);
         if (!isArriving(vm)) {
             host.cell.oracle.fates.runs(host, vm, host.cell.oracle.latest());
+            events.began(vm);
         }
         answer(vm, Start.RUNS);
         changed();
@@ -292,7 +286,8 @@ public final class SimVms {
     /** The guest shuts itself down, or its management program stops it. */
     public void stop(VmId vm) {
         if (isRunning(vm) && !isArriving(vm) && !isHandedOver(vm) && !host.tmpfs.isShuttingDown) {
-            host.cell.oracle.fates.stoppedByOwner(vm, host.cell.time.nowNs());
+            host.cell.oracle.fates.stoppedByOwner(vm);
+            events.stoppedByOwner(vm);
         }
         end(vm, host.tmpfs.isShuttingDown && !isHandedOver(vm) ? VmEntry.State.LOST : VmEntry.State.STOPPED);
     }
@@ -375,6 +370,7 @@ public final class SimVms {
 
     /** Libvirt's event, some time later, or never. */
     private void changed() {
+        events.changed();
         if (!libvirtHangs) {
             host.after(host.cell.upTo(30 * SimCell.MILLI), () -> host.agent.offer(() -> listed(0)));
         }

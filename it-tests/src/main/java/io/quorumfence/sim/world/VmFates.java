@@ -3,7 +3,6 @@ package io.quorumfence.sim.world;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Where each VM ran last, and whether its owner wants it to run. */
 public final class VmFates {
     private final Map<VmId, SimHost> last = new TreeMap<>();
-    private final Map<VmId, Long> stoppedByOwner = new HashMap<>();
+    private final Set<VmId> stoppedByOwner = new HashSet<>();
 
     private final Set<Long> used = new HashSet<>();
 
@@ -32,16 +31,12 @@ public final class VmFates {
         stoppedByOwner.remove(vm);
     }
 
-    void stoppedByOwner(VmId vm, long nowNs) {
-        stoppedByOwner.put(vm, nowNs);
-    }
-
-    long stoppedNs(VmId vm) {
-        return stoppedByOwner.getOrDefault(vm, Long.MAX_VALUE);
+    void stoppedByOwner(VmId vm) {
+        stoppedByOwner.add(vm);
     }
 
     public boolean isStoppedByOwner(VmId vm) {
-        return stoppedByOwner.containsKey(vm);
+        return stoppedByOwner.contains(vm);
     }
 
     /** Every VM that has run, with its last host. */

@@ -1,0 +1,99 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.sim.world.VmChange.Kind;
+import java.util.List;
+import java.util.Optional;
+
+/** Judges each start by what really happened to the VM: none on a superseded definition or on another VM's disk. */
+final class DefinitionWatch {
+    private final SimCell cell;
+    private final SimRecovery recovery;
+    private final VmHistory history;
+
+    DefinitionWatch(SimCell cell, SimRecovery recovery) {
+        this.cell = cell;
+        this.recovery = recovery;
+        history = recovery.history;
+    }
+
+    /** Recovery hands the VM to libvirt. */
+    void startsByRecovery(SimHost on, VmSpec spec) {
+        String start = "recovery starts " + spec + " on " + on.id;
+        if (!spec.disk().isOn(on) || recovery.domains(on).otherExportNs <= cell.time.nowNs()) {
+            cell.oracle.broken("DISK", start + ", which has another file of that name");
+        }
+        List<VmChange> later = after(spec);
+        Optional<VmChange> newest = later.stream().reduce((older, newer) -> newer);
+        if (newest.filter(change -> isBelow(spec.disk(), change.spec)).isPresent()) {
+            cell.oracle.broken("DISK", start + ", which is a backing file since " + later.get(0));
+        }
+        judge(on, spec, later, start);
+        for (SimHost host : cell.hosts()) {
+            host.vms.all().stream()
+                    .filter(other -> !other.equals(spec.vm()))
+                    .flatMap(other -> recovery.domains(host).running(other).stream())
+                    .filter(other -> uses(other, spec.disk()) || uses(spec, other.disk()))
+                    .forEach(other -> judge(on, "DISK", history.from(other.vm(), DefinitionWatch::isRun), start));
+        }
+    }
+
+    /** An enforcing hook lets a start by hand or by autostart pass. */
+    void startsByHand(SimHost on, VmSpec spec) {
+        VmId vm = spec.vm();
+        boolean wasTakenAway = history.last(vm, change -> change.host == on)
+                        .filter(change -> !change.endsTheWish() && change.spec.equals(spec))
+                        .isPresent()
+                && history.last(vm, change -> change.host == on && isRun(change))
+                        .filter(VmChange::isNoticed)
+                        .isPresent();
+        if (wasTakenAway && !on.spares(vm)) {
+            List<VmChange> later = after(spec).stream()
+                    .filter(change -> change.kind != Kind.STOP)
+                    .toList();
+            judge(on, spec, later, "the hook of " + on.id + " admits " + spec);
+        }
+    }
+
+    /** What has happened since the VM last ran, or was edited, with this definition. */
+    private List<VmChange> after(VmSpec spec) {
+        if (history.of(spec.vm()).stream().noneMatch(change -> change.spec.equals(spec))) {
+            return List.of(); // an edit that its owner made in advance on another host
+        }
+        return history
+                .from(spec.vm(), change -> change.spec.equals(spec) && !change.endsTheWish() && change.kind != Kind.JOB
+                        && change.kind != Kind.DETAIL)
+                .stream()
+                .skip(1)
+                .filter(change -> change.kind != Kind.DETAIL)
+                .toList();
+    }
+
+    /** A block job makes a start wrong only once it has switched the disk, but its beginning is warning enough. */
+    private void judge(SimHost on, VmSpec spec, List<VmChange> later, String start) {
+        if (later.stream().anyMatch(change -> change.endsTheWish() || !change.spec.equals(spec))) {
+            judge(on, later.get(later.size() - 1).endsTheWish() ? "OWNER" : "DEFINITION", later, start);
+        }
+    }
+
+    private void judge(SimHost on, String invariant, List<VmChange> warnings, String start) {
+        warnings.stream()
+                .filter(change -> change.isKnownTo(on))
+                .findFirst()
+                .ifPresentOrElse(
+                        change -> cell.oracle.broken(invariant, start + " in spite of " + change),
+                        () -> cell.oracle.excuses.use(Limit.CATALOG_BEHIND, start));
+    }
+
+    private static boolean isRun(VmChange change) {
+        return change.kind == Kind.RUN;
+    }
+
+    private boolean uses(VmSpec spec, SimImages.Image image) {
+        return recovery.images.chain(spec.disk()).contains(image);
+    }
+
+    private boolean isBelow(SimImages.Image image, VmSpec spec) {
+        return !spec.disk().equals(image) && uses(spec, image);
+    }
+}

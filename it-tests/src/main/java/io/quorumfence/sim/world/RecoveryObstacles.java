@@ -1,0 +1,114 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.sim.world.VmChange.Kind;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the documented limit for which recovery leaves a VM down. The reason shown counts only if it is true. */
+final class RecoveryObstacles {
+    private final SimRecovery recovery;
+    private final SimCell cell;
+    private final VmId vm;
+    private final List<SimHost> destinations;
+
+    /** The last change that every destination must have, and those that came later. */
+    private final List<VmChange> recent;
+
+    RecoveryObstacles(SimCell cell, SimRecovery recovery, VmId vm, List<SimHost> destinations) {
+        this.cell = cell;
+        this.recovery = recovery;
+        this.vm = vm;
+        this.destinations = destinations;
+        recent = recovery.history.from(vm, change -> change.kind != Kind.DETAIL && isEverywhere(change));
+    }
+
+    /** @param shown what {@code qf recovery} says of the VM */
+    Optional<Limit> find(String shown) {
+        if (shown.startsWith("held catalog-behind")) {
+            return when(recent.stream().anyMatch(this::isStranded), Limit.CATALOG_BEHIND);
+        }
+        if (shown.startsWith("blocked no-definition") || shown.equals(SimRecovery.NOT_LISTED)) {
+            return when(isStartUnpublished(shown), Limit.CATALOG_BEHIND);
+        }
+        if (shown.startsWith("held block-job")) {
+            return when(recent.stream().anyMatch(this::isOpenJob), Limit.DISKS_UNCERTAIN);
+        }
+        if (shown.startsWith("held newer-overlay")) {
+            return when(hasUnknownOverlay(), Limit.DISKS_UNCERTAIN);
+        }
+        boolean isUnplaced = shown.startsWith("blocked no-host") || shown.startsWith("held start-failed");
+        return when(isUnplaced && shown.contains("is not its own host") && isTied(), Limit.TIED_TO_HOST)
+                .or(() -> when(isUnplaced && shown.contains("must not start it") && sharesDisk(), Limit.DISK_IN_USE))
+                .or(() -> when(shown.startsWith("held start-failed") && hasFailedEnough(), Limit.START_FAILED))
+                .or(() -> when(destinations.stream().anyMatch(this::hasHookTimedOut), Limit.HOOK_DEADLINE));
+    }
+
+    private static Optional<Limit> when(boolean applies, Limit limit) {
+        return applies ? Optional.of(limit) : Optional.empty();
+    }
+
+    private boolean isEverywhere(VmChange change) {
+        return destinations.stream().allMatch(change::isFedTo);
+    }
+
+    /** Only a host that is out of the cell may have it. */
+    private boolean isStranded(VmChange change) {
+        return !destinations.contains(change.host) && !isEverywhere(change);
+    }
+
+    /** A VM may be missing from the list only if not even a beat can have told of its last start. */
+    private boolean isStartUnpublished(String shown) {
+        return recovery.history
+                .last(vm, change -> change.kind == Kind.RUN)
+                .filter(run -> !isEverywhere(run))
+                .filter(run -> !shown.equals(SimRecovery.NOT_LISTED)
+                        || destinations.stream().noneMatch(run::isKnownTo))
+                .isPresent();
+    }
+
+    /** A stored definition shows how the job ended, as soon as its host is back. */
+    private boolean isOpenJob(VmChange change) {
+        return change.kind == Kind.JOB
+                && (!destinations.contains(change.host)
+                        || recovery.domains(change.host).stored(vm).isEmpty());
+    }
+
+    private boolean hasUnknownOverlay() {
+        return recent.stream().anyMatch(change -> recovery.images.hasOverlay(change.spec.disk()))
+                && recovery.history.of(vm).stream()
+                        .anyMatch(change ->
+                                (change.kind == Kind.SNAPSHOT || change.kind == Kind.PIVOT) && !isEverywhere(change));
+    }
+
+    private boolean isTied() {
+        return recent.stream()
+                .filter(change -> !destinations.contains(change.host) || change.host.vms.failedStarts(vm) >= 2)
+                .anyMatch(change -> change.spec.disk().place() != SimImages.SHARED);
+    }
+
+    private boolean sharesDisk() {
+        return cell.oracle.fates.lastHosts().keySet().stream()
+                .filter(other -> !other.equals(vm))
+                .flatMap(other -> recovery.history.of(other).stream())
+                .flatMap(change -> recovery.images.chain(change.spec.disk()).stream())
+                .anyMatch(image -> recent.stream()
+                        .anyMatch(change ->
+                                recovery.images.chain(change.spec.disk()).contains(image)));
+    }
+
+    private boolean hasFailedEnough() {
+        long givenUp = cell.hosts().stream()
+                .filter(host -> host.vms.failedStarts(vm) >= 2)
+                .count();
+        return givenUp >= 3 || (givenUp > 0 && destinations.stream().allMatch(host -> host.vms.failedStarts(vm) >= 2));
+    }
+
+    private boolean hasHookTimedOut(SimHost host) {
+        long ranNs = recovery.history
+                .last(vm, change -> change.kind == Kind.RUN)
+                .map(run -> run.atNs)
+                .orElse(0L);
+        return Obstacles.hasShortHookDeadline(host) && host.vms.hook.hasTimedOut(vm, ranNs);
+    }
+}

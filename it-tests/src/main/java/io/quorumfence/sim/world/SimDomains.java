@@ -1,0 +1,147 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.sim.world.VmChange.Kind;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** What one host's libvirt knows in a cell with recovery: stored definitions, those of active VMs, and block jobs. */
+public final class SimDomains implements VmEvents {
+    final Map<VmId, VmSpec> stored = new TreeMap<>();
+    final Set<VmId> autostart = new TreeSet<>();
+
+    /** As each VM last ran or was being started here. */
+    final Map<VmId, VmSpec> live = new TreeMap<>();
+
+    /** The run in which a block job is under way. */
+    final Map<VmId, Long> jobs = new HashMap<>();
+
+    /** Since when another export is mounted in place of the share. */
+    long otherExportNs = Long.MAX_VALUE;
+
+    private final SimHost host;
+    private final SimRecovery recovery;
+    private final Map<VmId, VmSpec> prepared = new HashMap<>();
+    private final Set<VmId> launching = new TreeSet<>();
+    private int boots;
+
+    SimDomains(SimHost host, SimRecovery recovery) {
+        this.host = host;
+        this.recovery = recovery;
+        boots = host.boots;
+        host.vms.events = this;
+    }
+
+    public Optional<VmSpec> stored(VmId vm) {
+        return Optional.ofNullable(stored.get(vm));
+    }
+
+    public Optional<VmSpec> running(VmId vm) {
+        return Optional.ofNullable(live.get(vm)).filter(spec -> isSettled(vm));
+    }
+
+    public boolean hasAutostart(VmId vm) {
+        return autostart.contains(vm);
+    }
+
+    public void mountOtherExport() {
+        otherExportNs = host.cell.time.nowNs();
+    }
+
+    boolean isSettled(VmId vm) {
+        return host.vms.isRunning(vm) && !host.vms.isArriving(vm) && !host.vms.isHandedOver(vm);
+    }
+
+    boolean hasJob(VmId vm) {
+        return isSettled(vm) && jobs.getOrDefault(vm, -1L) == host.vms.domainId(vm);
+    }
+
+    /** After a boot, libvirt starts the VMs that are marked for it. */
+    void look() {
+        if (host.up && boots != host.boots) {
+            boots = host.boots;
+            launching.clear();
+            autostart.forEach(vm -> host.vms.start(vm, SimCell.MILLI, SimCell.MILLI));
+        }
+    }
+
+    void undefine(VmId vm) {
+        stored.remove(vm);
+        autostart.remove(vm);
+        changed();
+    }
+
+    /** Starts a VM for recovery, and leaves a stored definition only where the start succeeds. */
+    void launch(VmSpec spec, Optional<VmSpec> toStore, Consumer<SimVms.Start> result) {
+        VmId vm = spec.vm();
+        toStore.ifPresent(definition -> stored.put(vm, definition));
+        int process = host.agent.process();
+        launching.add(vm);
+        prepared.put(vm, spec);
+        host.vms.start(vm, 20 * SimCell.MILLI, host.cell.upTo(300 * SimCell.MILLI), outcome -> {
+            launching.remove(vm);
+            if (outcome != SimVms.Start.RUNS && toStore.isPresent() && process == host.agent.process()) {
+                undefine(vm);
+            }
+            result.accept(outcome);
+        });
+    }
+
+    /** The hook has found nothing wrong with the definition. */
+    void passedGuard(VmId vm) {
+        if (!launching.contains(vm) && host.vms.isActive(vm)) {
+            stored(vm).ifPresent(spec -> recovery.watch.startsByHand(host, spec));
+        }
+    }
+
+    @Override
+    public void prepares(VmId vm) {
+        if (!launching.contains(vm)) {
+            prepared.remove(vm);
+        }
+    }
+
+    @Override
+    public void began(VmId vm) {
+        VmSpec spec = prepared.remove(vm);
+        if (spec == null) {
+            spec = stored(vm).orElseGet(() -> recovery.owners.create(host, vm));
+        }
+        runs(spec);
+    }
+
+    /** The stored definition moves with the VM, and autostart does not. */
+    @Override
+    public void migrated(VmId vm, SimHost to) {
+        SimDomains there = recovery.domains(to);
+        stored(vm).ifPresent(spec -> there.stored.put(vm, spec));
+        undefine(vm);
+        there.runs(Objects.requireNonNull(live.get(vm)));
+    }
+
+    private void runs(VmSpec spec) {
+        live.put(spec.vm(), spec);
+        recovery.history.add(Kind.RUN, host, spec, recovery.owners.whileItRuns(host, spec.vm()));
+    }
+
+    @Override
+    public void stoppedByOwner(VmId vm) {
+        int boot = host.boots;
+        recovery.history.add(
+                Kind.STOP,
+                host,
+                Objects.requireNonNull(live.get(vm)),
+                () -> host.boots == boot && !host.vms.isActive(vm));
+    }
+
+    @Override
+    public void changed() {
+        recovery.agent(host).scanSoon();
+    }
+}

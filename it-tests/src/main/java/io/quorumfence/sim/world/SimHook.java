@@ -1,0 +1,53 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.RequestObservation;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The questions that one host's libvirt hook puts to the agent. Each result is the claim, if the VM is admitted. */
+final class SimHook {
+    private final SimHost host;
+    private final Map<VmId, Long> timedOutNs = new HashMap<>();
+
+    SimHook(SimHost host) {
+        this.host = host;
+    }
+
+    /** Whether the hook has refused the VM since then because its deadline passed. */
+    boolean hasTimedOut(VmId vm, long sinceNs) {
+        return timedOutNs.getOrDefault(vm, Long.MIN_VALUE) >= sinceNs;
+    }
+
+    /** Recovery sees the question before the fencing core does. */
+    void askStart(VmId vm, boolean incoming, Consumer<Optional<Long>> result) {
+        long askedNs = host.nowNs();
+        Runnable admit = () -> ask(vm, id -> new RequestObservation.StartAsked(id, vm, incoming, 0, askedNs), result);
+        SimRecovery recovery = host.cell.recovery;
+        if (recovery == null) {
+            admit.run();
+        } else {
+            recovery.agent(host).guard(vm, admit, () -> result.accept(Optional.empty()));
+        }
+    }
+
+    /** The hook looks at what SSH fencing left as the last thing. */
+    void ask(VmId vm, Function<ReplyId, RequestObservation> question, Consumer<Optional<Long>> result) {
+        host.cell.calls.local(host, host.config.hook().deadline().toNanos(), question, reply -> {
+            if (reply == null
+                    || (reply instanceof ReplyCommand.ReplyRefused no
+                            && no.code().equals("no-answer-in-time"))) {
+                timedOutNs.put(vm, host.cell.time.nowNs());
+            }
+            result.accept(
+                    reply instanceof ReplyCommand.ReplyAdmitted yes && !host.tmpfs.isShut(host.keeper.latched())
+                            ? Optional.of(yes.claim())
+                            : Optional.empty());
+        });
+    }
+}

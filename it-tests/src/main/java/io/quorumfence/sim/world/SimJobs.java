@@ -1,0 +1,139 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.recovery.core.StartStep;
+import io.quorumfence.agent.recovery.core.VmStarter;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
+import io.quorumfence.model.recovery.RecoveryCalls.Start;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The starts and migrations of one agent process. It follows the core's steps, as StartRunner and VmMigrator do. */
+final class SimJobs {
+    private static final long REDEEM_NS = 300_000 * SimCell.MILLI;
+    private static final long CHECK_NS = 20 * SimCell.MILLI;
+    private static final long LOOK_NS = 100 * SimCell.MILLI;
+    private static final int HANDOVER_LOOKS = 100;
+
+    private final SimRecoveryProcess process;
+    private final SimHost host;
+    private final SimRecovery recovery;
+    private final VmStarter starter;
+
+    SimJobs(SimRecoveryProcess process, SimRecovery recovery) {
+        this.process = process;
+        this.recovery = recovery;
+        host = process.host;
+        starter = process.core.starter();
+    }
+
+    /** Returns whether the core took the order. */
+    boolean start(Start order) {
+        boolean wasUnderWay = starter.isUnderWay(order);
+        boolean isAccepted = starter.order(order, process.view()).accepted();
+        if (isAccepted && !wasUnderWay) {
+            take(order, starter.begin(order));
+        }
+        return isAccepted;
+    }
+
+    private void take(Start order, StartStep step) {
+        if (step instanceof StartStep.Check check) {
+            process.after(CHECK_NS, () -> {
+                Optional<String> overlay =
+                        recovery.images.overlayOn(host, check.parts(), check.leftovers(), check.known());
+                take(order, starter.checked(order, process.scans.sights(check.parts()), overlay, host.nowNs()));
+            });
+        } else if (step instanceof StartStep.Redeem redeem) {
+            process.after(redeem.afterNs() + recovery.redeemPauseNs, () -> redeem(order));
+        } else if (step instanceof StartStep.Start start) {
+            launch(order, start.launch());
+        } else if (step instanceof StartStep.Done done && !done.failure().isEmpty()) {
+            host.note("recovery could not start " + order.vm() + ": " + done.failure());
+            process.endPermit(order.permit(), false);
+        }
+    }
+
+    private void redeem(Start order) {
+        host.cell.calls.local(
+                host,
+                REDEEM_NS,
+                id -> new RequestObservation.RedeemAsked(id, order.permit(), order.vm()),
+                reply -> process.run(
+                        () -> take(order, starter.redeemed(order, refusal(reply), process.view(), host.nowNs()))));
+    }
+
+    private static Optional<ReplyCommand.ReplyRefused> refusal(@Nullable ReplyCommand reply) {
+        if (reply instanceof ReplyCommand.ReplyPermit got && got.permit().stage() == PermitStage.REDEEMED) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                reply instanceof ReplyCommand.ReplyRefused refused
+                        ? refused
+                        : new ReplyCommand.ReplyRefused(new ReplyId(1), "not-redeemed", "no answer", false));
+    }
+
+    private void launch(Start order, Hypervisor.Launch launch) {
+        VmId vm = order.vm();
+        SimDomains domains = recovery.domains(host);
+        if (host.vms.isActive(vm)
+                || !domains.stored(vm).map(VmSpec::text).orElse("").equals(launch.stored())) {
+            take(order, starter.refused(order, "the VM was just started or edited on this host", host.nowNs()));
+            return;
+        }
+        VmSpec spec = recovery.images.read(launch.definition().live());
+        recovery.starts++;
+        recovery.watch.startsByRecovery(host, spec);
+        if (!launch.keepsStored()) {
+            domains.undefine(vm);
+        }
+        Optional<VmSpec> toStore = Optional.of(launch.definition().persistent())
+                .filter(text -> !launch.keepsStored() && !text.isEmpty())
+                .map(recovery.images::read);
+        domains.launch(spec, toStore, outcome -> {
+            long id = host.vms.domainId(vm);
+            String error = outcome == SimVms.Start.FAILED ? "qemu failed" : "quorumfence: VM " + vm + " is refused";
+            process.run(() -> take(
+                    order,
+                    outcome == SimVms.Start.RUNS
+                            ? starter.started(order, id, host.nowNs())
+                            : starter.failed(order, error, host.nowNs())));
+        });
+    }
+
+    /** Returns whether the core took the order. */
+    boolean migrate(Migrate order) {
+        if (!process.core.mover().order(order).accepted()) {
+            return false;
+        }
+        process.scan();
+        process.core.mover().send(order);
+        handOver(order, HANDOVER_LOOKS);
+        return true;
+    }
+
+    private void handOver(Migrate order, int looks) {
+        if (process.core.mover().isReceived(order)) {
+            new SimMove(host, host.cell.host(order.destination()), order.vm(), CHECK_NS, CHECK_NS, 5 * LOOK_NS).begin();
+            awaitEnd(order);
+        } else if (looks > 0) {
+            process.after(LOOK_NS, () -> handOver(order, looks - 1));
+        } else {
+            process.core.mover().ended(order, Optional.of("the destination did not confirm"), host.nowNs());
+        }
+    }
+
+    private void awaitEnd(Migrate order) {
+        VmId vm = order.vm();
+        if (host.vms.leaving.contains(vm) || host.vms.isHandedOver(vm)) {
+            process.after(LOOK_NS, () -> awaitEnd(order));
+        } else {
+            process.core.mover().ended(order, Optional.of("failed").filter(any -> host.vms.isRunning(vm)), host.nowNs());
+        }
+    }
+}

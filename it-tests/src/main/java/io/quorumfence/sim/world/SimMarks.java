@@ -1,0 +1,68 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.model.Beat;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Slot;
+import io.quorumfence.model.command.StorageCommand;
+import io.quorumfence.model.observation.StorageObservation;
+import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.Catalog;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+
+/** The catalog marks at the end of each beat. They reach another host only when it reads that beat from a storage. */
+final class SimMarks {
+    /** @param isSteady the oracle expects the marks to cover every change that the author had noticed */
+    private record Tail(BeatMarks marks, long begunNs, boolean isSteady) {}
+
+    private final SimRecovery recovery;
+    private final Map<SimStorage, Map<Beat, Tail>> tails = new HashMap<>();
+
+    SimMarks(SimRecovery recovery) {
+        this.recovery = recovery;
+    }
+
+    /** The host's lane begins an operation. */
+    void begins(SimHost host, SimStorage storage, StorageCommand command) {
+        if (command instanceof StorageCommand.BeatRound round) {
+            recovery.agent(host)
+                    .present()
+                    .ifPresent(process -> on(storage)
+                            .put(
+                                    round.beat(),
+                                    new Tail(process.marks, host.cell.time.nowNs(), recovery.history.isSteady(host))));
+        }
+    }
+
+    /** The host's lane has read this. Recovery gets the marks before the fencing core gets the beats. */
+    void read(SimHost host, SimStorage storage, StorageObservation result) {
+        if (result instanceof StorageObservation.BeatRoundDone round) {
+            round.beats().forEach((author, slot) -> read(host, storage, author, slot));
+        } else if (result instanceof StorageObservation.BeatsScanned scan) {
+            scan.beats().forEach((author, slot) -> read(host, storage, author, slot));
+        }
+    }
+
+    private void read(SimHost host, SimStorage storage, HostId author, Slot<Beat> slot) {
+        Tail tail = slot.value().map(on(storage)::get).orElse(null);
+        if (tail == null || author.equals(host.id)) {
+            return;
+        }
+        SimRecoveryAgent agent = recovery.agent(host);
+        if (!tail.marks.equals(BeatMarks.NONE)) {
+            agent.present().ifPresent(process -> {
+                process.core.catalog().merge(Bundle.of(Catalog.Sync.of(author, tail.marks)));
+                agent.save(process);
+            });
+        }
+        if (tail.isSteady) {
+            recovery.history.beatRead(host, host.cell.host(author), tail.begunNs);
+        }
+    }
+
+    private Map<Beat, Tail> on(SimStorage storage) {
+        return tails.computeIfAbsent(storage, any -> new IdentityHashMap<>());
+    }
+}

@@ -1,0 +1,180 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.sim.world.SimImages.Image;
+import io.quorumfence.sim.world.VmChange.Kind;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** What owners do to their VMs through libvirt. An act that libvirt would not take does nothing. */
+public final class SimOwners {
+    /** How a VM is set up at first. */
+    public record Setup(boolean persistent, boolean local, boolean autostart) {
+        public static final Setup PLAIN = new Setup(true, false, false);
+    }
+
+    public Function<VmId, Setup> setups = vm -> Setup.PLAIN;
+
+    private final SimCell cell;
+    private final SimRecovery recovery;
+    private final SimImages images;
+    private final VmHistory history;
+    private final Map<VmId, Image> inherited = new HashMap<>();
+
+    /** VMs with an edit on another host that may or may not be the one to start next. */
+    private final Set<VmId> editedInAdvance = new HashSet<>();
+
+    SimOwners(SimCell cell, SimRecovery recovery) {
+        this.cell = cell;
+        this.recovery = recovery;
+        images = recovery.images;
+        history = recovery.history;
+    }
+
+    /** Management software starts a VM on a host that has no definition of it. It has the newest one. */
+    VmSpec create(SimHost host, VmId vm) {
+        Setup setup = setups.apply(vm);
+        Image fresh = Optional.ofNullable(inherited.remove(vm))
+                .orElseGet(() -> images.create(setup.local() ? host.index : SimImages.SHARED));
+        VmSpec spec = latest(vm)
+                .filter(change -> change.kind != Kind.UNDEFINE && change.spec.disk().isOn(host))
+                .map(change -> change.spec)
+                .orElseGet(() -> images.write(vm, fresh, setup.persistent()));
+        if (spec.persistent()) {
+            recovery.domains(host).stored.put(vm, spec);
+            if (setup.autostart() && host.config.hook().isAsked()) {
+                recovery.domains(host).autostart.add(vm);
+            }
+        }
+        return spec;
+    }
+
+    /** An external snapshot. */
+    public void snapshot(SimHost host, VmId vm) {
+        idle(host, vm).ifPresent(spec -> switchDisk(Kind.SNAPSHOT, host, spec, images.overlay(spec.disk())));
+    }
+
+    /** Copies the disk, or commits it into its backing file, and switches to the result after that time. */
+    public void blockJob(SimHost host, VmId vm, boolean commits, long lastsNs) {
+        SimDomains domains = recovery.domains(host);
+        idle(host, vm).ifPresent(spec -> {
+            List<Image> chain = images.chain(spec.disk());
+            Image target = commits && chain.size() > 1
+                    ? chain.get(1)
+                    : images.create(spec.disk().place());
+            BooleanSupplier runs = whileItRuns(host, vm);
+            domains.jobs.put(vm, host.vms.domainId(vm));
+            history.add(Kind.JOB, host, spec, runs);
+            domains.changed();
+            host.after(lastsNs, () -> {
+                if (runs.getAsBoolean()) {
+                    domains.jobs.remove(vm);
+                    switchDisk(Kind.PIVOT, host, spec, target);
+                }
+            });
+        });
+    }
+
+    /** Defines the VM on the host with a new disk. That is what starts next if the host can tell that it is down. */
+    public void edit(SimHost host, VmId vm) {
+        SimDomains domains = recovery.domains(host);
+        VmChange last = latest(vm).orElse(null);
+        if (last == null || !isUsable(host) || host.vms.isActive(vm) || last.kind == Kind.UNDEFINE) {
+            return;
+        }
+        VmSpec spec = images.write(vm, images.create(SimImages.SHARED), true);
+        BooleanSupplier isSeenDown = () -> last.host == host || recovery.agent(host).considersDead(last.host);
+        boolean counts = isDown(vm)
+                && isSeenDown.getAsBoolean()
+                && (last.host == host
+                        || (last.isFedTo(host)
+                                && !last.endsTheWish()
+                                && history.isSteady(host)
+                                && domains.stored(vm).isEmpty()));
+        domains.stored.put(vm, spec);
+        domains.changed();
+        if (counts) {
+            history.add(Kind.EDIT, host, spec, () -> spec.equals(domains.stored.get(vm)) && isSeenDown.getAsBoolean());
+        } else {
+            editedInAdvance.add(vm);
+            host.note("EDIT in advance: " + spec);
+        }
+    }
+
+    /** Deletes a VM that is down, on the host that had it last. Returns whether it did. */
+    public boolean undefine(VmId vm) {
+        VmChange last = latest(vm).orElse(null);
+        if (last == null
+                || !isDown(vm)
+                || !isUsable(last.host)
+                || recovery.domains(last.host).stored(vm).isEmpty()) {
+            return false;
+        }
+        recovery.domains(last.host).undefine(vm);
+        cell.oracle.fates.stoppedByOwner(vm);
+        history.add(Kind.UNDEFINE, last.host, last.spec, () -> last.isNoticed() && !last.host.vms.isActive(vm));
+        return true;
+    }
+
+    /** The successor will be created on the VM's disk. */
+    public void passDiskOn(VmId vm, VmId successor) {
+        latest(vm)
+                .map(change -> change.spec.disk())
+                .filter(disk -> disk.place() == SimImages.SHARED)
+                .ifPresent(disk -> inherited.put(successor, disk));
+    }
+
+    /** Runs {@code virsh start} for each inactive VM that the host has a definition of. */
+    public void startStored(SimHost host) {
+        if (isUsable(host) && host.config.hook().isAsked()) {
+            recovery.domains(host).stored.keySet().forEach(vm -> host.vms.start(vm, SimCell.MILLI, SimCell.MILLI));
+        }
+    }
+
+    public Optional<SimHost> lastHost(VmId vm) {
+        return latest(vm).map(change -> change.host);
+    }
+
+    BooleanSupplier whileItRuns(SimHost host, VmId vm) {
+        long id = host.vms.domainId(vm);
+        return () -> host.vms.domainId(vm) == id && recovery.domains(host).isSettled(vm);
+    }
+
+    private void switchDisk(Kind kind, SimHost host, VmSpec before, Image disk) {
+        VmId vm = before.vm();
+        SimDomains domains = recovery.domains(host);
+        VmSpec spec = images.write(vm, disk, before.persistent());
+        domains.live.put(vm, spec);
+        domains.stored.replace(vm, spec);
+        BooleanSupplier runs = whileItRuns(host, vm);
+        history.add(kind, host, spec, () -> runs.getAsBoolean() || spec.equals(domains.stored.get(vm)));
+        domains.changed();
+    }
+
+    private Optional<VmSpec> idle(SimHost host, VmId vm) {
+        SimDomains domains = recovery.domains(host);
+        return domains.running(vm)
+                .filter(spec -> isUsable(host)
+                        && !domains.hasJob(vm)
+                        && !host.vms.leaving.contains(vm)
+                        && !cell.oracle.fates.isStoppedByOwner(vm));
+    }
+
+    private Optional<VmChange> latest(VmId vm) {
+        return history.last(vm, change -> change.kind != Kind.DETAIL);
+    }
+
+    private boolean isDown(VmId vm) {
+        return !editedInAdvance.contains(vm) && cell.hosts().stream().noneMatch(host -> host.vms.isActive(vm));
+    }
+
+    private static boolean isUsable(SimHost host) {
+        return host.up && host.responds() && !host.vms.libvirtHangs;
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.recovery.core.HostAction;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.model.recovery.BeatMarks;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Drives the production recovery core of one agent process, as RecoveryAgent and HostActions do. It decides nothing. */
+final class SimRecoveryProcess {
+    static final long NEWS_WAIT_NS = 10_000 * SimCell.MILLI;
+    private static final long SCAN_NS = 900 * SimCell.MILLI;
+    private static final long ACTION_NS = 50 * SimCell.MILLI;
+    private static final long PROBE_NS = 5_000 * SimCell.MILLI;
+    private static final long HOST_MIB = 65_536;
+
+    final SimHost host;
+    final int number;
+    final RecoveryCore core;
+    final SimScans scans;
+    final SimJobs jobs;
+    BeatMarks marks = BeatMarks.NONE;
+
+    private final SimRecovery recovery;
+    private final List<SimFeed> feeds;
+    private final String name;
+    private final long begunNs;
+    private boolean isWatching;
+    private long scanNs;
+
+    SimRecoveryProcess(SimHost host, SimRecovery recovery) {
+        this.host = host;
+        this.recovery = recovery;
+        number = host.agent.process();
+        name = Integer.toString(number);
+        begunNs = host.cell.time.nowNs();
+        List<HostId> peers =
+                host.config.hosts().stream().filter(id -> !id.equals(host.id)).toList();
+        core = new RecoveryCore(host.id, host.bootId, peers);
+        scans = new SimScans(host, recovery);
+        jobs = new SimJobs(this, recovery);
+        feeds = peers.stream()
+                .map(peer -> new SimFeed(this, recovery.agent(host.cell.host(peer))))
+                .toList();
+    }
+
+    /** Runs in this process only, later if it is paused, and saves what has changed. */
+    void run(Runnable action) {
+        host.after(
+                0,
+                () -> host.agent.run(number, () -> {
+                    action.run();
+                    recovery.agent(host).save(this);
+                }));
+    }
+
+    void after(long delayNs, Runnable action) {
+        host.after(delayNs, () -> run(action));
+    }
+
+    Scan.Cell view() {
+        AgentState state = Objects.requireNonNull(host.agent.state());
+        return new Scan.Cell(
+                AgentFacts.known(state),
+                host.config.hosts().stream()
+                        .filter(peer -> AgentFacts.isSuspect(state, peer))
+                        .collect(Collectors.toSet()),
+                AgentFacts.hookEnforces(state));
+    }
+
+    /** Whether it has the peers' catalogs and, by joining, has read their beats. */
+    boolean hasNews() {
+        return feeds.stream().allMatch(SimFeed::isTried) && view().hasJoined(host.id, host.bootId);
+    }
+
+    boolean isWatching() {
+        return isWatching;
+    }
+
+    void follow() {
+        feeds.forEach(SimFeed::follow);
+    }
+
+    void tick() {
+        follow();
+        isWatching = isWatching || hasNews() || host.cell.time.nowNs() - begunNs >= NEWS_WAIT_NS;
+        if (host.cell.time.nowNs() >= scanNs) {
+            scan();
+        }
+    }
+
+    void scan() {
+        if (isWatching && !host.vms.libvirtHangs) {
+            scanNs = host.cell.time.nowNs() + SCAN_NS;
+            core.scanned(scans.take(core, view()), host.nowNs()).forEach(this::carryOut);
+            marks = core.catalog().marks();
+        }
+    }
+
+    private void carryOut(HostAction action) {
+        SimDomains domains = recovery.domains(host);
+        if (action instanceof HostAction.Note note) {
+            host.note(note.text());
+        } else if (action instanceof HostAction.EndPermit end) {
+            endPermit(end.permit(), true);
+        } else if (action instanceof HostAction.Restore restore) {
+            after(ACTION_NS, () -> restore(restore.vm(), restore.extras().autostart()));
+        } else if (action instanceof HostAction.RemoveDefinition old) {
+            after(ACTION_NS, () -> domains.stored(old.vm())
+                    .filter(spec -> spec.text().equals(old.digest()) && !host.vms.isActive(old.vm()))
+                    .ifPresent(spec -> {
+                        host.note("recovery removes " + spec + ": " + old.why());
+                        domains.undefine(old.vm());
+                    }));
+        } else if (action instanceof HostAction.AbortArrival abort) {
+            after(ACTION_NS, () -> {
+                if (host.vms.isArriving(abort.vm()) && host.vms.domainId(abort.vm()) == abort.id()) {
+                    host.vms.stop(abort.vm());
+                }
+            });
+        }
+    }
+
+    private void restore(VmId vm, boolean autostart) {
+        SimDomains domains = recovery.domains(host);
+        domains.running(vm).ifPresent(spec -> {
+            if (autostart && domains.stored(vm).isPresent()) {
+                domains.autostart.add(vm);
+            }
+            recovery.history.add(VmChange.Kind.DETAIL, host, spec, recovery.owners.whileItRuns(host, vm));
+        });
+        core.restored(vm, host.nowNs());
+        domains.changed();
+    }
+
+    void endPermit(long permit, boolean idle) {
+        host.cell.calls.local(
+                host, SimCalls.TIMEOUT_NS, id -> new RequestObservation.EndAsked(id, permit, idle), reply -> {});
+    }
+
+    RecoveryCalls.Cursor cursor() {
+        return new RecoveryCalls.Cursor(name, core.catalog().entries().sequence());
+    }
+
+    RecoveryCalls.Feed since(RecoveryCalls.Cursor seen) {
+        return new RecoveryCalls.Feed(
+                cursor(), core.catalog().entries().since(seen.process().equals(name) ? seen.sequence() : 0));
+    }
+
+    RecoveryCalls.Report report(RecoveryCalls.Cursor seen) {
+        String trouble = core.isAnswering(host.nowNs()) ? "" : "gets no answer from libvirt";
+        boolean hasOtherExport = recovery.domains(host).otherExportNs <= host.cell.time.nowNs() - PROBE_NS;
+        return new RecoveryCalls.Report(
+                since(seen),
+                new RecoveryCalls.Capacity(
+                        host.tmpfs.isShuttingDown ? "is shutting down" : trouble,
+                        HOST_MIB,
+                        HOST_MIB,
+                        List.of(),
+                        core.mover().underWay(),
+                        core.survey(part -> SimImages.sight(part, hasOtherExport))));
+    }
+}

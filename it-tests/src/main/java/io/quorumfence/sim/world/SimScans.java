@@ -1,0 +1,102 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.recovery.core.RecoveryCore;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads the simulated libvirt for one agent process, as HostWatch reads the real one. */
+final class SimScans {
+    private static final long VM_MIB = 1_024;
+
+    private final SimHost host;
+    private final SimDomains domains;
+    private final SimImages images;
+
+    /** The images that this process has seen in the chain of each active VM. */
+    private final Map<VmId, Set<SimImages.Image>> seen = new HashMap<>();
+
+    SimScans(SimHost host, SimRecovery recovery) {
+        this.host = host;
+        domains = recovery.domains(host);
+        images = recovery.images;
+    }
+
+    Scan take(RecoveryCore core, Scan.Cell cell) {
+        Map<VmId, Hypervisor.Active> active = new HashMap<>();
+        Map<VmId, Hypervisor.Stored> stored = new HashMap<>();
+        Map<VmId, Scan.Described> described = new HashMap<>();
+        Map<VmId, Scan.Ending> ended = new HashMap<>();
+        host.vms.active().forEach(vm -> {
+            active.put(vm, new Hypervisor.Active(host.vms.domainId(vm), domains.isSettled(vm)));
+            domains.running(vm).ifPresent(spec -> described.put(vm, describe(spec, leftovers(spec))));
+        });
+        seen.keySet().retainAll(active.keySet());
+        domains.stored.forEach((vm, spec) -> {
+            stored.put(
+                    vm,
+                    new Hypervisor.Stored(
+                            spec.name(), spec.text(), List.of(spec.disk().need()), false));
+            if (!active.containsKey(vm) && core.isDown(vm, cell)) {
+                described.put(vm, describe(spec, List.of()));
+            }
+        });
+        core.expected().keySet().stream()
+                .filter(vm -> !active.containsKey(vm))
+                .forEach(vm -> ended.put(vm, ending(host.vms.endOf(vm))));
+        return new Scan(host.nowNs(), cell, active, stored, described, ended);
+    }
+
+    Map<String, Part.Sight> sights(List<Part> parts) {
+        Map<String, Part.Sight> sights = new HashMap<>();
+        boolean hasOtherExport = domains.otherExportNs <= host.cell.time.nowNs();
+        parts.forEach(part -> sights.put(part.need(), SimImages.sight(part, hasOtherExport)));
+        return sights;
+    }
+
+    private Scan.Described describe(VmSpec spec, List<Machine.Leftover> leftovers) {
+        VmId vm = spec.vm();
+        String stored = domains.stored(vm).map(VmSpec::text).orElse("");
+        List<Part> parts = images.parts(spec);
+        Definition.Extras extras =
+                new Definition.Extras(domains.hasAutostart(vm), List.of(), List.of(), List.of(), false);
+        return new Scan.Described(
+                new Hypervisor.Description(
+                        new Definition(spec.text(), stored, false, extras),
+                        VmProfile.plain(spec.name(), VM_MIB),
+                        parts,
+                        stored,
+                        domains.hasJob(vm) ? "a block job" : ""),
+                sights(parts),
+                leftovers);
+    }
+
+    private List<Machine.Leftover> leftovers(VmSpec spec) {
+        List<SimImages.Image> chain = images.chain(spec.disk());
+        Set<SimImages.Image> all = seen.computeIfAbsent(spec.vm(), vm -> new LinkedHashSet<>());
+        all.addAll(chain);
+        return all.stream()
+                .filter(image -> !chain.contains(image))
+                .map(image -> new Machine.Leftover(image.path(), 0))
+                .toList();
+    }
+
+    private Scan.Ending ending(VmEntry.State how) {
+        boolean isLost = how == VmEntry.State.LOST;
+        boolean shutsDown = isLost && host.tmpfs.isShuttingDown;
+        Hypervisor.End end = how == VmEntry.State.CRASHED ? Hypervisor.End.CRASHED : Hypervisor.End.STOPPED;
+        return new Scan.Ending(
+                Optional.of(end).filter(any -> how != VmEntry.State.VANISHED), isLost && !shutsDown, shutsDown);
+    }
+}

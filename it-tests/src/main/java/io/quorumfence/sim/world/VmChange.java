@@ -1,0 +1,73 @@
+package io.quorumfence.sim.world;
+
+import java.util.Arrays;
+import java.util.function.BooleanSupplier;
+
+/** One thing that really happened to a VM, and how far the news of it must have spread. */
+final class VmChange {
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** What happened. */
+    enum Kind {
+        /** It was started on the host, or migrated there. */
+        RUN,
+        SNAPSHOT,
+        JOB,
+        /** A block job switched its disk. */
+        PIVOT,
+        EDIT,
+        /** A change that makes no start wrong, such as that of autostart. */
+        DETAIL,
+        STOP,
+        UNDEFINE
+    }
+
+    final Kind kind;
+    final SimHost host;
+    final VmSpec spec;
+    final long atNs;
+
+    /** Whether the host's libvirt still shows it. */
+    final BooleanSupplier isVisible;
+
+    /** By host: since when it must have the change itself, as opposed to a beat's mark. */
+    final long[] fedNs;
+
+    /** By host: it has read a beat that must have carried the mark. */
+    final boolean[] isMarked;
+
+    long visibleSinceNs;
+
+    VmChange(Kind kind, SimHost host, VmSpec spec, BooleanSupplier isVisible) {
+        this.kind = kind;
+        this.host = host;
+        this.spec = spec;
+        this.isVisible = isVisible;
+        atNs = host.cell.time.nowNs();
+        visibleSinceNs = atNs;
+        fedNs = new long[host.cell.size()];
+        isMarked = new boolean[fedNs.length];
+        Arrays.fill(fedNs, NEVER);
+    }
+
+    boolean isNoticed() {
+        return isFedTo(host);
+    }
+
+    boolean isFedTo(SimHost reader) {
+        return fedNs[reader.index] != NEVER;
+    }
+
+    boolean isKnownTo(SimHost reader) {
+        return isFedTo(reader) || isMarked[reader.index];
+    }
+
+    boolean endsTheWish() {
+        return kind == Kind.STOP || kind == Kind.UNDEFINE;
+    }
+
+    @Override
+    public String toString() {
+        return kind + " on " + host.id + " at " + atNs / SimCell.MILLI + " ms: " + spec;
+    }
+}

@@ -1,0 +1,126 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.VmId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * What really happened to each VM, in true order. From the state of hosts, links and storages alone it derives which
+ * host must know of each change.
+ */
+final class VmHistory {
+    /** A working agent has scanned a change after this time, and a working link has carried it after as much again. */
+    private static final long STEP_NS = 1_500 * SimCell.MILLI;
+
+    private final SimCell cell;
+    private final Map<VmId, List<VmChange>> changes = new TreeMap<>();
+
+    /** For two hosts, since when their agents work and reach each other. For one, since when it scans. */
+    private final long[][] wellSinceNs;
+
+    private final long[] awakeNs;
+    private final int[] processes;
+
+    VmHistory(SimCell cell) {
+        this.cell = cell;
+        wellSinceNs = new long[cell.size()][cell.size()];
+        awakeNs = new long[cell.size()];
+        processes = new int[cell.size()];
+    }
+
+    void add(VmChange.Kind kind, SimHost host, VmSpec spec, BooleanSupplier isVisible) {
+        VmChange change = new VmChange(kind, host, spec, isVisible);
+        changes.computeIfAbsent(spec.vm(), vm -> new ArrayList<>()).add(change);
+        host.note(kind + ": " + spec);
+    }
+
+    List<VmChange> of(VmId vm) {
+        return changes.getOrDefault(vm, List.of());
+    }
+
+    Optional<VmChange> last(VmId vm, Predicate<VmChange> which) {
+        return of(vm).stream().filter(which).reduce((older, newer) -> newer);
+    }
+
+    /** The changes from the last one of this sort on, or all if there is none. */
+    List<VmChange> from(VmId vm, Predicate<VmChange> which) {
+        List<VmChange> all = of(vm);
+        return all.subList(last(vm, which).map(all::indexOf).orElse(0), all.size());
+    }
+
+    /** Whether the host's agent has scanned for long enough that its beats speak for its changes. */
+    boolean isSteady(SimHost host) {
+        return processes[host.index] == host.agent.process() && isWellSince(host, host, 0);
+    }
+
+    /** The reader has read a beat that the steady author began to write at that time. */
+    void beatRead(SimHost reader, SimHost author, long begunNs) {
+        for (List<VmChange> all : changes.values()) {
+            for (VmChange change : all) {
+                change.isMarked[reader.index] |= change.host == author && change.fedNs[author.index] <= begunNs;
+            }
+        }
+    }
+
+    void forget(SimHost host) {
+        changes.values().stream().flatMap(List::stream).forEach(change -> {
+            change.fedNs[host.index] = VmChange.NEVER;
+            change.isMarked[host.index] = false;
+        });
+    }
+
+    /** @param scans whether a host's agent is past its start and gets answers from libvirt */
+    void look(Predicate<SimHost> scans) {
+        long nowNs = cell.time.nowNs();
+        for (SimHost host : cell.hosts()) {
+            boolean works = host.agent.isResponsive()
+                    && awakeNs[host.index] == host.agent.awakeNs()
+                    && processes[host.index] == host.agent.process();
+            awakeNs[host.index] = host.agent.awakeNs();
+            processes[host.index] = host.agent.process();
+            for (SimHost peer : cell.hosts()) {
+                if (!works || !(peer == host ? scans.test(host) : isLinked(host, peer))) {
+                    wellSinceNs[host.index][peer.index] = nowNs;
+                    wellSinceNs[peer.index][host.index] = nowNs;
+                }
+            }
+        }
+        changes.values().forEach(this::spread);
+    }
+
+    private boolean isLinked(SimHost host, SimHost peer) {
+        return cell.faults.isLinkWell(host.index, peer.index) && host.looksAt(peer.index);
+    }
+
+    private void spread(List<VmChange> ofOneVm) {
+        long nowNs = cell.time.nowNs();
+        boolean isRunNoticed = true;
+        for (VmChange change : ofOneVm) {
+            if (!change.isNoticed()) {
+                // An agent that has missed a whole run cannot tell what became of it.
+                if (!change.isVisible.getAsBoolean() || !(isRunNoticed || change.kind == VmChange.Kind.RUN)) {
+                    change.visibleSinceNs = nowNs;
+                } else if (isWellSince(change.host, change.host, change.visibleSinceNs)) {
+                    change.fedNs[change.host.index] = nowNs;
+                }
+            }
+            isRunNoticed = change.kind == VmChange.Kind.RUN ? change.isNoticed() : isRunNoticed;
+            for (SimHost to : cell.hosts()) {
+                for (int from = 0; from < cell.size() && !change.isFedTo(to); from++) {
+                    if (change.isFedTo(cell.host(from)) && isWellSince(cell.host(from), to, change.fedNs[from])) {
+                        change.fedNs[to.index] = nowNs;
+                    }
+                }
+            }
+        }
+    }
+
+    private boolean isWellSince(SimHost one, SimHost other, long sinceNs) {
+        return cell.time.nowNs() - Math.max(sinceNs, wellSinceNs[one.index][other.index]) >= STEP_NS;
+    }
+}
