@@ -22,6 +22,9 @@ final class StoredDefinitions {
     private final HostCatalog catalog;
     private final OwnerActs acts;
     private final Map<VmId, LocalCopy> copies = new TreeMap<>();
+
+    /** The copies from before {@link #storing}, while those starts last. */
+    private final Map<VmId, Optional<LocalCopy>> replaced = new TreeMap<>();
     /** Whether the copies go back to an earlier scan. Until then, nothing shows that a definition is new. */
     private boolean hasPast;
 
@@ -153,6 +156,34 @@ final class StoredDefinitions {
                         || isNewerEdit(copy, entry)
                         || definition.persistent().isEmpty())
                 .isPresent();
+    }
+
+    /**
+     * Recovery is about to store the catalog's definition here. Should the host fail before its next scan, a later scan
+     * must not take that for its owner's edit.
+     */
+    void storing(VmEntry entry, Definition definition) {
+        Machine machine = entry.machine();
+        if (machine == null
+                || entry.home().equals(self)
+                || definition.persistent().isEmpty()
+                || isKept(entry, definition)) {
+            return;
+        }
+        VmId vm = entry.vm();
+        replaced.put(vm, find(vm));
+        copies.put(
+                vm, new LocalCopy(vm, machine.stored(), machine.disks(), Standing.LEFT_BEHIND, entry.run(), "", bootId));
+        revision++;
+    }
+
+    /** A start is over. If it has failed, what libvirt has now may well be an edit that made it fail. */
+    void startEnded(VmId vm, boolean hasStarted) {
+        Optional<LocalCopy> before = replaced.getOrDefault(vm, find(vm));
+        if (replaced.remove(vm, before) && !hasStarted) {
+            copies.compute(vm, (id, announced) -> before.orElse(null));
+            revision++;
+        }
     }
 
     private Optional<String> superseded(LocalCopy copy) {

@@ -159,13 +159,15 @@ public final class VmStarter {
         if (objection.isPresent()) {
             return fail(order, Kind.REFUSED, objection.get(), nowNs);
         }
-        return new StartStep.Start(new Hypervisor.Launch(
+        Hypervisor.Launch launch = new Hypervisor.Launch(
                 order.vm(),
                 job.definition,
                 stored.find(order.vm()).map(LocalCopy::digest).orElse(""),
                 stored.isKept(job.entry, job.definition),
                 job.entry.at().host().equals(self),
-                Set.copyOf(job.ejected)));
+                Set.copyOf(job.ejected));
+        stored.storing(job.entry, job.definition);
+        return new StartStep.Start(launch);
     }
 
     /** Takes the hypervisor's id of the new run. */
@@ -235,6 +237,7 @@ public final class VmStarter {
 
     private StartStep end(Start order, String failure, long nowNs) {
         byPermit.remove(order.permit());
+        stored.startEnded(order.vm(), failure.isEmpty());
         jobs.ended(order.vm(), nowNs);
         return new StartStep.Done(failure);
     }
