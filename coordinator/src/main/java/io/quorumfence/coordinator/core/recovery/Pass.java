@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -29,7 +30,16 @@ final class Pass {
     final List<RecoveryCommand> commands = new ArrayList<>();
     final Map<VmId, VmOutlook> outlooks = new LinkedHashMap<>();
 
-    Pass(RecoverySettings settings, Catalog catalog, CellFacts facts, Map<HostId, HostFindings> reports, long nowNs) {
+    private final Confirmations confirmations;
+
+    Pass(
+            RecoverySettings settings,
+            Catalog catalog,
+            CellFacts facts,
+            Map<HostId, HostFindings> reports,
+            Confirmations confirmations,
+            long nowNs) {
+        this.confirmations = confirmations;
         this.settings = settings;
         this.catalog = catalog;
         this.facts = facts;
@@ -78,7 +88,7 @@ final class Pass {
         if (!policy.restartOrDefault()) {
             return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, "restart-off", "its policy turns restarts off"));
         }
-        Optional<Machine.Hold> hold = catalog.hold(entry);
+        Optional<Machine.Hold> hold = catalog.hold(entry).or(() -> unshared(entry));
         if (hold.isPresent()) {
             return Optional.of(
                     VmOutlook.of(entry, Phase.HELD, hold.get().code(), explained(catalog, hold.get(), entry)));
@@ -91,6 +101,15 @@ final class Pass {
             return Optional.of(VmOutlook.of(entry, Phase.HELD, "crash-loop", "crashes in a row: " + entry.crashes()));
         }
         return hostsGivenUp(entry) >= HOSTS_TRIED ? Optional.of(unplaced(entry)) : Optional.empty();
+    }
+
+    /** A coordinator gets no definitions, so an entry that only it has heard of starts nowhere. */
+    private Optional<Machine.Hold> unshared(VmEntry entry) {
+        return catalog.latestChange(entry.vm())
+                .filter(change -> reports.keySet().stream()
+                        .noneMatch(host -> host.equals(change.by()) || isOlder(host) || confirmations.has(host, change)))
+                .map(change -> new Machine.Hold(
+                        Machine.Hold.BEHIND, change.by() + " made a change that has not reached the other hosts"));
     }
 
     VmOutlook unplaced(VmEntry entry) {

@@ -185,7 +185,7 @@ public final class Planner {
     private Pass pass(CellFacts facts, long nowNs) {
         Map<HostId, HostFindings> findings = new TreeMap<>();
         reports.forEach((host, heard) -> findings.put(host, heard.findings()));
-        return new Pass(settings, catalog, facts, findings, nowNs);
+        return new Pass(settings, catalog, facts, findings, confirmations, nowNs);
     }
 
     private VmOutlook atRest(Pass pass, VmEntry entry) {
