@@ -1,0 +1,159 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.Rung;
+import io.quorumfence.model.StorageId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.record.CellRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One of two hosts with its recovery core, and the inputs that a test gives it about one VM. */
+final class CoreHost {
+    static final HostId H1 = new HostId("h1");
+    static final HostId H2 = new HostId("h2");
+    static final VmId VM = new VmId(new UUID(0, 1));
+    static final UUID BOOT = new UUID(0, 1);
+    static final long PERMIT = 7;
+    static final long MINUTE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    final RecoveryCore core;
+    final VmStarter starter;
+    final Map<HostId, HostEntry> joined = new HashMap<>();
+    Hypervisor.@Nullable Active active;
+    Definition definition = new Definition("<domain/>", "", false, Definition.Extras.NONE);
+    Scan.Ending ending = new Scan.Ending(Optional.empty(), false, false);
+    boolean hookEnforces;
+    long nowNs;
+
+    private final HostId self;
+    private final List<Permit> permits = new ArrayList<>();
+
+    CoreHost(HostId self) {
+        this.self = self;
+        core = new RecoveryCore(self, BOOT, List.of(self.equals(H1) ? H2 : H1));
+        starter = core.starter();
+    }
+
+    static CoreHost runningTheVm() {
+        CoreHost host = new CoreHost(H1);
+        host.active = new Hypervisor.Active(1, true);
+        host.scan();
+        return host;
+    }
+
+    VmEntry entry() {
+        return core.catalog().find(VM).orElseThrow().entry();
+    }
+
+    Scan.Cell cell() {
+        CellRecord first = CellRecord.first(new CellId("cell"), List.of(H1, H2), List.of(new StorageId("s1")));
+        CellRecord record = new CellRecord(
+                first.cell(), 1, 1, first.members(), first.storages(), first.goneHistory(), joined, List.of(), permits, 8);
+        return new Scan.Cell(Optional.of(record), Set.of(), hookEnforces);
+    }
+
+    List<HostAction> scan() {
+        return scanAfter(1);
+    }
+
+    /** Returns the actions, without the notes for the log. */
+    List<HostAction> scanAfter(long waitNs) {
+        nowNs += waitNs;
+        String digest = definition.persistent();
+        Hypervisor.Description found =
+                new Hypervisor.Description(definition, VmProfile.plain("v1", 128), List.of(), digest, "");
+        Scan scan = new Scan(
+                nowNs,
+                cell(),
+                active == null ? Map.of() : Map.of(VM, active),
+                digest.isEmpty() ? Map.of() : Map.of(VM, new Hypervisor.Stored("v1", digest, List.of(), false)),
+                active != null && active.settled() ? Map.of(VM, new Scan.Described(found, Map.of(), List.of())) : Map.of(),
+                active == null && core.expected().containsKey(VM) ? Map.of(VM, ending) : Map.of());
+        return core.scanned(scan, nowNs).stream()
+                .filter(action -> !(action instanceof HostAction.Note))
+                .toList();
+    }
+
+    void end(Hypervisor.@Nullable End how, boolean fenced, boolean shutsDown) {
+        active = null;
+        ending = new Scan.Ending(Optional.ofNullable(how), fenced, shutsDown);
+        scan();
+        scanAfter(MINUTE_NS);
+    }
+
+    void crash() {
+        end(Hypervisor.End.CRASHED, false, false);
+    }
+
+    RecoveryCalls.Start order() {
+        return new RecoveryCalls.Start(VM, entry().run(), PERMIT, entry().edit());
+    }
+
+    /** Takes an accepted order up to the step that asks for the redemption. */
+    StartStep check(RecoveryCalls.Start order) {
+        starter.begin(order);
+        return starter.checked(order, Map.of(), Optional.empty(), nowNs);
+    }
+
+    /** The record shows the permit as redeemed from now on. */
+    void redeem() {
+        permits.add(new Permit(
+                PERMIT,
+                RecoveryCalls.REQUEST_PREFIX + "1",
+                VM,
+                H1,
+                self,
+                new Incarnation(1, BOOT),
+                PermitStage.REDEEMED,
+                Rung.TIME,
+                Optional.empty(),
+                0));
+    }
+
+    StartStep redeemed(RecoveryCalls.Start order) {
+        redeem();
+        return starter.redeemed(order, Optional.empty(), cell(), nowNs);
+    }
+
+    StartStep started(RecoveryCalls.Start order) {
+        active = new Hypervisor.Active(2, true);
+        return starter.started(order, 2, nowNs);
+    }
+
+    void restart() {
+        RecoveryCalls.Start order = order();
+        starter.order(order, cell());
+        check(order);
+        redeemed(order);
+        started(order);
+    }
+
+    /** Fetches the peer's whole catalog. */
+    void follow(CoreHost peer) {
+        Catalog.Changes changes = peer.core.catalog().entries().since(0);
+        core.catalog()
+                .merge(Bundle.of(core.catalog().fed(peer.self, changes).stream()
+                        .flatMap(vm -> peer.core.catalog().find(vm).stream())
+                        .toList()));
+        core.catalog().fetched(changes);
+    }
+}
