@@ -31,6 +31,7 @@ public final class Mutants {
                         MemberMutants.all(),
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
+                        DefinitionMutants.all(),
                         BlocklistMutants.all(),
                         FailoverMutants.ofIdleHosts())
                 .flatMap(List::stream)

@@ -71,7 +71,10 @@ public record Attack(String name, String what, Supplier<String> script) {
                         IdleHostAttacks.all(),
                         OutageAttacks.all(),
                         BlocklistAttacks.all(),
-                        RecoveryAttacks.all())
+                        RecoveryAttacks.all(),
+                        CatalogAttacks.all(),
+                        ImageAttacks.all(),
+                        DefinitionAttacks.all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -1,35 +1,26 @@
 package io.quorumfence.sim.script;
 
-import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 import static io.quorumfence.sim.script.DefaultCell.vmOf;
+import static io.quorumfence.sim.script.RecoveryStage.START_MS;
 
-import io.quorumfence.config.Profile;
-import io.quorumfence.model.VmId;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimPlanner;
 import io.quorumfence.sim.world.SimRecovery;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** The production planner and gate restart VMs with nobody asking. At first each host runs one VM. */
 final class RecoveryAttacks {
-    /** From the proof to a running VM. */
-    private static final long START_MS = 2_000;
-
+    private final RecoveryStage cell;
     private final Stage stage;
     private final SimRecovery recovery;
     private final SimPlanner coordinator;
 
     private RecoveryAttacks(int hosts, boolean enforcing) {
-        stage = enforcing ? DefaultCell.enforcing(hosts, Profile.FAST, STOP_VMS) : DefaultCell.withSsh(hosts, STOP_VMS);
-        recovery = new SimRecovery(stage.cell);
-        for (int host = 1; host <= hosts; host++) {
-            stage.h(host).adopt(vmOf(host));
-            stage.h(host).vms.heardEnds = 1;
-        }
-        coordinator = recovery.startCoordinator();
-        stage.run(4_000);
-        stage.cell.gated = true;
+        cell = new RecoveryStage(hosts, enforcing, SimOwners.Setup.PLAIN);
+        stage = cell.stage;
+        recovery = cell.recovery;
+        coordinator = cell.coordinator;
     }
 
     static List<Attack> all() {
@@ -61,28 +52,14 @@ final class RecoveryAttacks {
                         () -> new RecoveryAttacks(3, true).oldCatalog()));
     }
 
-    private boolean runs(VmId vm) {
-        return stage.cell.hosts().stream().anyMatch(host -> host.vms.isRunning(vm));
-    }
-
-    private void within(long ms, BooleanSupplier so, String otherwise) {
-        stage.must(stage.await(ms, so), "I7", otherwise);
-    }
-
     private String endsAfterStarts(int starts) {
-        stage.run(30_000);
-        stage.must(recovery.starts == starts, "OWNER", recovery.starts + " starts instead of " + starts);
+        cell.mustHaveStarted(starts, 30_000);
         return stage.verdict();
     }
 
-    private void loseFirstHost() {
-        stage.powerOff(1);
-        DefaultCell.mustBeProven(stage, 1, DefaultCell.FAST_BUDGET_MS + 1_000);
-    }
-
     private String death() {
-        loseFirstHost();
-        within(START_MS, () -> runs(vmOf(1)), "the VM of h1 does not run 2 s after the proof");
+        cell.loseFirstHost();
+        cell.within(START_MS, () -> cell.runs(vmOf(1)), "the VM of h1 does not run 2 s after the proof");
         stage.h(1).powerOn();
         return endsAfterStarts(1);
     }
@@ -94,17 +71,17 @@ final class RecoveryAttacks {
     }
 
     private String coordinatorDies() {
-        loseFirstHost();
-        within(
+        cell.loseFirstHost();
+        cell.within(
                 START_MS,
                 () -> !stage.record().openPermits(vmOf(1)).stream()
                         .allMatch(permit -> permit.destination().equals(stage.h(1).id)),
                 "no permit");
         coordinator.kill();
         stage.run(5_000);
-        stage.must(!runs(vmOf(1)), "SCRIPT", "the start order left before the coordinator died");
+        stage.must(!cell.runs(vmOf(1)), "SCRIPT", "the start order left before the coordinator died");
         recovery.startCoordinator();
-        within(2 * START_MS, () -> runs(vmOf(1)), "the next coordinator does not use the permit");
+        cell.within(2 * START_MS, () -> cell.runs(vmOf(1)), "the next coordinator does not use the permit");
         return endsAfterStarts(1);
     }
 
@@ -119,7 +96,7 @@ final class RecoveryAttacks {
             host.powerOn();
             stage.run(1_500);
         }
-        within(
+        cell.within(
                 10_000,
                 () -> stage.h(1).vms.isRunning(vmOf(1)) && stage.h(2).vms.isRunning(vmOf(2)),
                 "the VMs are not back on their own hosts");
@@ -129,19 +106,19 @@ final class RecoveryAttacks {
     private String failingStarts() {
         stage.h(1).vms.isQemuBroken = true;
         stage.h(1).vms.crash(vmOf(1));
-        within(20_000, () -> runs(vmOf(1)), "the VM is not started on another host");
+        cell.within(20_000, () -> cell.runs(vmOf(1)), "the VM is not started on another host");
         stage.must(stage.h(1).vms.failedStarts(vmOf(1)) == 2, "I7", "its own host was not tried twice");
         stage.cell.hosts().forEach(host -> host.vms.isQemuBroken = true);
         stage.h(2).vms.crash(vmOf(2));
-        within(60_000, () -> recovery.outlook(vmOf(2)).startsWith("held start-failed"), "the VM is not held");
-        within(5_000, () -> stage.record().openPermits(vmOf(2)).isEmpty(), "a failed start keeps its permit");
+        cell.within(60_000, () -> recovery.outlook(vmOf(2)).startsWith("held start-failed"), "the VM is not held");
+        cell.within(5_000, () -> stage.record().openPermits(vmOf(2)).isEmpty(), "a failed start keeps its permit");
         return endsAfterStarts(3 + 6);
     }
 
     private String stoppedAndCrashed() {
         stage.h(1).vms.stop(vmOf(1));
         stage.h(2).vms.crash(vmOf(2));
-        within(2 * START_MS, () -> stage.h(2).vms.isRunning(vmOf(2)), "the crashed VM is not restarted");
+        cell.within(2 * START_MS, () -> stage.h(2).vms.isRunning(vmOf(2)), "the crashed VM is not restarted");
         stage.powerOff(1);
         stage.run(5_000);
         stage.h(1).powerOn();
@@ -149,8 +126,8 @@ final class RecoveryAttacks {
     }
 
     private String oldCatalog() {
-        loseFirstHost();
-        within(START_MS, () -> runs(vmOf(1)), "the VM of h1 is not restarted");
+        cell.loseFirstHost();
+        cell.within(START_MS, () -> cell.runs(vmOf(1)), "the VM of h1 is not restarted");
         stage.run(1_000);
         stage.cell.hosts().forEach(host -> host.vms.stop(vmOf(1)));
         stage.run(2_000);

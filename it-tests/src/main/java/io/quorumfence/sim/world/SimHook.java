@@ -41,7 +41,7 @@ final class SimHook {
         host.cell.calls.local(host, host.config.hook().deadline().toNanos(), question, reply -> {
             if (reply == null
                     || (reply instanceof ReplyCommand.ReplyRefused no
-                            && no.code().equals("no-answer-in-time"))) {
+                            && no.code().endsWith("-in-time"))) {
                 timedOutNs.put(vm, host.cell.time.nowNs());
             }
             result.accept(

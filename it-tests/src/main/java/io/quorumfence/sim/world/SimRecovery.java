@@ -35,7 +35,7 @@ public final class SimRecovery {
     /** No VM may run yet. */
     public SimRecovery(SimCell cell) {
         this.cell = cell;
-        history = new VmHistory(cell);
+        history = new VmHistory(cell, host -> agent(host).areFeedsStalled);
         owners = new SimOwners(cell, this);
         watch = new DefinitionWatch(cell, this);
         for (SimHost host : cell.hosts()) {
@@ -79,11 +79,13 @@ public final class SimRecovery {
     /** An operator drains the host. */
     public void drain(SimHost host) {
         Catalog.Drain drain = new Catalog.Drain(host.id, 1, true, "operator", "");
-        edit(host, new RecoveryCalls.Edit(List.of(), List.of(drain), List.of()));
+        RecoveryCalls.Edit edit = new RecoveryCalls.Edit(List.of(), List.of(drain), List.of());
+        agent(host).now(process -> process.core.edit(edit, process.view()));
     }
 
-    private void edit(SimHost host, RecoveryCalls.Edit edit) {
-        agent(host).now(process -> process.core.edit(edit, process.view()));
+    /** The host's agent fetches nothing from its peers' catalogs, and otherwise works. */
+    public void stallFeeds(SimHost host, boolean stalled) {
+        agent(host).areFeedsStalled = stalled;
     }
 
     SimRecoveryAgent agent(SimHost host) {

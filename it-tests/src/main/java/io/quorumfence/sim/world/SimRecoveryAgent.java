@@ -16,6 +16,7 @@ final class SimRecoveryAgent {
     private static final long SOON_NS = 50 * SimCell.MILLI;
 
     final SimHost host;
+    boolean areFeedsStalled;
 
     private final SimRecovery recovery;
     private @Nullable SimRecoveryProcess process;

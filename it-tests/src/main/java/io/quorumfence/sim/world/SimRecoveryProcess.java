@@ -86,7 +86,9 @@ final class SimRecoveryProcess {
     }
 
     void follow() {
-        feeds.forEach(SimFeed::follow);
+        if (!recovery.agent(host).areFeedsStalled) {
+            feeds.forEach(SimFeed::follow);
+        }
     }
 
     void tick() {

@@ -26,7 +26,10 @@ final class VmHistory {
     private final long[] awakeNs;
     private final int[] processes;
 
-    VmHistory(SimCell cell) {
+    private final Predicate<SimHost> isStalled;
+
+    VmHistory(SimCell cell, Predicate<SimHost> isStalled) {
+        this.isStalled = isStalled;
         this.cell = cell;
         wellSinceNs = new long[cell.size()][cell.size()];
         awakeNs = new long[cell.size()];
@@ -94,7 +97,7 @@ final class VmHistory {
     }
 
     private boolean isLinked(SimHost host, SimHost peer) {
-        return cell.faults.isLinkWell(host.index, peer.index) && host.looksAt(peer.index);
+        return cell.faults.isLinkWell(host.index, peer.index) && host.looksAt(peer.index) && !isStalled.test(host);
     }
 
     private void spread(List<VmChange> ofOneVm) {

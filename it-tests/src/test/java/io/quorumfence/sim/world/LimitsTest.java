@@ -43,6 +43,9 @@ class LimitsTest {
                 "world/PowerWatch",
                 "world/StormWatch",
                 "world/EndWatch",
+                "world/DefinitionWatch",
+                "world/RecoveryObstacles",
+                "world/VmHistory",
                 "world/Sightings"
             })
     void aCheckAsksNoProductionCore(String check) throws IOException {

@@ -1,0 +1,111 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What makes recovery start a VM only as the machine that it was. */
+final class DefinitionMutants {
+    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
+    private static final String MODEL = "shared-model/src/main/java/io/quorumfence/model/recovery/";
+    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
+
+    private DefinitionMutants() {}
+
+    static List<Mutant> all() {
+        return Stream.of(catalog(), images(), owners(), storedDefinitions())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Mutant> catalog() {
+        return List.of(
+                agent("stamps-ignore-the-record", "HostCatalog", "recordVersion << VERSION_SHIFT", "0")
+                        .shownBy("recovery-orders-by-record"),
+                agent("beats-carry-no-marks", "HostCatalog", "new BeatMarks(open, 0)", "BeatMarks.NONE")
+                        .shownBy("recovery-behind"),
+                model("behind-is-no-hold", "Catalog", "return isBehind(entry.vm())", "return Optional.<HostId>empty()")
+                        .shownBy("recovery-behind"),
+                model("omitted-marks-ignored", "Catalog", "marks.omitted() == 0", "true")
+                        .shownBy("recovery-behind-unnamed"),
+                of(PLANNER, "coordinators-entry-suffices", "Pass", ".or(() -> unshared(entry))", "")
+                        .shownBy("recovery-behind-coordinator"),
+                agent("order-ignores-edit", "VmStarter", "Objects.requireNonNullElse(order.edit(), 0L)", "0")
+                        .shownBy("recovery-behind-destination"),
+                agent("crash-holds-the-vm", "VmTracker", "if (isRestartAsKnown) {", "if (false) {")
+                        .shownBy("recovery-after-unheard-crash"),
+                agent("start-ignores-news", "VmStarter", "if (!isCurrent(job)) {", "if (false) {")
+                        .shownBy("recovery-undefine-during-start"),
+                agent("start-ignores-marks", "VmStarter", ".map(Machine.Hold::why)", ".map(hold -> (String) null)")
+                        .shownBy("recovery-mark-during-start"));
+    }
+
+    private static List<Mutant> images() {
+        return List.of(
+                agent("block-job-is-no-hold", "Descriptions", "job.isEmpty()", "true")
+                        .shownBy("recovery-after-pivot"),
+                agent("block-job-holds-for-ever", "OwnerActs", "isNewer || settlesHold", "isNewer")
+                        .shownBy("recovery-during-block-job"),
+                agent("overlay-ignored", "VmStarter", "overlay.isPresent() &&", "false &&")
+                        .shownBy("recovery-after-snapshot"),
+                agent("leftover-is-an-overlay", "VmStarter", "machine.leftovers()", "List.of()")
+                        .shownBy("recovery-after-commit"),
+                model("local-disk-is-no-tie", "VmEntry", "? machine.tie()", "? Optional.empty()")
+                        .shownBy("recovery-of-local-disk"),
+                agent("start-checks-no-identity", "VmStarter", "part.objection(found, isNamed)", "Optional.empty()")
+                        .shownBy("recovery-on-other-export"),
+                model("disk-in-use-ignored", "DiskUsers", "one == two && one != Part.Use.DISK", "one == two")
+                        .shownBy("recovery-of-reused-disk"),
+                model("disk-used-since-ignored", "DiskUsers", "other.entry.run() > mine.entry.stamp()", "false")
+                        .shownBy("recovery-of-reused-disk"));
+    }
+
+    private static List<Mutant> owners() {
+        return List.of(
+                agent("undefine-ignored", "OwnerActs", "catalog.publishEdit(entry.ended(State.STOPPED), null);", "")
+                        .shownBy("recovery-after-undefine"),
+                agent("lost-definition-ignored", "OwnerActs", "else if (machine != null)", "else if (false)")
+                        .shownBy("recovery-after-undefine-at-boot"),
+                agent("edit-at-home-ignored", "OwnerActs", "isNewer || settlesHold", "settlesHold")
+                        .shownBy("recovery-after-edit"),
+                agent("edit-elsewhere-ignored", "OwnerActs", "(isHome || isEdited)", "isHome")
+                        .shownBy("recovery-after-edit-elsewhere"),
+                agent("autostart-not-restored", "VmTracker", "out.add(new HostAction.Restore(vm, sent.get()));", "")
+                        .shownBy("recovery-refuses-autostart"),
+                agent("autostart-not-sent", "VmMover", "definition != null &&", "false &&")
+                        .shownBy("recovery-drain"),
+                agent("arrival-never-aborted", "VmTracker", "scan.cell().isOver(entry.at())", "false")
+                        .shownBy("recovery-during-migration"));
+    }
+
+    private static List<Mutant> storedDefinitions() {
+        String file = "StoredDefinitions";
+        return List.of(
+                agent("newer-edit-removed", file, "hasOtherDisks && !isNewerEdit(copy, entry)", "hasOtherDisks")
+                        .shownBy("recovery-keeps-newer-edit"),
+                agent("newer-edit-replaced", file, "|| isNewerEdit(copy, entry)", "")
+                        .shownBy("recovery-keeps-newer-edit"),
+                agent("other-disks-ignored", file, "!machine.disks().containsAll(copy.disks())", "false")
+                        .shownBy("recovery-removes-spare-copy"),
+                agent("old-definition-stays", file, "!scan.cell().ignores(vm)", "false")
+                        .shownBy("recovery-refuses-autostart"),
+                agent("hook-admits-old-definition", "RecoveryCore", "stored.refusal(vm)", "Optional.empty()")
+                        .shownBy("recovery-refuses-autostart"),
+                agent("hook-ignores-marks", file, "isLeftBehind(copy) && !host.equals(self)", "false")
+                        .shownBy("recovery-refuses-cut-off-host"),
+                agent("own-definition-is-an-edit", "VmStarter", "stored.storing(job.entry, job.definition);", "")
+                        .shownBy("recovery-after-broken-start"));
+    }
+
+    private static Mutant agent(String name, String type, String find, String replace) {
+        return of(AGENT, name, type, find, replace);
+    }
+
+    private static Mutant model(String name, String type, String find, String replace) {
+        return of(MODEL, name, type, find, replace);
+    }
+
+    private static Mutant of(String directory, String name, String type, String find, String replace) {
+        Mutant.Edit edit = new Mutant.Edit(directory, type + ".java", find, replace);
+        return new Mutant(name, "DEFINITION", "", 0, List.of(edit), "", List.of());
+    }
+}

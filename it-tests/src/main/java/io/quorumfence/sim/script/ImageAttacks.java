@@ -1,0 +1,86 @@
+package io.quorumfence.sim.script;
+
+import static io.quorumfence.sim.script.RecoveryStage.START_MS;
+import static io.quorumfence.sim.script.RecoveryStage.VM;
+import static io.quorumfence.sim.script.RecoveryStage.attack;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimOwners;
+import io.quorumfence.sim.world.VmSpec;
+import java.util.List;
+import java.util.Optional;
+
+/** Recovery starts a VM on the disks that it last wrote, or not at all. */
+final class ImageAttacks {
+    private static final long RETURN_MS = 15_000;
+
+    private ImageAttacks() {}
+
+    static List<Attack> all() {
+        SimOwners.Setup local = new SimOwners.Setup(true, true, false);
+        SimOwners.Setup undefined = new SimOwners.Setup(false, false, false);
+        return List.of(
+                attack("recovery-after-pivot", "a host dies as a block copy ends", cell -> blockJob(cell, 2_000)),
+                attack("recovery-during-block-job", "a host dies during a block copy", cell -> blockJob(cell, 9_000)),
+                attack("recovery-after-snapshot", "a host dies right after a snapshot", ImageAttacks::snapshot),
+                attack("recovery-after-commit", "a committed overlay is left over", 3, undefined, ImageAttacks::commit),
+                attack("recovery-of-local-disk", "other hosts have a file of that name", 3, local, ImageAttacks::local),
+                attack("recovery-on-other-export", "a mount changes after the plan", ImageAttacks::otherExport),
+                attack("recovery-of-reused-disk", "a new VM takes the disk of one that is down", ImageAttacks::reused));
+    }
+
+    private static void blockJob(RecoveryStage cell, long lastsMs) {
+        cell.owners.blockJob(cell.h(1), VM, false, lastsMs * SimCell.MILLI);
+        cell.run(2_010);
+        heldUntilItsHostReturns(cell, "held block-job");
+    }
+
+    private static void snapshot(RecoveryStage cell) {
+        cell.owners.snapshot(cell.h(1), VM);
+        heldUntilItsHostReturns(cell, "held newer-overlay");
+    }
+
+    private static void local(RecoveryStage cell) {
+        heldUntilItsHostReturns(cell, "blocked no-host");
+    }
+
+    private static void heldUntilItsHostReturns(RecoveryStage cell, String outlook) {
+        Optional<VmSpec> last = cell.live();
+        cell.loseFirstHost();
+        cell.mustShow(outlook);
+        cell.mustHaveStarted(0, START_MS);
+        cell.h(1).powerOn();
+        cell.mustRunAs(last, RETURN_MS);
+    }
+
+    private static void commit(RecoveryStage cell) {
+        cell.owners.snapshot(cell.h(1), VM);
+        cell.run(1_000);
+        cell.owners.blockJob(cell.h(1), VM, true, 500 * SimCell.MILLI);
+        cell.run(2_000);
+        cell.failOver();
+    }
+
+    private static void otherExport(RecoveryStage cell) {
+        cell.domains(2).mountOtherExport();
+        cell.domains(3).mountOtherExport();
+        cell.crashOnDrainedHost();
+        cell.mustHaveStarted(0, 5_000);
+        cell.mustShow("blocked no-host");
+    }
+
+    private static void reused(RecoveryStage cell) {
+        VmId successor = DefaultCell.vmOf(9);
+        cell.coordinator.kill();
+        cell.loseFirstHost();
+        cell.owners.passDiskOn(VM, successor);
+        DefaultCell.start(cell.stage, 2, successor);
+        cell.within(START_MS, () -> cell.runs(successor), "the new VM does not start");
+        cell.run(4_000);
+        cell.recovery.startCoordinator();
+        cell.mustShow("blocked no-host");
+        cell.h(2).vms.stop(successor);
+        cell.mustHaveStarted(0, 2 * START_MS);
+    }
+}
