@@ -24,7 +24,7 @@ final class DefinitionMutants {
                 agent("beats-carry-no-marks", "HostCatalog", "new BeatMarks(open, 0)", "BeatMarks.NONE")
                         .shownBy("recovery-behind"),
                 model("behind-is-no-hold", "Catalog", "return isBehind(entry.vm())", "return Optional.<HostId>empty()")
-                        .shownBy("recovery-behind"),
+                        .shownBy("recovery-mark-during-start"),
                 model("omitted-marks-ignored", "Catalog", "marks.omitted() == 0", "true")
                         .shownBy("recovery-behind-unnamed"),
                 of(PLANNER, "coordinators-entry-suffices", "Pass", ".or(() -> unshared(entry))", "")

@@ -90,6 +90,7 @@ final class CatalogAttacks {
 
     private static void moreRuns(RecoveryStage cell) {
         cell.stage.isolate(1, 1);
+        cell.run(1_100); // the beat that hangs has no marks, in case it lands after all
         cell.stage.cell.gated = false;
         for (int again = 0; again < 4; again++) {
             cell.h(1).vms.crash(VM);

@@ -58,7 +58,8 @@ final class DefinitionAttacks {
         cell.coordinator.kill();
         cell.stage.powerOff(1);
         cell.h(1).powerOn();
-        cell.within(BOOT_MS, () -> cell.owners.undefine(VM), "h1 does not boot");
+        cell.within(BOOT_MS, () -> cell.h(1).up, "h1 does not boot");
+        cell.owners.undefine(VM);
         cell.run(BOOT_MS);
         cell.recovery.startCoordinator();
         cell.mustShow("held definition-gone");

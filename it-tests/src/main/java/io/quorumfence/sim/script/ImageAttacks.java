@@ -21,7 +21,7 @@ final class ImageAttacks {
         SimOwners.Setup local = new SimOwners.Setup(true, true, false);
         SimOwners.Setup undefined = new SimOwners.Setup(false, false, false);
         return List.of(
-                attack("recovery-after-pivot", "a host dies as a block copy ends", cell -> blockJob(cell, 2_000)),
+                attack("recovery-after-pivot", "a host dies as a block copy ends", cell -> blockJob(cell, 2_100)),
                 attack("recovery-during-block-job", "a host dies during a block copy", cell -> blockJob(cell, 9_000)),
                 attack("recovery-after-snapshot", "a host dies right after a snapshot", ImageAttacks::snapshot),
                 attack("recovery-after-commit", "a committed overlay is left over", 3, undefined, ImageAttacks::commit),
@@ -32,7 +32,7 @@ final class ImageAttacks {
 
     private static void blockJob(RecoveryStage cell, long lastsMs) {
         cell.owners.blockJob(cell.h(1), VM, false, lastsMs * SimCell.MILLI);
-        cell.run(2_010);
+        cell.run(2_110);
         heldUntilItsHostReturns(cell, "held block-job");
     }
 

@@ -84,7 +84,12 @@ final class RecoveryObstacles {
     private boolean isTied() {
         return recent.stream()
                 .filter(change -> !destinations.contains(change.host) || change.host.vms.failedStarts(vm) >= 2)
-                .anyMatch(change -> change.spec.disk().place() != SimImages.SHARED);
+                .anyMatch(change -> change.spec.disk().place() != SimImages.SHARED || mayStartAtBoot(change));
+    }
+
+    private boolean mayStartAtBoot(VmChange change) {
+        SimDomains domains = recovery.domains(change.host);
+        return domains.stored(vm).isPresent() && domains.unhookedShutdownNs > change.atNs;
     }
 
     private boolean sharesDisk() {

@@ -25,6 +25,9 @@ public final class SimDomains implements VmEvents {
     /** Since when another export is mounted in place of the share. */
     long otherExportNs = Long.MAX_VALUE;
 
+    /** When the host last shut down without a hook, so that libvirt-guests may start its VMs at the next boot. */
+    long unhookedShutdownNs = Long.MIN_VALUE;
+
     private final SimHost host;
     private final SimRecovery recovery;
     private final Map<VmId, VmSpec> prepared = new HashMap<>();
@@ -64,6 +67,9 @@ public final class SimDomains implements VmEvents {
 
     /** After a boot, libvirt starts the VMs that are marked for it. */
     void look() {
+        if (host.powered && host.tmpfs.isShuttingDown && !host.config.hook().isAsked()) {
+            unhookedShutdownNs = host.cell.time.nowNs();
+        }
         if (host.up && boots != host.boots) {
             boots = host.boots;
             launching.clear();

@@ -40,12 +40,10 @@ public final class SimOwners {
     /** Management software starts a VM on a host that has no definition of it. It has the newest one. */
     VmSpec create(SimHost host, VmId vm) {
         Setup setup = setups.apply(vm);
-        Image fresh = Optional.ofNullable(inherited.remove(vm))
-                .orElseGet(() -> images.create(setup.local() ? host.index : SimImages.SHARED));
         VmSpec spec = latest(vm)
                 .filter(change -> change.kind != Kind.UNDEFINE && change.spec.disk().isOn(host))
                 .map(change -> change.spec)
-                .orElseGet(() -> images.write(vm, fresh, setup.persistent()));
+                .orElseGet(() -> images.write(vm, firstDisk(host, vm, setup), setup.persistent()));
         if (spec.persistent()) {
             recovery.domains(host).stored.put(vm, spec);
             if (setup.autostart() && host.config.hook().isAsked()) {
@@ -144,6 +142,11 @@ public final class SimOwners {
     BooleanSupplier whileItRuns(SimHost host, VmId vm) {
         long id = host.vms.domainId(vm);
         return () -> host.vms.domainId(vm) == id && recovery.domains(host).isSettled(vm);
+    }
+
+    private Image firstDisk(SimHost host, VmId vm, Setup setup) {
+        return Optional.ofNullable(inherited.remove(vm))
+                .orElseGet(() -> images.create(setup.local() ? host.index : SimImages.SHARED));
     }
 
     private void switchDisk(Kind kind, SimHost host, VmSpec before, Image disk) {

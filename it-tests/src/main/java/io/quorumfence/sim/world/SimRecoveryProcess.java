@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Drives the production recovery core of one agent process, as RecoveryAgent and HostActions do. It decides nothing. */
+/** Drives the production recovery core of one agent process, as RecoveryAgent and HostActions do. */
 final class SimRecoveryProcess {
     static final long NEWS_WAIT_NS = 10_000 * SimCell.MILLI;
     private static final long SCAN_NS = 900 * SimCell.MILLI;
