@@ -43,7 +43,8 @@ final class CatalogAttacks {
     }
 
     private static void unnamed(RecoveryStage cell) {
-        List<VmId> more = IntStream.range(10, 26).mapToObj(number -> vmOf(number)).toList();
+        List<VmId> more =
+                IntStream.range(10, 26).mapToObj(number -> vmOf(number)).toList();
         cell.stage.cell.gated = false;
         more.forEach(cell.h(1)::adopt);
         cell.run(2_000);

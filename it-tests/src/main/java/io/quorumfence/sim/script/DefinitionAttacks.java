@@ -147,8 +147,8 @@ final class DefinitionAttacks {
         cell.crashOnDrainedHost();
         cell.within(2 * START_MS, () -> cell.recovery.starts == 1, "the VM is not restarted");
         SimHost first = cell.stage.cell.hosts().stream()
-                .filter(host -> host.index > 0
-                        && cell.recovery.domains(host).stored(VM).isPresent())
+                .filter(host ->
+                        host.index > 0 && cell.recovery.domains(host).stored(VM).isPresent())
                 .findFirst()
                 .orElseThrow();
         first.powerOff("scripted");

@@ -61,8 +61,12 @@ final class DefinitionWatch {
             return List.of(); // an edit that its owner made in advance on another host
         }
         return history
-                .from(spec.vm(), change -> change.spec.equals(spec) && !change.endsTheWish() && change.kind != Kind.JOB
-                        && change.kind != Kind.DETAIL)
+                .from(
+                        spec.vm(),
+                        change -> change.spec.equals(spec)
+                                && !change.endsTheWish()
+                                && change.kind != Kind.JOB
+                                && change.kind != Kind.DETAIL)
                 .stream()
                 .skip(1)
                 .filter(change -> change.kind != Kind.DETAIL)

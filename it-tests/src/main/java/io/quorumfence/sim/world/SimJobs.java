@@ -133,7 +133,9 @@ final class SimJobs {
         if (host.vms.leaving.contains(vm) || host.vms.isHandedOver(vm)) {
             process.after(LOOK_NS, () -> awaitEnd(order));
         } else {
-            process.core.mover().ended(order, Optional.of("failed").filter(any -> host.vms.isRunning(vm)), host.nowNs());
+            process.core
+                    .mover()
+                    .ended(order, Optional.of("failed").filter(any -> host.vms.isRunning(vm)), host.nowNs());
         }
     }
 }

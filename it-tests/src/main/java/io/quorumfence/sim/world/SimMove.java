@@ -55,7 +55,8 @@ public final class SimMove {
         return recovery == null
                 || recovery.domains(from)
                         .running(vm)
-                        .filter(spec -> spec.disk().isOn(to) && !recovery.domains(from).hasJob(vm))
+                        .filter(spec ->
+                                spec.disk().isOn(to) && !recovery.domains(from).hasJob(vm))
                         .isPresent();
     }
 

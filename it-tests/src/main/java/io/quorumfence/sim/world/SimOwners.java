@@ -41,7 +41,8 @@ public final class SimOwners {
     VmSpec create(SimHost host, VmId vm) {
         Setup setup = setups.apply(vm);
         VmSpec spec = latest(vm)
-                .filter(change -> change.kind != Kind.UNDEFINE && change.spec.disk().isOn(host))
+                .filter(change ->
+                        change.kind != Kind.UNDEFINE && change.spec.disk().isOn(host))
                 .map(change -> change.spec)
                 .orElseGet(() -> images.write(vm, firstDisk(host, vm, setup), setup.persistent()));
         if (spec.persistent()) {
@@ -87,7 +88,8 @@ public final class SimOwners {
             return;
         }
         VmSpec spec = images.write(vm, images.create(SimImages.SHARED), true);
-        BooleanSupplier isSeenDown = () -> last.host == host || recovery.agent(host).considersDead(last.host);
+        BooleanSupplier isSeenDown =
+                () -> last.host == host || recovery.agent(host).considersDead(last.host);
         boolean counts = isDown(vm)
                 && isSeenDown.getAsBoolean()
                 && (last.host == host

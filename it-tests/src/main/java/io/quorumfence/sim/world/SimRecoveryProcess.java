@@ -116,12 +116,14 @@ final class SimRecoveryProcess {
         } else if (action instanceof HostAction.Restore restore) {
             after(ACTION_NS, () -> restore(restore.vm(), restore.extras().autostart()));
         } else if (action instanceof HostAction.RemoveDefinition old) {
-            after(ACTION_NS, () -> domains.stored(old.vm())
-                    .filter(spec -> spec.text().equals(old.digest()) && !host.vms.isActive(old.vm()))
-                    .ifPresent(spec -> {
-                        host.note("recovery removes " + spec + ": " + old.why());
-                        domains.undefine(old.vm());
-                    }));
+            after(
+                    ACTION_NS,
+                    () -> domains.stored(old.vm())
+                            .filter(spec -> spec.text().equals(old.digest()) && !host.vms.isActive(old.vm()))
+                            .ifPresent(spec -> {
+                                host.note("recovery removes " + spec + ": " + old.why());
+                                domains.undefine(old.vm());
+                            }));
         } else if (action instanceof HostAction.AbortArrival abort) {
             after(ACTION_NS, () -> {
                 if (host.vms.isArriving(abort.vm()) && host.vms.domainId(abort.vm()) == abort.id()) {

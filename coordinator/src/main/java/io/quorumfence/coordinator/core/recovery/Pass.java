@@ -107,7 +107,8 @@ final class Pass {
     private Optional<Machine.Hold> unshared(VmEntry entry) {
         return catalog.latestChange(entry.vm())
                 .filter(change -> reports.keySet().stream()
-                        .noneMatch(host -> host.equals(change.by()) || isOlder(host) || confirmations.has(host, change)))
+                        .noneMatch(
+                                host -> host.equals(change.by()) || isOlder(host) || confirmations.has(host, change)))
                 .map(change -> new Machine.Hold(
                         Machine.Hold.BEHIND, change.by() + " made a change that has not reached the other hosts"));
     }

@@ -173,7 +173,8 @@ final class StoredDefinitions {
         VmId vm = entry.vm();
         replaced.put(vm, find(vm));
         copies.put(
-                vm, new LocalCopy(vm, machine.stored(), machine.disks(), Standing.LEFT_BEHIND, entry.run(), "", bootId));
+                vm,
+                new LocalCopy(vm, machine.stored(), machine.disks(), Standing.LEFT_BEHIND, entry.run(), "", bootId));
         revision++;
     }
 

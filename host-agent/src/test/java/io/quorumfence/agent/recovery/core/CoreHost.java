@@ -67,7 +67,16 @@ final class CoreHost {
     Scan.Cell cell() {
         CellRecord first = CellRecord.first(new CellId("cell"), List.of(H1, H2), List.of(new StorageId("s1")));
         CellRecord record = new CellRecord(
-                first.cell(), 1, 1, first.members(), first.storages(), first.goneHistory(), joined, List.of(), permits, 8);
+                first.cell(),
+                1,
+                1,
+                first.members(),
+                first.storages(),
+                first.goneHistory(),
+                joined,
+                List.of(),
+                permits,
+                8);
         return new Scan.Cell(Optional.of(record), Set.of(), hookEnforces);
     }
 
@@ -86,7 +95,9 @@ final class CoreHost {
                 cell(),
                 active == null ? Map.of() : Map.of(VM, active),
                 digest.isEmpty() ? Map.of() : Map.of(VM, new Hypervisor.Stored("v1", digest, List.of(), false)),
-                active != null && active.settled() ? Map.of(VM, new Scan.Described(found, Map.of(), List.of())) : Map.of(),
+                active != null && active.settled()
+                        ? Map.of(VM, new Scan.Described(found, Map.of(), List.of()))
+                        : Map.of(),
                 active == null && core.expected().containsKey(VM) ? Map.of(VM, ending) : Map.of());
         return core.scanned(scan, nowNs).stream()
                 .filter(action -> !(action instanceof HostAction.Note))
