@@ -32,10 +32,10 @@ final class RecoveryObstacles {
             return when(isStartUnpublished(shown), Limit.CATALOG_BEHIND);
         }
         if (shown.startsWith("held block-job")) {
-            return when(recent.stream().anyMatch(this::isOpenJob), Limit.DISKS_UNCERTAIN);
+            return when(recent.stream().anyMatch(this::isOpenJob), Limit.CHAIN_IN_DOUBT);
         }
         if (shown.startsWith("held newer-overlay")) {
-            return when(hasUnknownOverlay(), Limit.DISKS_UNCERTAIN);
+            return when(hasUnknownOverlay(), Limit.CHAIN_IN_DOUBT);
         }
         boolean isUnplaced = shown.startsWith("blocked no-host") || shown.startsWith("held start-failed");
         return when(isUnplaced && shown.contains("is not its own host") && isTied(), Limit.TIED_TO_HOST)

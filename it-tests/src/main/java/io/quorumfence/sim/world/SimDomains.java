@@ -83,20 +83,32 @@ public final class SimDomains implements VmEvents {
         changed();
     }
 
-    /** Starts a VM for recovery, and leaves a stored definition only where the start succeeds. */
-    void launch(VmSpec spec, Optional<VmSpec> toStore, Consumer<SimVms.Start> result) {
+    /** Starts a VM for recovery. If that fails and its agent still runs, the earlier stored definition is put back. */
+    void launch(VmSpec spec, boolean keepsStored, Optional<VmSpec> toStore, Consumer<SimVms.Start> result) {
         VmId vm = spec.vm();
-        toStore.ifPresent(definition -> stored.put(vm, definition));
+        Optional<VmSpec> replaced = stored(vm);
+        boolean hadAutostart = hasAutostart(vm);
+        if (!keepsStored) {
+            store(vm, toStore, false);
+        }
         int process = host.agent.process();
         launching.add(vm);
         prepared.put(vm, spec);
         host.vms.start(vm, 20 * SimCell.MILLI, host.cell.upTo(300 * SimCell.MILLI), outcome -> {
             launching.remove(vm);
-            if (outcome != SimVms.Start.RUNS && toStore.isPresent() && process == host.agent.process()) {
-                undefine(vm);
+            if (outcome != SimVms.Start.RUNS && !keepsStored && process == host.agent.process()) {
+                store(vm, replaced, hadAutostart);
             }
             result.accept(outcome);
         });
+    }
+
+    private void store(VmId vm, Optional<VmSpec> spec, boolean startsAtBoot) {
+        undefine(vm);
+        spec.ifPresent(definition -> stored.put(vm, definition));
+        if (startsAtBoot) {
+            autostart.add(vm);
+        }
     }
 
     /** The hook has found nothing wrong with the definition. */

@@ -89,13 +89,10 @@ final class SimJobs {
         VmSpec spec = recovery.images.read(launch.definition().live());
         recovery.starts++;
         recovery.watch.startsByRecovery(host, spec);
-        if (!launch.keepsStored()) {
-            domains.undefine(vm);
-        }
         Optional<VmSpec> toStore = Optional.of(launch.definition().persistent())
-                .filter(text -> !launch.keepsStored() && !text.isEmpty())
+                .filter(text -> !text.isEmpty())
                 .map(recovery.images::read);
-        domains.launch(spec, toStore, outcome -> {
+        domains.launch(spec, launch.keepsStored(), toStore, outcome -> {
             long id = host.vms.domainId(vm);
             String error = outcome == SimVms.Start.FAILED ? "qemu failed" : "quorumfence: VM " + vm + " is refused";
             process.run(() -> take(
