@@ -28,6 +28,9 @@ cells:
       migrationTransport: ssh    # between libvirt daemons in a drain: ssh, tls or tcp
       migrationUnsafe: false     # true for a shared file system that libvirt does not know as one (virsh --unsafe)
       # migrationPlane: storage  # default: the first plane of agent.yaml
+    # Tells CloudStack of dead and returned hosts (docs/integrations/cloudstack.md). Off without this section.
+    # cloudstack: {urls: ["https://cloud.example.org:8443/client/api"], apiKeyFile: FILE, secretKeyFile: FILE}
+    # Optional there: ca (PEM; default Java's authorities), and dryRun: true, which only records the calls.
 
 # Mutual TLS towards the agents; no default. Agents accept the gate's calls from certificates whose common name begins
 # with "coordinator". PEM files, the key as PKCS8. The key stays in its file: it is in no log, message or answer.

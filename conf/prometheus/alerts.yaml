@@ -182,6 +182,14 @@ groups:
           summary: "The gate refused {{ $value }} times in 15 minutes: {{ $labels.reason }}"
           description: "Each refusal says what would change the answer."
 
+      - alert: QuorumfenceCloudStackNotReady
+        expr: quorumfence_cloudstack_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "CloudStack would not be told of a dead host in cell {{ $labels.cell }}"
+          description: "qf cloudstack names the cause."
+
       - alert: QuorumfenceHistoryBehind
         expr: quorumfence_history_queue > 1000
         for: 1m

@@ -608,7 +608,7 @@ paths:
           in: query
           schema:
             enum: [host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved,
-                   pending, allow, refuse, cancelled]
+                   pending, allow, refuse, cancelled, cloudstack]
         - {name: sinceMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
         - {name: untilMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
       responses:
@@ -635,6 +635,18 @@ paths:
       responses:
         "200":
           description: cells[].hosts[].withheld has at, what and why of the newest 100 since the agent started
+          content: {application/json: {schema: {type: object, required: [cells]}}}
+  /v1/cloudstack:
+    get:
+      operationId: checkCloudStack
+      x-role: read
+      summary: Checks the credentials, the mapping of hosts and the settings of each cell's CloudStack
+      description: Asks the management server anew. A cell without a cloudstack section is left out.
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: cells[].findings has level (OK, NOTE, WARN or FAIL), check, text and remedy
           content: {application/json: {schema: {type: object, required: [cells]}}}
   /v1/hook:
     get:
@@ -1011,7 +1023,7 @@ components:
                     refused: {type: integer, description: The same; in mode warn they went on}
                     refusals:
                       type: array
-                      description: The newest ten, newest first
+                      description: The newest 200, newest first
                       items:
                         type: object
                         required: [vm, why, agoMs]

@@ -17,6 +17,7 @@ export const KINDS: Record<string, [label: string, tone: Tone]> = {
     refuse: ["refused", "bad"],
     cancelled: ["cancelled", "plain"],
     "vm-moved": ["moved", "good"],
+    cloudstack: ["CloudStack", "plain"],
 };
 
 /** With a start time, it shows times relative to that and opens the evidence against the host. */

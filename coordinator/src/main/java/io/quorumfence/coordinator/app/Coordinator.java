@@ -6,11 +6,13 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorumfence.coordinator.agents.HttpAgentCalls;
 import io.quorumfence.coordinator.api.AccessControl;
 import io.quorumfence.coordinator.api.ApiDocument;
+import io.quorumfence.coordinator.api.CloudStackApi;
 import io.quorumfence.coordinator.api.GateApi;
 import io.quorumfence.coordinator.api.LiveFeed;
 import io.quorumfence.coordinator.api.PageFiles;
 import io.quorumfence.coordinator.api.PermitRedemption;
 import io.quorumfence.coordinator.api.RecoveryApi;
+import io.quorumfence.coordinator.cloudstack.CloudStackLoops;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.config.TlsCheck;
@@ -154,6 +156,7 @@ public final class Coordinator implements AutoCloseable {
             new PermitRedemption(gate, calls).mount(router);
             new RecoveryApi(gate, recovery).mount(router);
             new LiveFeed(vertx, gate, history, access, RecoveryLoop.risks(recovery)).mount(router);
+            new CloudStackApi(CloudStackLoops.startAll(vertx, gate, config, history, registry)).mount(router);
             page.mount(router);
             HttpServerOptions options = new HttpServerOptions()
                     .setHost(config.listen().address())

@@ -35,10 +35,14 @@ final class CellPages {
     /** Returns the exit code: 0 when all cells are well. */
     static int show(Qf qf, String path, @Nullable String cell, Predicate<JsonObject> well, Form form) {
         JsonObject page = qf.client().get(path + query(cell));
-        List<JsonObject> cells = Screens.objects(page, "cells");
-        if (cells.isEmpty()) {
+        if (Screens.objects(page, "cells").isEmpty()) {
             throw new CliFault(Exit.USAGE, "this coordinator has no cell '" + cell + "'");
         }
+        return show(qf, page, well, form);
+    }
+
+    static int show(Qf qf, JsonObject page, Predicate<JsonObject> well, Form form) {
+        List<JsonObject> cells = Screens.objects(page, "cells");
         List<String> lines = new ArrayList<>();
         cells.forEach(one -> lines.addAll(form.lines(one)));
         if (qf.wantsJson()) {

@@ -34,6 +34,8 @@ final class HookCommand implements Runnable {
             description = "Mode and answers of the hook on each host. Exit code 0 once every host enforces: only then"
                     + " no VM starts twice, whoever starts it.")
     static final class Status implements Callable<Integer> {
+        private static final int REFUSALS_SHOWN = 10;
+
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
         private HookCommand parent;
@@ -62,7 +64,9 @@ final class HookCommand implements Runnable {
                 if (!host.getBoolean("enforces", false)) {
                     open.add(name);
                 }
-                for (JsonObject refusal : Screens.objects(host, "refusals")) {
+                for (JsonObject refusal : Screens.objects(host, "refusals").stream()
+                        .limit(REFUSALS_SHOWN)
+                        .toList()) {
                     refusals.add("  " + name + ", " + Screens.span(refusal.getLong("agoMs")) + " ago: VM "
                             + refusal.getString("vm") + ": " + refusal.getString("why"));
                 }

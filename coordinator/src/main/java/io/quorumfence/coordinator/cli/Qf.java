@@ -42,6 +42,7 @@ public final class Qf implements Runnable {
             PlanCommand.class,
             RecoveryStatusCommand.class,
             HookCommand.class,
+            CloudStackCommand.class,
             PowerCommand.class,
             StartRequestCommand.class,
             FenceRequestCommand.class,

@@ -48,18 +48,20 @@ public final class ConfigReader {
     private static CoordinatorConfig all(YamlSection top) {
         Set<CellId> siblingsRequired = new LinkedHashSet<>();
         Map<CellId, RecoverySettings> recovery = new LinkedHashMap<>();
+        Map<CellId, CloudStackSettings> cloudStack = new LinkedHashMap<>();
         return new CoordinatorConfig(
                 top.in("listen", ConfigReader::listen),
-                cells(top, siblingsRequired, recovery),
+                cells(top, siblingsRequired, recovery, cloudStack),
                 siblingsRequired,
                 top.in("security", ConfigReader::tls),
                 top.in("history", ConfigReader::history),
                 top.in("permit", ConfigReader::permitTtl),
                 top.in("throttle", ConfigReader::throttle),
-                top.in("polling", section -> polling(section, !recovery.isEmpty())),
+                top.in("polling", section -> polling(section, !recovery.isEmpty() || !cloudStack.isEmpty())),
                 top.in("timeouts", ConfigReader::limits),
                 top.in("access", AccessSection::read),
-                recovery);
+                recovery,
+                cloudStack);
     }
 
     private static Listen listen(YamlSection section) {
@@ -67,7 +69,10 @@ public final class ConfigReader {
     }
 
     private static Map<CellId, List<AgentAddress>> cells(
-            YamlSection top, Set<CellId> siblingsRequired, Map<CellId, RecoverySettings> recovery) {
+            YamlSection top,
+            Set<CellId> siblingsRequired,
+            Map<CellId, RecoverySettings> recovery,
+            Map<CellId, CloudStackSettings> cloudStack) {
         Map<CellId, List<AgentAddress>> cells = new LinkedHashMap<>();
         top.list("cells", section -> {
             CellId cell = section.need("cell", CellId::new);
@@ -78,6 +83,7 @@ public final class ConfigReader {
                 siblingsRequired.add(cell);
             }
             section.in("recovery", RecoverySection::read).ifPresent(settings -> recovery.put(cell, settings));
+            CloudStackSettings.read(section, recovery.get(cell)).ifPresent(settings -> cloudStack.put(cell, settings));
             return cell;
         });
         if (cells.isEmpty()) {
@@ -177,7 +183,8 @@ public final class ConfigReader {
         }
         // The planner takes a host whose status is older than 3 s for unfit.
         if (recovers && rest.compareTo(Duration.ofSeconds(2)) > 0) {
-            throw section.wrong("rest", "must be at most 2s while a cell has recovery, not " + Spans.show(rest));
+            throw section.wrong(
+                    "rest", "must be at most 2s while a cell has recovery or cloudstack, not " + Spans.show(rest));
         }
         return new Polling(rest, busy);
     }

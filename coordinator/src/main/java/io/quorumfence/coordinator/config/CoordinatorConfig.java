@@ -31,9 +31,38 @@ public record CoordinatorConfig(
         Polling polling,
         AgentLimits limits,
         AccessConfig access,
-        Map<CellId, RecoverySettings> recovery) {
+        Map<CellId, RecoverySettings> recovery,
+        Map<CellId, CloudStackSettings> cloudStack) {
     public CoordinatorConfig {
         siblingsRequired = Set.copyOf(siblingsRequired);
+    }
+
+    /** A coordinator that does not call CloudStack. */
+    public CoordinatorConfig(
+            Listen listen,
+            Map<CellId, List<AgentAddress>> cells,
+            Set<CellId> siblingsRequired,
+            TlsFiles tls,
+            Path history,
+            Duration permitTtl,
+            Throttle throttle,
+            Polling polling,
+            AgentLimits limits,
+            AccessConfig access,
+            Map<CellId, RecoverySettings> recovery) {
+        this(
+                listen,
+                cells,
+                siblingsRequired,
+                tls,
+                history,
+                permitTtl,
+                throttle,
+                polling,
+                limits,
+                access,
+                recovery,
+                Map.of());
     }
 
     /** A coordinator without TLS and authentication. */
@@ -63,13 +92,35 @@ public record CoordinatorConfig(
 
     public CoordinatorConfig with(AccessConfig changed) {
         return new CoordinatorConfig(
-                listen, cells, siblingsRequired, tls, history, permitTtl, throttle, polling, limits, changed, recovery);
+                listen,
+                cells,
+                siblingsRequired,
+                tls,
+                history,
+                permitTtl,
+                throttle,
+                polling,
+                limits,
+                changed,
+                recovery,
+                cloudStack);
     }
 
     /** With automatic recovery in these cells. */
     public CoordinatorConfig recovering(Map<CellId, RecoverySettings> settings) {
         return new CoordinatorConfig(
-                listen, cells, siblingsRequired, tls, history, permitTtl, throttle, polling, limits, access, settings);
+                listen,
+                cells,
+                siblingsRequired,
+                tls,
+                history,
+                permitTtl,
+                throttle,
+                polling,
+                limits,
+                access,
+                settings,
+                cloudStack);
     }
 
     /** Where the API listens. */

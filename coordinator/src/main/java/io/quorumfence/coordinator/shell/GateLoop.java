@@ -225,6 +225,10 @@ public final class GateLoop {
                 .map(all -> answers.stream().map(Future::result).toList());
     }
 
+    public Future<PageAnswer> page(AgentAddress agent, String path) {
+        return calls.page(agent, path);
+    }
+
     /** Reads the same page of every agent of a cell; one that does not answer says so in its place. */
     public Future<List<PageAnswer>> pages(CellId cell, String path) {
         List<Future<PageAnswer>> answers = addresses.getOrDefault(cell, Map.of()).values().stream()

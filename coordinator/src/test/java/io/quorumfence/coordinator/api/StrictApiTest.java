@@ -167,6 +167,7 @@ class StrictApiTest {
             new RecoveryApi(gate, Map.of()).mount(router);
             AccessControl access = new AccessControl(AccessConfig.OPEN, true, document, history);
             new LiveFeed(rig.vertx, gate, history, access).mount(router);
+            new CloudStackApi(Map.of()).mount(router);
             new PageFiles().mount(router);
             return GateApi.routes(access.protect(rig.vertx, router));
         } finally {

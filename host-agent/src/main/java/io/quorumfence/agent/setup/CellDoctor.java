@@ -27,6 +27,7 @@ public record CellDoctor(CellFile cell, RemoteShell shell) {
                         "cell-file",
                         "member " + member + " is not in the cell file, and was not checked",
                         "add it to hosts")));
+        cell.coordinators().forEach(host -> findings.addAll(CloudStackFindings.of(cell, host, shell)));
         reports.add(new HostReport("cell " + cell.cell(), findings, Map.of()));
         return reports;
     }

@@ -7,7 +7,8 @@ import java.util.List;
 
 /** What libvirt's hook was answered since this agent started, and the newest refusals. Any thread. */
 public final class HookAnswers {
-    private static final int KEPT = 10;
+    /** Enough for all VMs of a dead host: the coordinator has CloudStack start those that were refused. */
+    private static final int KEPT = 200;
 
     private final Deque<Refusal> refusals = new ArrayDeque<>();
     private long allowed;

@@ -1,0 +1,100 @@
+package io.quorumfence.coordinator.core.cloudstack;
+
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.FenceAnswer;
+import io.quorumfence.coordinator.core.FenceQuestion;
+import io.quorumfence.coordinator.core.FenceRequest;
+import io.quorumfence.coordinator.core.GateState;
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.model.VmId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What the agents' newest statuses say about the cell at one moment. */
+final class CellSight {
+    private final CellId cell;
+    private final GateState gate;
+    private final CellView view;
+
+    CellSight(CellId cell, GateState gate, long nowNs) {
+        this.cell = cell;
+        this.gate = gate;
+        view = CellView.of(gate.cell(cell).orElseThrow(), gate.policy(), nowNs);
+    }
+
+    /** A removed host keeps its last proof, although its machine may run VMs again outside the cell. */
+    List<HostId> hosts() {
+        return view.hosts().stream()
+                .filter(host ->
+                        view.record().filter(record -> record.isOut(host)).isEmpty())
+                .toList();
+    }
+
+    /** The newest one in the cell record; 0 if none is known. */
+    long incarnation(HostId host) {
+        return view.record()
+                .flatMap(record -> record.host(host))
+                .map(RecordView.RecordHost::counter)
+                .orElse(0L);
+    }
+
+    boolean hasProof(HostId host) {
+        return view.record().flatMap(record -> record.provenOnNewestLife(host)).isPresent();
+    }
+
+    /** The answer to a fence request for the whole host. Dated back, the request waits for no further poll. */
+    FenceAnswer fenceAnswer(HostId host) {
+        long askedNs = view.nowNs() - gate.policy().gatherNs();
+        return FenceRequest.open("cloudstack", new FenceQuestion(host, null, cell), 1, gate, askedNs)
+                .judged(gate, view.nowNs())
+                .shown();
+    }
+
+    boolean isJoined(HostId host) {
+        return !hasProof(host)
+                && view.answering(host).filter(AgentStatus::isFit).isPresent();
+    }
+
+    boolean isSuspected(HostId host) {
+        return view.recent(host).isEmpty()
+                && view.sightsOf(host).stream().anyMatch(sight -> sight.view().suspected());
+    }
+
+    boolean isInShadowMode() {
+        return statuses()
+                .anyMatch(status ->
+                        status.terms() != null && status.terms().action().equals(SelfFenceAction.SHADOW.word()));
+    }
+
+    List<HostId> answering() {
+        return statuses().map(AgentStatus::host).toList();
+    }
+
+    boolean isListed(VmId vm) {
+        return statuses().anyMatch(status -> status.own().find(vm).isPresent());
+    }
+
+    /** The first host that could start a VM without asking the hook, and why. */
+    Optional<String> unguardedHost(Set<HostId> enforcing) {
+        for (HostId host : hosts()) {
+            if (view.recent(host).isPresent()) {
+                if (!enforcing.contains(host)) {
+                    return Optional.of(host + " does not report an enforcing hook");
+                }
+            } else if (!hasProof(host)) {
+                return Optional.of(host + " does not answer and is not proven gone");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Stream<AgentStatus> statuses() {
+        return hosts().stream().flatMap(host -> view.recent(host).stream());
+    }
+}

@@ -1,0 +1,54 @@
+package io.quorumfence.coordinator.core.cloudstack;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import org.jspecify.annotations.Nullable;
+
+/** What the planner wants done. Every command but a note is answered exactly once. */
+public sealed interface CloudCommand {
+    record ReadHosts() implements CloudCommand {}
+
+    record ReadVm(VmId vm) implements CloudCommand {}
+
+    /**
+     * A call that changes something in CloudStack.
+     *
+     * @param host for a start, the host whose hook refused the VM
+     * @param id CloudStack's id of the host, comment or VM
+     * @param incarnation the host's incarnation that the call is about; 0 for a start
+     */
+    record Call(Api api, HostId host, @Nullable VmId vm, String id, long incarnation, String why)
+            implements CloudCommand {}
+
+    /** A line for the history: why no call is made. */
+    record Note(HostId host, @Nullable VmId vm, String text) implements CloudCommand {
+        static Note noCall(HostId host, String why) {
+            return new Note(host, null, "no call: " + why);
+        }
+
+        static Note dryRun(Call call, String why) {
+            return new Note(
+                    call.host(), call.vm(), "dry run: would call " + call.api().command() + why);
+        }
+    }
+
+    /** The calls that change something. */
+    enum Api {
+        MARK("addAnnotation"),
+        UNMARK("removeAnnotation"),
+        DISCONNECT("reconnectHost"),
+        DECLARE("declareHostAsDegraded"),
+        CANCEL("cancelHostAsDegraded"),
+        START("startVirtualMachine");
+
+        private final String command;
+
+        Api(String command) {
+            this.command = command;
+        }
+
+        public String command() {
+            return command;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Decides what CloudStack is told about dead hosts, returned hosts and VMs that the hook refused. */
+@NullMarked
+package io.quorumfence.coordinator.core.cloudstack;
+
+import org.jspecify.annotations.NullMarked;

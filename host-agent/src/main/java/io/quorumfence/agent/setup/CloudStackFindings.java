@@ -1,0 +1,43 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.doctor.Finding;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a coordinator finds when it checks its CloudStack. It alone has the keys. */
+final class CloudStackFindings {
+    private static final String CHECK = """
+            grep -Eqs '^([^#]*[ {,])?"?cloudstack"? *:' %s || exit 0
+            qf cloudstack -o json || [ $? -eq 1 ]
+            """.formatted(GeneratedFiles.COORDINATOR);
+
+    private CloudStackFindings() {}
+
+    /** None if the coordinator's file has no such section. */
+    static List<Finding> of(CellFile cell, CellFile.Host coordinator, RemoteShell shell) {
+        try {
+            String page = shell.run(coordinator, CHECK);
+            List<Finding> findings = new ArrayList<>();
+            for (Object one : page.isBlank() ? new JsonArray() : new JsonObject(page).getJsonArray("cells")) {
+                if (one instanceof JsonObject checked && cell.cell().value().equals(checked.getString("cell"))) {
+                    for (Object entry : checked.getJsonArray("findings")) {
+                        Finding found = ((JsonObject) entry).mapTo(Finding.class);
+                        findings.add(new Finding(
+                                found.level(), found.check(), coordinator.id() + ": " + found.text(), found.remedy()));
+                    }
+                }
+            }
+            return findings;
+        } catch (StartException | DecodeException e) {
+            return List.of(new Finding(
+                    Finding.Level.WARN,
+                    "cloudstack-api",
+                    "not checked: " + e.getMessage(),
+                    "restart the coordinator on " + coordinator.id() + ", and run qf cloudstack there"));
+        }
+    }
+}
