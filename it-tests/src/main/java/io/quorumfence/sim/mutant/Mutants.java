@@ -28,6 +28,7 @@ public final class Mutants {
                         ClassMutants.all(),
                         StorageMutants.all(),
                         StorageMutants.ofLastWrites(),
+                        CloudStackMutants.all(),
                         MemberMutants.all(),
                         FailoverMutants.all(),
                         RecoveryMutants.all(),

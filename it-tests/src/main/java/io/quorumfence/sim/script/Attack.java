@@ -69,6 +69,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         SlowStorageAttacks.all(),
                         SecondFailureAttacks.all(),
                         IdleHostAttacks.all(),
+                        CloudStackAttacks.all(),
                         OutageAttacks.all(),
                         BlocklistAttacks.all(),
                         RecoveryAttacks.all())

@@ -97,6 +97,10 @@ public final class SimCoordinator {
         return state.cell(id).flatMap(known -> CellFacts.of(CellView.of(known, policy, nowNs())));
     }
 
+    GateState state() {
+        return state;
+    }
+
     long nowNs() {
         return clock.read(cell.time.nowNs());
     }

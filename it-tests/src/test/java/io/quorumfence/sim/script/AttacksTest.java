@@ -16,7 +16,9 @@ class AttacksTest {
     private static final int ROLLS = "nightly".equals(System.getProperty("qf.test.tier")) ? 40 : Attack.ROLLS;
 
     private static void holds(String attack) {
-        for (int roll = 0; roll < ROLLS; roll++) {
+        // The CloudStack scripts last minutes of virtual time.
+        boolean isBrief = attack.startsWith("cloudstack-") && !"nightly".equals(System.getProperty("qf.test.tier"));
+        for (int roll = 0; roll < (isBrief ? 1 : ROLLS); roll++) {
             assertThat(Attack.named(attack).play(roll))
                     .as("replay with: ./qf sim attack " + attack + " --roll " + roll)
                     .isEmpty();

@@ -1,0 +1,166 @@
+package io.quorumfence.coordinator.cloudstack;
+
+import static io.quorumfence.coordinator.cloudstack.TestCloudServer.API_KEY;
+import static io.quorumfence.coordinator.cloudstack.TestCloudServer.SECRET_KEY;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorumfence.coordinator.app.Coordinator;
+import io.quorumfence.coordinator.cli.Qf;
+import io.quorumfence.coordinator.config.CloudStackSettings;
+import io.quorumfence.coordinator.config.ConfigReader;
+import io.quorumfence.coordinator.config.CoordinatorConfig;
+import io.quorumfence.lab.ground.CellKeys;
+import io.quorumfence.lab.ground.Command;
+import io.quorumfence.sim.cloudstack.TestCloud;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** From coordinator.yaml to {@code qf cloudstack}, against the test server. The cell's agents do not answer. */
+class CloudStackChecksTest {
+    @TempDir
+    private static Path keys;
+
+    @TempDir
+    private Path directory;
+
+    private TestCloudServer server;
+    private JsonObject section;
+    private JsonObject cell;
+
+    @BeforeAll
+    static void makeKeys() {
+        CellKeys.make(keys).certify("coordinator", keys, "coordinator");
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        server = new TestCloudServer((vm, host) -> false);
+        section = TestCloudServer.section(directory, server.url());
+        String noAgent = "https://127.0.0.1:" + server.port();
+        cell = JsonObject.of("cell", "c1", "cloudstack", section)
+                .put(
+                        "agents",
+                        List.of(
+                                JsonObject.of("host", "h1", "url", noAgent, "aliases", List.of("192.0.2.1")),
+                                JsonObject.of("host", "h2", "url", noAgent)));
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private CoordinatorConfig config() throws IOException {
+        JsonObject tls = JsonObject.of(
+                "ca", keys + "/ca.pem", "certificate", keys + "/coordinator.pem", "key", keys + "/coordinator.key");
+        JsonObject file = JsonObject.of("listen", JsonObject.of("port", 0), "cells", List.of(cell))
+                .put("security", JsonObject.of("tls", tls))
+                .put("history", JsonObject.of("path", directory + "/history.db"));
+        return ConfigReader.read(Files.writeString(directory.resolve("coordinator.yaml"), file.encode()));
+    }
+
+    private Command.Output check() throws IOException {
+        try (Coordinator coordinator = Coordinator.start(config())) {
+            Command.Output said = Command.of(
+                            Path.of(System.getProperty("java.home"), "bin/java"), "-XX:TieredStopAtLevel=1")
+                    .with("-cp", System.getProperty("java.class.path"), Qf.class.getName(), "cloudstack")
+                    .with("--coordinator", "http://127.0.0.1:" + coordinator.port())
+                    .run();
+            assertThat(said.out() + said.err()).doesNotContain(API_KEY, SECRET_KEY);
+            return said;
+        }
+    }
+
+    @Test
+    void aCloudThatIsSetUpRightPasses() throws IOException {
+        server.with(() -> server.cloud.addHost("kvm1.example.org", "192.0.2.1"));
+        server.with(() -> server.cloud.addHost("H2", "192.0.2.2"));
+        server.with(() -> server.cloud.settings.put("restart.retry.interval", "60"));
+        section.put("dryRun", true);
+        Command.Output said = check();
+        assertThat(said.out())
+                .contains("CloudStack 4.22.0.0 accepts the keys", "h1 is kvm1.example.org (192.0.2.1): Up, Enabled")
+                .contains("h2 is H2", "NOTE  dry run", "no calls so far");
+        assertThat(said.code()).as(said.out()).isZero();
+    }
+
+    @Test
+    void namesEachProblemAndChangesNothing() throws IOException {
+        TestCloud.Host first = server.with(() -> server.cloud.addHost("kvm1", "192.0.2.1"));
+        server.with(() -> first.hostHa = true);
+        server.with(() -> server.cloud.addHost("kvm2", "192.0.2.2"));
+        server.with(() -> server.cloud.settings.put("vm.ha.enabled", "false"));
+        server.with(() -> server.cloud.settings.put("ha.vm.restart.hostup", "false"));
+        server.with(() -> server.api.denied.add("declareHostAsDegraded"));
+        server.with(() -> server.api.version = "4.16.1.0");
+        Command.Output said = check();
+        assertThat(said.out())
+                .contains("FAIL  CloudStack 4.16.1.0", "FAIL  the user may not call declareHostAsDegraded")
+                .contains("FAIL  no KVM host in CloudStack has the name, the address or an alias of h2")
+                .contains("FAIL  kvm2 (192.0.2.2) is in the cluster but not in the cell")
+                .contains("FAIL  vm.ha.enabled is false", "WARN  Host HA may reset kvm1", "only after 600 s")
+                .contains("set ha.vm.restart.hostup to true", "WARN  no call is made while");
+        assertThat(said.code()).isEqualTo(1);
+        assertThat(server.with(() -> server.api.changes.size())).isZero();
+    }
+
+    @Test
+    void aWrongKeyFails() throws IOException {
+        Files.writeString(directory.resolve("secret.key"), "wrong");
+        assertThat(check().out()).contains("FAIL  CloudStack does not take our requests: error 401");
+    }
+
+    @Test
+    void isOffWithoutTheSection() throws IOException {
+        cell.remove("cloudstack");
+        assertThat(check().err()).contains("no cloudstack section");
+        assertThat(server.requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "/", "/client", "/client/", "/client/api", "/client/api/"})
+    void acceptsUsualSpellingsOfUrlsAndKeyFiles(String path) throws IOException {
+        section.put("urls", List.of("https://cloud.example.org:8443" + path));
+        Files.writeString(directory.resolve("secret.key"), " " + SECRET_KEY + "\r\n", UTF_16);
+        CloudStackSettings read = config().cloudStack().values().iterator().next();
+        assertThat(read.urls()).containsExactly(URI.create("https://cloud.example.org:8443/client/api"));
+        assertThat(read.secretKey()).isEqualTo(SECRET_KEY);
+        assertThat(config().toString()).doesNotContain(API_KEY, SECRET_KEY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "urls, cloud.example.org, each must be like",
+        "urls, https://cloud.example.org/client/api?apiKey=Api-Key_of-the-Test, each must be like",
+        "apiKeyFile, Api-Key_of-the-Test, user can read",
+        "secretKeyFile, /dev/null, on one line",
+        "ca, /dev/null, no certificate",
+        "secretKey, Secret-Key_of-the-Test, unknown key"
+    })
+    void refusesABadValueWithoutShowingAKey(String key, String value, String complaint) {
+        section.put(key, key.equals("urls") ? List.of(value) : value);
+        assertThatThrownBy(this::config)
+                .hasMessageContainingAll("cloudstack", key, complaint)
+                .hasMessageNotContainingAny(API_KEY, SECRET_KEY);
+    }
+
+    @Test
+    void refusesASecondStarterOfVms() {
+        cell.put("recovery", JsonObject.of("mode", "restart"));
+        assertThatThrownBy(this::config).hasMessageContaining("both would start VMs");
+    }
+}
