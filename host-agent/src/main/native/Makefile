@@ -18,14 +18,15 @@ endif
 BUILD = $(CC) $(CPPFLAGS) -std=c11 -D_GNU_SOURCE $(CFLAGS) $(WARNINGS) $(HARDENING)
 
 LANE = lane.c lane_file.c lane_frames.c lane_target.c lane_steps.c lane_lock.c lane_probe.c lane_look.c \
-	lane_rados.c lane_librados.c descriptors.c words.c
+	lane_mount.c lane_rados.c lane_librados.c descriptors.c words.c
 KEEPER = keeper.c keeper_handover.c keeper_shm.c keeper_watchdog.c keeper_holder.c keeper_loop.c keeper_realtime.c \
 	descriptors.c words.c
 HELPER = helper.c helper_line.c helper_incarnation.c helper_run.c helper_list.c helper_identity.c helper_proc.c \
 	helper_targets.c helper_virsh.c helper_verdict.c helper_found.c helper_blows.c helper_disks.c helper_late.c \
-	helper_reader.c helper_sockets.c helper_report.c descriptors.c words.c
+	helper_reader.c helper_sockets.c helper_report.c helper_kernel.c pidfd.c descriptors.c words.c
 POWER = power.c descriptors.c words.c
-HOOK = hook.c hook_files.c hook_ask.c hook_mark.c helper_list.c helper_identity.c helper_proc.c descriptors.c words.c
+HOOK = hook.c hook_files.c hook_ask.c hook_mark.c helper_list.c helper_identity.c helper_proc.c pidfd.c \
+	descriptors.c words.c
 FENCE_SHELL = fence_shell.c descriptors.c words.c
 HEADERS = $(wildcard *.h)
 

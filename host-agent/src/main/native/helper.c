@@ -4,7 +4,6 @@
  * shell, no JVM: it has to work on a host that is in trouble. One line in, one line of JSON out, in bounded time. */
 #include <errno.h>
 #include <getopt.h>
-#include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -17,6 +16,7 @@
 #include "exits.h"
 #include "helper_disks.h"
 #include "helper_identity.h"
+#include "helper_kernel.h"
 #include "helper_line.h"
 #include "helper_run.h"
 #include "pidfd.h"
@@ -37,6 +37,7 @@ static const char help[] =
     "boot and counter are those of DIR/incarnation (DIR: /run/quorumfence); another life is left alone.\n"
     "VMs behind keep= (with vms=all only) are left alone and not looked for.\n"
     "--late: a type of file system whose writes may outlive a killed process, though it is local or FUSE.\n"
+    "--kernel, alone: only lists the system calls that this kernel lacks and that have no full fallback.\n"
     "IT KILLS the VMs it is asked for, and puts up a start barrier for the token. By hand:\n"
     "  . /run/quorumfence/incarnation; echo \"fence v1 boot=$boot counter=$counter token=1 vms=UUID\" |\n"
     "  qf-fence-helper\n"
@@ -55,6 +56,8 @@ static bool tells(int argc, char **argv, int *code) {
         text = help;
     else if (argc == 2 && strcmp(argv[1], "--version") == 0)
         text = version;
+    else if (argc == 2 && strcmp(argv[1], "--kernel") == 0)
+        text = kernel_lacks();
     if (text != NULL)
         *code = write_whole(STDOUT_FILENO, text, strlen(text)) ? EXIT_OK : EXIT_UNAVAILABLE;
     return text != NULL;
@@ -119,10 +122,9 @@ static void fall_back(const struct fence_plan *plan, struct fence_report *report
 static bool await(pid_t worker, int64_t deadline_ns, const char **why) {
     int status = 0;
     int fd = pidfd_of(worker);
-    struct pollfd p = {.fd = fd, .events = POLLIN};
     int64_t left = deadline_ns - raw_now();
     *why = "failed";
-    bool ended = fd >= 0 && left > 0 && poll(&p, 1, (int)(left / QF_NS_PER_MS)) == 1;
+    bool ended = fd >= 0 && left > 0 && pidfd_await(fd, (int)(left / QF_NS_PER_MS));
     if (!ended) {
         (void)kill(worker, SIGKILL); /* our child, not reaped: the pid is still its own */
         *why = fd < 0 ? "failed" : "timeout";

@@ -152,6 +152,23 @@ bool proc_is_ending(pid_t pid, uint64_t start) {
     return at == NULL || (strtoull(at + strlen(pending), NULL, 16) & (1ULL << (SIGKILL - 1))) != 0;
 }
 
+bool proc_has_ended(int directory) {
+    struct proc_stat stat = {0};
+    char text[1024];
+    int fd = openat(directory, "stat", O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return verdict_of(errno) == PROC_GONE;
+    ssize_t n = read_whole(fd, text, sizeof text - 1);
+    int error = errno;
+    (void)close(fd); /* only read from */
+    if (n < 0)
+        return verdict_of(error) == PROC_GONE;
+    text[n] = '\0';
+    /* What makes a pidfd ready: the leader has ended and is the only thread. A count of 0 says nothing: it is also
+     * that of an old leader whose place another thread is taking with exec. */
+    return parse_stat(text, &stat) && ended(stat.state) && stat.threads == 1;
+}
+
 const char *proc_usable(void) {
     struct statfs fs;
     struct proc_stat stat;

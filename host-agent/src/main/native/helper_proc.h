@@ -34,6 +34,9 @@ enum proc_read proc_living_thread(pid_t pid, pid_t *tid, char *state);
 /* Has it ended, is it about to, or has somebody sent it SIGKILL? Also when that cannot be told. */
 bool proc_is_ending(pid_t pid, uint64_t start);
 
+/* Has the process of this open directory of /proc ended with all its threads? False when that cannot be told. */
+bool proc_has_ended(int directory);
+
 /* NULL if /proc is the real one and shows every process, else what is wrong. */
 const char *proc_usable(void);
 

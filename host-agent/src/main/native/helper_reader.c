@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -43,8 +42,8 @@ static void read_behind_writes(int fd) {
     read_block(fd);
 }
 
-/* For a kernel that lets nobody take a descriptor (kernel.yama.ptrace_scope=3): the same file, opened anew. That may
- * hang, and is refused by a server that does not trust root. */
+/* For a kernel that lets nobody take a descriptor (kernel.yama.ptrace_scope=3, or before Linux 5.6): the same file,
+ * opened anew. That may hang, and is refused by a server that does not trust root. */
 static int open_anew(const struct target *vm, int number) {
     char path[64];
     int fd = -1;
@@ -69,7 +68,7 @@ static int hold(const struct target *vm, struct disks *disks) {
     unsigned held = 0;
     for (unsigned i = 0; i < disks->count; i++) {
         int fd = pidfd_take(vm->pidfd, disks->fds[i]);
-        if (fd < 0 && errno == EPERM)
+        if (fd < 0 && (errno == EPERM || errno == ENOSYS))
             fd = open_anew(vm, disks->fds[i]);
         if (fd < 0 && errno != EBADF)
             return errno;
@@ -116,9 +115,8 @@ static struct timespec touched(int note) {
 
 /* Until the VM has ended; false: it was spared, and the note is gone. */
 static bool await_end(const struct note *note, const struct target *vm) {
-    struct pollfd end = {.fd = vm->pidfd, .events = POLLIN};
     struct timespec before = touched(note->fd);
-    while (poll(&end, 1, SPARED_MS) != 1) {
+    while (!pidfd_await(vm->pidfd, SPARED_MS)) {
         struct timespec now = touched(note->fd);
         if (now.tv_sec == before.tv_sec && now.tv_nsec == before.tv_nsec && reader_withdraw(note, vm))
             return false;

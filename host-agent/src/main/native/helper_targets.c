@@ -1,7 +1,6 @@
 #include "helper_targets.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <signal.h>
 #include <stddef.h>
 #include <unistd.h>
@@ -60,10 +59,10 @@ void targets_kill(struct targets *targets) {
 void targets_await(struct targets *targets, int64_t deadline_ns) {
     for (unsigned i = 0; i < targets->count; i++) {
         /* One after the other: their deaths run side by side, and the last one's is what we wait for anyway. */
-        struct pollfd p = {.fd = targets->items[i].pidfd, .events = POLLIN};
         int64_t left = deadline_ns - raw_now();
         if (left <= 0)
             return;
-        (void)poll(&p, 1, (int)(left / QF_NS_PER_MS) + 1); /* whether it ended is for the listing to say */
+        /* Whether it ended is for the listing to say. */
+        (void)pidfd_await(targets->items[i].pidfd, (int)(left / QF_NS_PER_MS) + 1);
     }
 }

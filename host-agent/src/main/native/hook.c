@@ -4,7 +4,6 @@
  * no answer is a no. It refuses starts only: whatever is running it leaves alone. */
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -182,9 +181,8 @@ static void supervise(const struct hook_conf *conf, char **words, bool asks, int
         _exit(EXIT_OK);
     }
     int fd = worker > 0 ? pidfd_of(worker) : -1;
-    struct pollfd p = {.fd = fd, .events = POLLIN};
     int64_t left = begun_ns + (int64_t)conf->deadline_ms * QF_NS_PER_MS - raw_now();
-    if (fd < 0 || left <= 0 || poll(&p, 1, (int)(left / QF_NS_PER_MS)) != 1) {
+    if (fd < 0 || left <= 0 || !pidfd_await(fd, (int)(left / QF_NS_PER_MS))) {
         if (worker > 0)
             (void)kill(worker, SIGKILL); /* our child, not reaped */
         return;

@@ -11,15 +11,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#ifndef STATX_MNT_ID
-#define STATX_MNT_ID 0x00001000U /* Linux 5.8 */
-#endif
-#ifndef STATX_ATTR_MOUNT_ROOT
-#define STATX_ATTR_MOUNT_ROOT 0x00002000 /* Linux 5.8 */
-#endif
-
-/* struct statx of an older libc lacks stx_mnt_id; the kernel's layout has it as this 64-bit word. */
-#define STATX_MNT_ID_OFFSET 144
+#include "lane_mount.h"
 
 #define FUSE_MAGIC 0x65735546
 
@@ -29,22 +21,6 @@ static int32_t refuse(struct lane_outcome *outcome, int32_t code, const char *wh
     else
         (void)snprintf(outcome->text, sizeof outcome->text, "%s: %s", what, strerror(error));
     return code;
-}
-
-/* Which mount an open descriptor is on, and whether it is that mount's root. DONT_SYNC: the answer is the kernel's
- * own, no question to a remote server is needed for it. */
-static bool mount_of(int fd, uint64_t *id, bool *root) {
-    struct statx st;
-    memset(&st, 0, sizeof st);
-    if (statx(fd, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_MNT_ID, &st) != 0)
-        return false;
-    if ((st.stx_mask & STATX_MNT_ID) == 0 || (st.stx_attributes_mask & STATX_ATTR_MOUNT_ROOT) == 0) {
-        errno = EOPNOTSUPP;
-        return false;
-    }
-    memcpy(id, (const char *)&st + STATX_MNT_ID_OFFSET, sizeof *id);
-    *root = (st.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
-    return true;
 }
 
 /* Opens the mount directory and keeps it open: the descriptor pins the mount, so its id cannot be given to another
@@ -118,8 +94,7 @@ static int32_t measure(struct lane_open *open, struct lane_outcome *outcome) {
  * leaves no gap: once open, it stays on its mount. */
 static int32_t check_same_mount(int fd, uint64_t pinned, struct lane_outcome *outcome) {
     uint64_t id = 0;
-    bool root = false;
-    if (!mount_of(fd, &id, &root))
+    if (!mount_of(fd, &id, NULL))
         return refuse(outcome, LANE_CANNOT_OPEN, "the mount of the file cannot be checked", errno);
     if (id != pinned)
         return refuse(outcome, LANE_NOT_MOUNTED, "the file is not on the mount", 0);

@@ -1,38 +1,24 @@
-/* A process held by a descriptor, so that its number cannot come to mean another. Linux 5.3; by number, since older C
- * libraries have no names for it. */
+/* A process held by a descriptor, so that its number cannot come to mean another. Before Linux 5.3 the descriptor is
+ * the process's directory in /proc, which is tied to the process in the same way. */
 #ifndef QF_PIDFD_H
 #define QF_PIDFD_H
 
-#include <poll.h>
 #include <stdbool.h>
-#include <stddef.h>
-#include <sys/syscall.h>
 #include <sys/types.h>
-#include <unistd.h>
 
-#ifndef SYS_pidfd_send_signal
-#define SYS_pidfd_send_signal 424
-#endif
-#ifndef SYS_pidfd_open
-#define SYS_pidfd_open 434
-#endif
-#ifndef SYS_pidfd_getfd
-#define SYS_pidfd_getfd 438 /* Linux 5.6 */
-#endif
+/* Close-on-exec. -1: errno, which is ESRCH if there is no such process. */
+int pidfd_of(pid_t pid);
 
-static inline int pidfd_of(pid_t pid) { return (int)syscall(SYS_pidfd_open, pid, 0U); /* close-on-exec by itself */ }
+/* Linux 5.1. There is no fallback: a signal to a number could hit a process that got the number meanwhile. */
+bool pidfd_kill(int fd, int signal);
 
-static inline bool pidfd_kill(int fd, int signal) {
-    return syscall(SYS_pidfd_send_signal, fd, signal, NULL, 0U) == 0;
-}
+/* A copy of one of its descriptors. -1: errno, which is ENOSYS before Linux 5.6. */
+int pidfd_take(int fd, int number);
 
-/* A copy of one of its descriptors. -1: errno. */
-static inline int pidfd_take(int fd, int number) { return (int)syscall(SYS_pidfd_getfd, fd, number, 0U); }
+/* Has the process ended with ALL its threads within that time? A leader that ended before its threads does not count.
+ * False also when it cannot be told. */
+bool pidfd_await(int fd, int timeout_ms);
 
-/* Has the process ended with ALL its threads? A leader that ended before its threads does not count. */
-static inline bool pidfd_ended(int fd) {
-    struct pollfd p = {.fd = fd, .events = POLLIN};
-    return poll(&p, 1, 0) == 1 && (p.revents & POLLIN) != 0;
-}
+static inline bool pidfd_ended(int fd) { return pidfd_await(fd, 0); }
 
 #endif
