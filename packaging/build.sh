@@ -146,7 +146,7 @@ integrations() {
   mkdir -p "${programs%/*}" "$root/usr/sbin" "$root/etc/quorumfence-client" "$root/usr/share/doc/$package/examples"
   cp -r "$home/integrations" "$programs"
   mv "$programs/client.conf" "$root/usr/share/doc/$package/examples"
-  for program in cloudstack/qf-cloudstack zstack/qf-zstack-fence pacemaker/fence_quorumfence; do
+  for program in cloudstack/qf-cloudstack zstack/qf-zstack{,-fence} pacemaker/fence_quorumfence; do
     ln -s "../share/quorumfence/integrations/$program" "$root/usr/sbin"
   done
   finish "$programs"/*/{kvm,qf-,fence_}*

@@ -1,1 +1,1 @@
-Requires: /usr/bin/curl, jq, libxml2
+Requires: /usr/bin/curl, diffutils, jq, libxml2

@@ -31,16 +31,10 @@ public final class ManagementServer {
 
     /** The same for one that starts the VM by itself: with virsh, over libvirt's own port of the destination. */
     public Command startingRecipe(String script, String vm, String lastHost, String destination) {
-        Path description = lab.dir().resolve("start-" + vm + ".xml");
-        try {
-            Files.writeString(description, lab.describe(vm, destination));
-        } catch (IOException e) {
-            throw new LabException("cannot write " + description + ": " + e.getMessage(), e);
-        }
         List<String> start = List.of(
                 "QF_START=" + checkout.scripts().resolve("virsh-start.sh"),
                 "QF_LAB_ADDRESS=" + AgentFiles.address(destination, 1),
-                "QF_LAB_VM=" + description);
+                "QF_LAB_VM=" + description(vm, destination));
         return recipe(start, script, lab.plan().uuidOf(vm), lastHost, destination);
     }
 
@@ -54,6 +48,22 @@ public final class ManagementServer {
     public Command pacemaker(String host, boolean vmsOnly) {
         Path agent = checkout.home().resolve("integrations/pacemaker/fence_quorumfence");
         return Command.of(client(), checkout.scripts().resolve("pacemaker.sh"), agent, host, vmsOnly);
+    }
+
+    /** The model of ZStack with our plugin, which waits that many seconds for a proof. Reads its site as JSON. */
+    public Command zstack(long patienceS) {
+        Path server = checkout.scripts().resolve("zstack/zstack_server.py");
+        return Command.of(client(), "QF_PATIENCE=" + patienceS, "python3", "-B", server);
+    }
+
+    /** Writes a VM's description for a host to a file that can be read there. */
+    public Path description(String vm, String host) {
+        Path description = lab.dir().resolve("start-" + vm + "-" + host + ".xml");
+        try {
+            return Files.writeString(description, lab.describe(vm, host));
+        } catch (IOException e) {
+            throw new LabException("cannot write " + description + ": " + e.getMessage(), e);
+        }
     }
 
     public String addressOf(String host) {

@@ -24,6 +24,7 @@ final class CallerVerbs {
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("kill-coordinator", CallerVerbs::killCoordinator);
         verbs.put("confirm-dead", CallerVerbs::confirmDead);
+        verbs.put("zstack", ZStackVerb::read);
         verbs.put("recipe", RecipeVerb::read);
         verbs.put("cloud", CloudVerb::read);
     }
