@@ -41,7 +41,8 @@ final class DownVms {
     Optional<Reply> forgetRefusal(VmId vm) {
         VmEntry entry = planner.catalog().vm(vm).orElse(null);
         boolean isStopped = entry != null && entry.state() == VmEntry.State.STOPPED;
-        if (facts.isListed(vm) || (entry != null && !isStopped && !facts.isDown(entry))) {
+        // If a suspected host turns out to live, it publishes its running VM again.
+        if (facts.isListed(vm) || (entry != null && !isStopped && !facts.mayBeDown(entry))) {
             return notDown(vm, "shut it down, and recovery leaves it off");
         }
         if (entry == null) {

@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Adds to descriptions what only the images themselves say. It never waits for a storage. The scan's thread uses it. */
+/** Adds to descriptions what only the images say. It never waits for a storage. The scan's thread uses it. */
 final class ImageChains {
     /** qemu may close an image a moment after libvirt has dropped it from the chain. */
     private static final long CLOSING_NS = TimeUnit.SECONDS.toNanos(3);

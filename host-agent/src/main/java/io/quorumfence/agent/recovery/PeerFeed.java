@@ -97,6 +97,7 @@ final class PeerFeed {
                 .compose(done -> vertx.executeBlocking(
                         () -> {
                             replica.run(core -> core.catalog().fetched(changes));
+                            replica.updateMarks();
                             return changes;
                         },
                         false));

@@ -217,6 +217,7 @@ public final class RecoveryAgent {
         while (true) {
             try {
                 files.load();
+                replica.updateMarks(); // The beats of this process replace those that had the marks.
                 loaded.complete(true);
                 while (true) {
                     files.save(TimeUnit.HOURS.toMillis(1));

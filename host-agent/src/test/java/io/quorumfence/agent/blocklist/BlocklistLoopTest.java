@@ -80,7 +80,7 @@ class BlocklistLoopTest {
     void addsListsAndRemovesTheConfiguredAddresses() {
         ceph.answers.complete(true);
         ceph.entries.put(V4, Blocklist.Entry.EXPIRING);
-        String v6 = calls.hosts().get(H1).get(1);
+        String v6 = calls.hosts().getOrDefault(H1, List.of()).get(1);
         assertThat(calls.run(new BlocklistCommand.Add(H1, v6, SECOND_NS))).isEqualTo(new BlocklistInput.Added());
         assertThat(calls.run(new BlocklistCommand.ListEntries(SECOND_NS)))
                 .isEqualTo(new BlocklistInput.Listed(Set.of(v6), Set.of("192.0.2.1")));

@@ -89,6 +89,11 @@ public record CellFacts(
         return new CellFacts(left, List.of(), newestPermit, ignored, storageLatencyMs);
     }
 
+    /** Whether the VM is down, or its host is suspected. */
+    public boolean mayBeDown(VmEntry entry) {
+        return isDown(entry) || host(entry.at().host()).health() == Health.SUSPECTED;
+    }
+
     /** Whether the VM has ended although its owner did not stop it. */
     public boolean isDown(VmEntry entry) {
         Host last = host(entry.at().host());

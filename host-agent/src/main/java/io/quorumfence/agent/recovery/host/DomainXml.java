@@ -83,7 +83,7 @@ final class DomainXml {
         return Xml.print(domain);
     }
 
-    /** libvirt may show a running VM's host-model CPU as this host's model, but its owner's start adapts to any host. */
+    /** libvirt may show a running host-model CPU as this host's model, but an owner's start adapts to any host. */
     static String withStoredCpuMode(String live, String stored) throws IOException {
         Optional<Element> wanted =
                 stored.contains("host-model") ? Xml.first(Xml.parse(stored), "cpu") : Optional.empty();
@@ -118,7 +118,7 @@ final class DomainXml {
         return Xml.print(domain);
     }
 
-    /** The XML for the destination of a migration, which may lack removable media; empty if the domain's own will do. */
+    /** The XML for the destination of a migration, which may lack removable media; empty if the domain's will do. */
     static Optional<String> forMigration(String xml, boolean sharesTpm) throws IOException {
         Element domain = Xml.parse(sharesTpm ? keepingTpmState(xml) : xml);
         List<Element> media = Xml.all(domain, "devices", "disk")

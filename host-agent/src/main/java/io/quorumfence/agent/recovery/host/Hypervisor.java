@@ -129,7 +129,7 @@ public interface Hypervisor {
     /** Describes an active VM as it runs, and another one as it is stored. Empty if it has gone since it was listed. */
     Optional<Description> describe(VmId vm);
 
-    /** Puts firmware state in place for a start that somebody else has begun. Any thread; it blocks only on the disk. */
+    /** Puts firmware state in place for a start that somebody else has begun. Any thread; it waits for the disk. */
     default void installFirmware(VmId vm, List<Definition.SealedFile> files) throws IOException {}
 
     /** Makes the next description of the VM a fresh one. Any thread. */

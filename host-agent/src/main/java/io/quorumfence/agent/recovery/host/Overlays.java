@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Finds the overlay of an external snapshot that a host took too shortly before its failure to publish. Thread-safe. */
+/** Finds the overlay of an external snapshot that its host did not publish before it failed. Thread-safe. */
 final class Overlays {
     /** An overlay is made before qemu flushes the disk below it, and an idle guest does not write it afterwards. */
     private static final long EARLIER_NS = TimeUnit.SECONDS.toNanos(10);

@@ -66,7 +66,8 @@ class DomainPartsTest {
                 <serial type='dev'><source path='/dev/ttyS0'/></serial><hostdev type='pci'/><interface type='hostdev'/>
                 => SAME path /dev/ttyS0; SAME device network passthrough; SAME device pci passthrough
 
-                <memory model='nvdimm'><source><path>/pmem</path></source></memory><future><source path='/new'/></future>
+                <memory model='nvdimm'><source><path>/pmem</path></source></memory>
+                <future><source path='/new'/></future>
                 => SAME path /pmem; SAME path /new
 
                 <interface type='direct'><source dev='eth0'/><filterref filter='clean'/></interface>

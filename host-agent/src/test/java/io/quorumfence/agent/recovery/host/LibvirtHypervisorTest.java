@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -79,7 +80,7 @@ class LibvirtHypervisorTest {
         try (Hypervisor.Session session = hypervisor.connect()) {
             owner.domainDefineXML(XML.replace("a b.qcow2", "old.qcow2"));
             hypervisor.list();
-            String digest = hypervisor.stored().get(VM).digest();
+            String digest = requireNonNull(hypervisor.stored().get(VM)).digest();
             assertThatThrownBy(() -> session.start(new Hypervisor.Launch(VM, next, "older", false, false, Set.of())))
                     .isInstanceOf(Hypervisor.NotReady.class);
             session.remove(VM, "older");
@@ -87,7 +88,7 @@ class LibvirtHypervisorTest {
 
             session.start(new Hypervisor.Launch(VM, next, digest, false, false, Set.of()));
             hypervisor.list();
-            assertThat(hypervisor.stored().get(VM).disks()).containsExactly("path /pool/a b.qcow2");
+            assertThat(requireNonNull(hypervisor.stored().get(VM)).disks()).containsExactly("path /pool/a b.qcow2");
             try (Stream<Path> kept = Files.list(backups)) {
                 assertThat(kept.findFirst().orElseThrow().resolve("definition.xml"))
                         .content()

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.recovery.Machine;
@@ -125,7 +126,8 @@ class StartCheckTest {
         Part identified = new Part(
                 base.need(),
                 base.use(),
-                resources.identify(List.of(base)).get(base.need()).ids());
+                requireNonNull(resources.identify(List.of(base)).get(base.need()))
+                        .ids());
         assertThat(identified.tiesToHost()).isFalse();
         assertThat(flaw(identified)).isEmpty();
         Files.delete(disk);
@@ -135,6 +137,7 @@ class StartCheckTest {
     }
 
     private Optional<Part.Flaw> flaw(Part part) throws IOException {
-        return part.flawIn(check(part, List.of(), Set.of()).sights().get(part.need()));
+        return part.flawIn(
+                requireNonNull(check(part, List.of(), Set.of()).sights().get(part.need())));
     }
 }
