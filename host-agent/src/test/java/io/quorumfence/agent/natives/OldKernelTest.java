@@ -102,7 +102,8 @@ class OldKernelTest {
     @Test
     void aLaneWritesOnlyThroughTheRootOfItsMount() throws Exception {
         assumeTrue(NativePrograms.root(), "skipped: mounting a file system needs root");
-        Path source = Files.createDirectories(dir.resolve("source/below")).getParent();
+        Path source = dir.resolve("source");
+        Files.createDirectories(source.resolve("below"));
         Path hidden = Files.write(source.resolve("below/storage"), new byte[BLOCK]);
         Path mount = Files.createDirectory(dir.resolve("a \\101 mount"));
         Path file = mount.resolve("below/storage");
