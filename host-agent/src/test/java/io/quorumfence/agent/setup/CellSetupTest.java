@@ -142,6 +142,9 @@ class CellSetupTest {
                     if (script.contains("doctor")) {
                         return Json.encode(List.of(new HostReport("h", Finding.fail("ssh", "refused", "open it"))));
                     }
+                    if (script.contains("qf cloudstack")) {
+                        return ""; // The doctor's question to a coordinator, which changes nothing.
+                    }
                     changes.add(host.id().value());
                     if (script.contains("cell await")) {
                         throw StartException.unavailable("not joined");

@@ -60,6 +60,17 @@ class MachinePlacementTest {
     }
 
     @Test
+    void waitsForTheNextCommandOfARepair() {
+        List.of(H2, H3).forEach(host -> rig.survey(host, Map.of(DISK, Flaw.MISSING)));
+        VmEntry vm = rig.machine(H1, DISK);
+        assertThat(rig.run(1)).isEmpty();
+        rig.describe(vm, new Machine(H1, "detached", List.of(), false, false, null, false, List.of()));
+        assertThat(rig.run(4)).isEmpty();
+        assertThat(rig.outlook(vm).code()).isEqualTo("just-edited");
+        assertThat(rig.asks(2)).hasSize(1);
+    }
+
+    @Test
     void holdsAVmUntilTheChangeThatAHeartbeatAnnouncedArrives() {
         VmEntry vm = rig.machine(H1, DISK);
         rig.announce(vm, vm.edit() + 1);

@@ -96,6 +96,7 @@ class VmMoverTest {
         assertThat(source.entry().failures())
                 .containsExactly(new VmFailure(H2, VmFailure.Kind.MIGRATION, 1, "no route"));
         assertThat(mover.underWay()).isEmpty();
+        assertThat(mover.order(ORDER).accepted()).as("a retry during that").isFalse();
     }
 
     @Test

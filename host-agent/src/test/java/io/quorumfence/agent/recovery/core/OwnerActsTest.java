@@ -1,0 +1,87 @@
+package io.quorumfence.agent.recovery.core;
+
+import static io.quorumfence.agent.recovery.core.CoreHost.H2;
+import static io.quorumfence.agent.recovery.core.CoreHost.VM;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.Definition.Extras;
+import io.quorumfence.agent.recovery.host.Definition.SealedFile;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What owners and operators do to a VM with UEFI variables and a TPM. */
+class OwnerActsTest {
+    private static final SealedFile VARIABLES = new SealedFile("/nvram", "v");
+    private static final SealedFile TPM = new SealedFile("/tpm", "t");
+
+    private final CoreHost host = CoreHost.runningTheVm();
+
+    private static Definition stored(String xml, SealedFile... firmware) {
+        return new Definition(xml, xml, false, Extras.NONE.withFirmware(List.of(firmware)));
+    }
+
+    @BeforeEach
+    void define() {
+        host.definition = stored("<first/>", VARIABLES, TPM);
+        host.scan();
+    }
+
+    @Test
+    void anEditKeepsTheVariablesThatItsDefinitionDoesNotName() {
+        host.crash();
+        SealedFile newer = new SealedFile("/tpm", "newer");
+        Hypervisor.Description edited = new Hypervisor.Description(
+                stored("<edited/>", newer), VmProfile.plain("v1", 128), List.of(), "edited", "");
+        host.core.scanned(
+                new Scan(
+                        ++host.nowNs,
+                        host.cell(),
+                        Map.of(),
+                        Map.of(VM, new Hypervisor.Stored("v1", "edited", List.of(), false)),
+                        Map.of(VM, new Scan.Described(edited, Map.of(), List.of())),
+                        Map.of()),
+                host.nowNs);
+        assertThat(requireNonNull(host.core.catalog().find(VM).orElseThrow().definition()))
+                .isEqualTo(stored("<edited/>", VARIABLES, newer));
+    }
+
+    @Test
+    void aStartByHandGetsTheFirmwareStateOnlyOnAnotherHostAndWhileTheVmIsDown() {
+        CoreHost other = new CoreHost(H2);
+        other.follow(host);
+        assertThat(other.core.firmwareFor(VM, other.cell())).isEmpty();
+        host.crash();
+        other.follow(host);
+        assertThat(other.core.firmwareFor(VM, other.cell())).containsExactly(VARIABLES, TPM);
+        assertThat(host.core.firmwareFor(VM, host.cell())).isEmpty();
+    }
+
+    @Test
+    void aForgottenVmHasNoDisksThatItCouldHaveUsedLast() {
+        host.crash();
+        RecoveryCalls.Run run = new RecoveryCalls.Run(VM, host.entry().run());
+        host.core.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run), host.cell());
+        assertThat(host.entry().state()).isEqualTo(VmEntry.State.STOPPED);
+        assertThat(host.entry().machine()).isNull();
+    }
+
+    @Test
+    void aNewRunFollowsEveryChangeThatThisHostHasHeardOf() {
+        long elsewhere = host.entry().stamp() + 1_000_000;
+        host.core
+                .catalog()
+                .merge(Bundle.of(new Catalog.Sync(List.of(), List.of(new Catalog.Progress(H2, elsewhere)), List.of())));
+        host.active = new Hypervisor.Active(2, true);
+        host.scan();
+        assertThat(host.entry().run()).isGreaterThan(elsewhere);
+    }
+}
