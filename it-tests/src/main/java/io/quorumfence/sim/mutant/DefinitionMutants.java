@@ -53,7 +53,7 @@ final class DefinitionMutants {
                         .shownBy("recovery-of-local-disk"),
                 agent("start-checks-no-identity", "VmStarter", "part.objection(found, isNamed)", "Optional.empty()")
                         .shownBy("recovery-on-other-export"),
-                model("disk-in-use-ignored", "DiskUsers", "one == two && one != Part.Use.DISK", "one == two")
+                model("disk-in-use-ignored", "DiskUsers", " || mine.use() == Part.Use.DISK", "")
                         .shownBy("recovery-of-reused-disk"),
                 model("disk-used-since-ignored", "DiskUsers", "other.entry.run() > mine.entry.stamp()", "false")
                         .shownBy("recovery-of-reused-disk"));

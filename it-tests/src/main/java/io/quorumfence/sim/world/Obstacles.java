@@ -98,6 +98,10 @@ public final class Obstacles {
                         >= host.config.deadlines().self().toNanos());
     }
 
+    private boolean isProvenOver(SimHost host) {
+        return record.host(host.id).filter(record::isOver).isPresent();
+    }
+
     public Optional<Limit> ofVm(VmId vm, SimHost last) {
         return ofCell().or(() -> unproven()
                         .filter(host -> host == last || mayHave(host, vm))
@@ -108,6 +112,10 @@ public final class Obstacles {
                                 .anyMatch(host ->
                                         !host.powered && !record.members().contains(host.id)),
                         Limit.SILENT_NON_MEMBER))
+                .or(() -> when(
+                        cell.ceph.isStorageTooSlow()
+                                && members().anyMatch(host -> !cell.ceph.lists(host) && isProvenOver(host)),
+                        Limit.BLOCKLIST_TIMEOUT))
                 .or(() -> when(outlived(vm).findAny().isPresent(), Limit.PERMIT_OUTLIVES_VM))
                 .or(() -> isWell(last) || !last.powered ? Optional.empty() : ofLiving(last))
                 .or(() -> when(

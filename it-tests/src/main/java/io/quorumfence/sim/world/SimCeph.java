@@ -83,6 +83,11 @@ public final class SimCeph {
         return lasting.contains(host.id.value()) || expiring.contains(host.id.value());
     }
 
+    /** Whether a read of the record, with the round that it waits for, may use up the guard's timeout. */
+    boolean isStorageTooSlow() {
+        return isOn && 8 * cell.faults.longestLatencyNs() >= TIMEOUT.toNanos();
+    }
+
     /** What the guard may add to a start: a returned host's wait for late entries, and a check before and after it. */
     long allowedNs() {
         return isOn ? TIMEOUT.plusSeconds(2 + 2 * 2).toNanos() : 0;
