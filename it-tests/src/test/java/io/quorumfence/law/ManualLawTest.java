@@ -93,10 +93,11 @@ class ManualLawTest {
 
     /** The anchors that GitHub derives from a page's headings. */
     private static Stream<String> anchors(Path page) {
-        return matches(HEADING, prose(page))
-                .map(heading -> heading.toLowerCase(Locale.ROOT)
-                        .replaceAll("[^\\w -]", "")
-                        .replace(' ', '-'));
+        return matches(HEADING, prose(page)).map(ManualLawTest::anchor);
+    }
+
+    static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
     }
 
     private static Stream<String> links(Path page) {

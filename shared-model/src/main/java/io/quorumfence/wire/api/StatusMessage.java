@@ -181,9 +181,27 @@ public record StatusMessage(
             @Nullable String state,
             @Nullable String declared) {}
 
+    /**
+     * Older agents give neither host nor VMs, and nor does a coordinator's alert that this agent only relays.
+     *
+     * @param host the host that the alert concerns, which need not be the one that raises it
+     * @param vms the VMs that it concerns
+     */
     @JsonInclude(NON_NULL)
     public record Alert(
-            String code, @Nullable String text, @Nullable Long sinceMs) {}
+            String code,
+            @Nullable String text,
+            @Nullable Long sinceMs,
+            @Nullable String host,
+            @Nullable List<AlertVm> vms) {
+        public Alert(String code, @Nullable String text, @Nullable Long sinceMs) {
+            this(code, text, sinceMs, null, null);
+        }
+    }
+
+    /** @param name absent if the agent has never seen the VM run */
+    @JsonInclude(NON_NULL)
+    public record AlertVm(String vm, @Nullable String name) {}
 
     /**
      * The Hazelcast cluster as this host sees it. Informational: no decision rests on it.

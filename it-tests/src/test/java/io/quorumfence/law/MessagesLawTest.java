@@ -1,0 +1,88 @@
+package io.quorumfence.law;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Message;
+import io.quorumfence.model.message.RefusalCode;
+import io.quorumfence.model.message.StartRefusal;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Every alert and refusal is declared once, and the manual explains exactly those. */
+class MessagesLawTest {
+    private static final List<Message> ALL = Stream.<Message>concat(
+                    Stream.of(AlertCode.values()), RefusalCode.all().stream())
+            .toList();
+    private static final String CODE = "[a-z]+(?:-[a-z]+)*";
+
+    @Test
+    void eachCodeIsDeclaredOnceUnderItsOwnName() {
+        assertThat(RefusalCode.all()).extracting(Message::code).doesNotHaveDuplicates();
+        assertThat(ALL)
+                .allSatisfy(message -> assertThat(message.code())
+                        .isEqualTo(message.toString().toLowerCase(Locale.ROOT).replace('_', '-')));
+    }
+
+    @Test
+    void lookupToleratesUnknownCodes() {
+        assertThat(RefusalCode.of("storm-guard")).contains(StartRefusal.STORM_GUARD);
+        assertThat(AlertCode.of("storm-guard")).contains(AlertCode.STORM_GUARD);
+        assertThat(RefusalCode.of("from-a-later-release")).isEmpty();
+        assertThat(AlertCode.of("host-alive")).isEmpty();
+    }
+
+    @Test
+    void sentencesAndRemediesAreWholeSentences() {
+        assertThat(ALL).allSatisfy(message -> {
+            assertThat(message.sentence()).as(message.code()).endsWith(".");
+            assertThat(message.remedy()).as(message.code()).matches("[A-Z].*\\.");
+        });
+    }
+
+    @Test
+    void theSectionAtEachAnchorNamesItsCode() {
+        assertThat(ALL.stream()
+                        .filter(message -> !Pattern.compile("[` ]" + message.code() + "[`,\n]")
+                                .matcher(section(message.anchor()))
+                                .find())
+                        .map(message -> message.code() + " is missing at " + message.anchor()))
+                .isEmpty();
+    }
+
+    @Test
+    void theManualListsNoUndeclaredCode() {
+        assertThat(codesIn("docs/operations/README.md", "## (" + CODE + "(?:, " + CODE + ")*)"))
+                .contains("host-full")
+                .allMatch(code -> AlertCode.of(code).isPresent());
+        assertThat(codesIn("docs/operations/refusals.md", "\\| (`[^|]+) \\|.*"))
+                .contains("permit-exists")
+                .allMatch(code -> RefusalCode.of(code).isPresent());
+    }
+
+    private static List<String> codesIn(String page, String line) {
+        return SourceTree.lines(SourceTree.root().resolve(page)).stream()
+                .map(Pattern.compile(line)::matcher)
+                .filter(match -> match.matches())
+                .flatMap(match -> Pattern.compile(CODE).matcher(match.group(1)).results())
+                .map(code -> code.group())
+                .toList();
+    }
+
+    /** From the heading to the next one; empty if the page has no such heading. */
+    private static String section(String anchor) {
+        String[] parts = anchor.split("#", 2);
+        String page = SourceTree.lines(SourceTree.root().resolve(parts[0])).stream()
+                .collect(Collectors.joining("\n", "", "\n"));
+        return Stream.of(page.split("(?m)^#+(?= )", -1))
+                .filter(section -> ManualLawTest.anchor(
+                                section.lines().findFirst().orElse("").strip())
+                        .equals(parts[1]))
+                .findFirst()
+                .orElse("");
+    }
+}

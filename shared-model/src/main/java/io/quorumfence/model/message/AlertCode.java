@@ -1,0 +1,203 @@
+package io.quorumfence.model.message;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Every alert of agents and coordinators. Each has a runbook, whose heading is its code. */
+public enum AlertCode implements Message {
+    ALERT_UNDELIVERED(
+            "alert-undelivered",
+            "No receiver accepted an alert.",
+            "Read the alert in the agent's log, and repair the receiver in alerts.webhook or alerts.command."),
+    CEPH_BLOCKLIST(
+            "ceph-blocklist",
+            "The host cannot check or change Ceph's blocklist, or is on it, and starts no VM.",
+            "Run ceph osd blocklist ls on the host as the agent's Ceph user, and fix what fails."),
+    CERTIFICATE(
+            "certificate",
+            "A certificate or key is unusable or expires within 30 days.",
+            "Renew the certificate and reload the agent."),
+    CONFIG_REJECTED(
+            "config-rejected",
+            "The agent's configuration is invalid, so it runs on the last good one.",
+            "Correct the file, run qf-agent --check and reload the agent before the next reboot."),
+    HOOK_NOT_IN_FORCE(
+            "hook-not-in-force",
+            "hook.mode is enforce, but libvirt may start VMs without asking the agent.",
+            "Keep exactly one hook in /etc/libvirt/hooks, of the agent's release, and restart libvirtd."),
+    HOST_FULL(
+            "host-full",
+            "The host runs more VMs than its heartbeat can list.",
+            "Move VMs to other hosts, or migrate the storages to format 2.",
+            "host-nearly-full-host-full"),
+    HOST_NEARLY_FULL(
+            "host-nearly-full",
+            "The host runs 80 % of the VMs that its heartbeat can list.",
+            "Move VMs to other hosts, or migrate the storages to format 2.",
+            "host-nearly-full-host-full"),
+    HOST_REMOVED(
+            "host-removed",
+            "The host is leaving the cell or has left it.",
+            "Once it has left, run systemctl disable --now quorumfence-agent there."),
+    HOST_SUSPECTED(
+            "host-suspected",
+            "The host sends no heartbeat on any storage or network.",
+            "If it is running, restore its network or storage. Do not start its VMs by hand."),
+    JOIN_WAITS(
+            "join-waits",
+            "A new host cannot join until all other hosts know that it was added.",
+            "Start the agents on the named hosts, with the new host in members of agent.yaml."),
+    JOURNAL_LOST(
+            "journal-lost",
+            "The agent dropped journal entries.",
+            "Free or repair the disk that holds /var/lib/quorumfence/journal.",
+            "journal-lost-journal-stuck-journal-torn"),
+    JOURNAL_STUCK(
+            "journal-stuck",
+            "The agent cannot write its journal.",
+            "Free or repair the disk that holds /var/lib/quorumfence/journal.",
+            "journal-lost-journal-stuck-journal-torn"),
+    JOURNAL_TORN(
+            "journal-torn",
+            "The journal ended in the middle of an entry, as after a power loss.",
+            "No action is needed. The agent keeps the partial entry in a file beside the journal.",
+            "journal-lost-journal-stuck-journal-torn"),
+    LEASE_HALF_USED(
+            "lease-half-used",
+            "The host has not renewed its lease for half of the lease time.",
+            "Restore its path to a majority of the quorum storages or of the hosts.",
+            "lease-half-used-lease-nearly-used"),
+    LEASE_LOST(
+            "lease-lost",
+            "The host lost its lease and is fencing itself.",
+            "It rejoins once its VMs are stopped. Find out why storage and network failed together."),
+    LEASE_NEARLY_USED(
+            "lease-nearly-used",
+            "The host has not renewed its lease for three quarters of the lease time.",
+            "Restore its path to a majority of the quorum storages or of the hosts.",
+            "lease-half-used-lease-nearly-used"),
+    NO_LEASE(
+            "no-lease",
+            "The host has no lease, so it starts no VM and fences no peer.",
+            "Restore its path to a majority of the quorum storages or of the hosts."),
+    NO_TIME_PROOF(
+            "no-time-proof",
+            "The host cannot fence itself. If it fails, its VMs need SSH or power fencing, or confirm-dead.",
+            "Give it a working watchdog and an action that stops VMs. qf-agent doctor shows what is missing."),
+    POWER_DEVICE(
+            "power-device",
+            "A fence device failed, or reports a running host as off.",
+            "Check its address and credentials, then run qf-agent power status HOST on every host."),
+    RECORD_MISFIT(
+            "record-misfit",
+            "agent.yaml and the cell record name different members or storages.",
+            "Add a new host with qf cell add-host. Otherwise copy members and storages from a joined host."),
+    RECORD_NEARLY_FULL(
+            "record-nearly-full",
+            "The cell record is 80 % full.",
+            "Migrate the storages to format 2, or put further VMs in another cell."),
+    RECOVERY_AT_RISK(
+            "recovery-at-risk",
+            "A running VM would not come back after the loss of its host.",
+            "Remove the cause that qf recovery shows, or run qf vm policy VM --accept-risk."),
+    RECOVERY_BLOCKED(
+            "recovery-blocked",
+            "A VM cannot be restarted or migrated.",
+            "Remove the cause that qf explain vm VM shows. Recovery then continues by itself.",
+            "recovery-held-recovery-blocked"),
+    RECOVERY_HELD(
+            "recovery-held",
+            "Recovery has stopped trying to start a VM and waits for an operator.",
+            "Remove the cause that qf explain vm VM shows, then run qf vm retry VM.",
+            "recovery-held-recovery-blocked"),
+    RELEASE_AWAITED(
+            "release-awaited",
+            "The host was fenced and starts no VM until an operator releases it.",
+            "Find out why it was fenced, then run qf host release HOST --why TEXT."),
+    SELF_FENCE_MEMORY(
+            "self-fence-memory",
+            "The agent cannot save its disarm setting or cooldown.",
+            "Free or repair the disk that holds /var/lib/quorumfence before the next reboot."),
+    SSH_HOST_KEY(
+            "ssh-host-key",
+            "A host presented an SSH key other than its ssh.hostKey, so SSH fencing fails for it.",
+            "Check the key on the host's console. If it has changed, update every agent.yaml and reload."),
+    START_FORCED(
+            "start-forced",
+            "A VM was started through break-glass, past a refusal.",
+            "Make sure that the VM does not also run on another host."),
+    STORAGE_LOST(
+            "storage-lost",
+            "A quorum storage does not answer. The cell still works.",
+            "Repair the storage or the path to it. qf host show HOST gives the reason."),
+    STORAGE_MAJORITY_LOST(
+            "storage-majority-lost",
+            "Most quorum storages do not answer, so no host can be fenced and no permit issued.",
+            "Bring the storages back. Do not reinitialise them."),
+    STORM_GUARD(
+            "storm-guard",
+            "Too many hosts failed within storm.window, so fencing is held back.",
+            "Look for a common cause. For a dead host, run qf host confirm-dead HOST --override-storm."),
+    VM_CLAIMED_ELSEWHERE(
+            "vm-claimed-elsewhere",
+            "A VM runs on a host while the cell record names another owner.",
+            "Check both hosts for a second copy of the VM, and stop one."),
+    VM_DISK_CACHED(
+            "vm-disk-cached",
+            "A VM's disk uses the host's page cache, so old writes could land after a failover.",
+            "Set cache='none' on its disks and restart the VM."),
+    VM_LIST_INCOMPLETE(
+            "vm-list-incomplete",
+            "The agent cannot list all VMs of its host.",
+            "Restart libvirtd on the host. Its VMs keep running."),
+    VM_UNCLAIMED(
+            "vm-unclaimed",
+            "The agent cannot record that its host owns a running VM.",
+            "Check the quorum storages and the size of the cell record. The agent retries every 10 s."),
+    VMS_WITHOUT_STORAGE(
+            "vms-without-storage",
+            "VMs have disks on a storage that their host has lost.",
+            "Repair the path to the storage. Request a start on another host for VMs that were stopped.");
+
+    private final String code;
+    private final String sentence;
+    private final String remedy;
+    private final String heading;
+
+    AlertCode(String code, String sentence, String remedy) {
+        this(code, sentence, remedy, code);
+    }
+
+    /** @param heading the anchor of a runbook that several alerts share */
+    AlertCode(String code, String sentence, String remedy, String heading) {
+        this.code = code;
+        this.sentence = sentence;
+        this.remedy = remedy;
+        this.heading = heading;
+    }
+
+    /** Empty for a code that this release does not know, such as one from a newer agent. */
+    public static Optional<AlertCode> of(String code) {
+        return Stream.of(values()).filter(alert -> alert.is(code)).findFirst();
+    }
+
+    @Override
+    public String code() {
+        return code;
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
+    }
+
+    @Override
+    public String remedy() {
+        return remedy;
+    }
+
+    @Override
+    public String anchor() {
+        return "docs/operations/README.md#" + heading;
+    }
+}

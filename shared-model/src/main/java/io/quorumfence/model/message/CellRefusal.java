@@ -1,0 +1,98 @@
+package io.quorumfence.model.message;
+
+/** Why fencing, a confirmation, a release, or a change of members or VM classes is refused. */
+public enum CellRefusal implements RefusalCode {
+    HOST_SEEN(
+            "host-seen",
+            "The host is still sending heartbeats.",
+            "Power it off, or wait until its peers no longer see it."),
+    ALREADY_PROVEN("already-proven", "The host is already fenced.", "No action is needed."),
+    STALE_INCARNATION(
+            "stale-incarnation",
+            "The host has rejoined since the request was made.",
+            "Check the host again, and repeat the request if it still applies."),
+    NO_PROOF_IN_TIME(
+            "no-proof-in-time",
+            "The confirmation did not lead to a proof within 60 s.",
+            "Check the quorum storages, then confirm again."),
+    NOTHING_TO_RELEASE("nothing-to-release", "The host is not waiting for a release.", "No action is needed."),
+    LEASE_RUNNING(
+            "lease-running",
+            "The suspected host's lease has not expired yet.",
+            "No action is needed. Fencing continues when it expires."),
+    LOCK_HELD("lock-held", "Another host is fencing the suspected host.", "No action is needed."),
+    SEEN_BY_PEER(
+            "seen-by-peer",
+            "A peer still sees the suspected host.",
+            "Check this host's own paths to that host and to the storages."),
+    TOO_FEW_OPINIONS(
+            "too-few-opinions",
+            "Too few hosts confirm that the suspected host is silent.",
+            "Bring more hosts back. For a dead host, run qf host confirm-dead HOST."),
+    CLAIM_LOST("claim-lost", "The fence claim was closed before this host could finish it.", "No action is needed."),
+    CLAIM_CLOSED("claim-closed", "The fence claim is closed or belongs to another host.", "No action is needed."),
+    CLAIMER_UNFIT(
+            "claimer-unfit",
+            "A host that is being fenced or has not joined cannot fence another.",
+            "No action is needed. Another host takes over."),
+    EPOCH_MOVED(
+            "epoch-moved",
+            "The hosts that count towards a majority changed during the decision.",
+            "No action is needed. The agent decides again."),
+    POWER_INTENT(
+            "power-intent",
+            "A power command may still be on its way to the host.",
+            "No action is needed. The claim stays until the command has taken effect or expired."),
+    FENCE_UNDER_WAY(
+            "fence-under-way",
+            "A fence claim that concerns the host is open.",
+            "Retry when qf status shows that fencing has finished."),
+    NOT_CONFIGURED(
+            "not-configured",
+            "The host is missing from members in agent.yaml, or is not next in that list.",
+            "Append it to members on every host, reload the agents and retry."),
+    HOST_REMOVED("host-removed", "The host was removed from the cell.", "Add it again with qf cell add-host HOST."),
+    STILL_MEMBER("still-member", "The host is still a member of the cell.", "Run qf cell remove-host HOST first."),
+    VMS_PRESENT("vms-present", "The host has VMs or cannot list them.", "Migrate or stop its VMs, ignored ones too."),
+    LAST_HOST("last-host", "No other host of the cell has joined.", "Start another host's agent first."),
+    NOT_PROVEN_OFF(
+            "not-proven-off",
+            "The host's VMs are proven stopped, but the host may still be on.",
+            "Make sure that it stays off, then repeat with --off."),
+    TOO_MANY_IGNORED("too-many-ignored", "The cell has reached its limit of ignored VMs.", "Protect another VM first."),
+    TOO_MANY_LEAVING(
+            "too-many-leaving",
+            "Too many VMs are becoming protected at once.",
+            "Retry when qf vm list shows them as protected."),
+    STILL_IGNORED("still-ignored", "The VM's class is still ignore.", "Run qf vm class VM protected first.");
+
+    private final String code;
+    private final String sentence;
+    private final String remedy;
+
+    CellRefusal(String code, String sentence, String remedy) {
+        this.code = code;
+        this.sentence = sentence;
+        this.remedy = remedy;
+    }
+
+    @Override
+    public String code() {
+        return code;
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
+    }
+
+    @Override
+    public String remedy() {
+        return remedy;
+    }
+
+    @Override
+    public String anchor() {
+        return "docs/operations/refusals.md#fencing-members-and-classes";
+    }
+}

@@ -1,0 +1,114 @@
+package io.quorumfence.model.message;
+
+/** Why automatic recovery does not start or move a VM now, or might not after a failure. */
+public enum RecoveryRefusal implements RefusalCode {
+    NO_HOST("no-host", "No host can take the VM.", "Remove one host's objection. Recovery then continues by itself."),
+    NOT_MIGRATED(
+            "not-migrated",
+            "No host accepted the VM's migration.",
+            "Remove one host's objection, then run qf host drain HOST again."),
+    NO_DEFINITION(
+            "no-definition",
+            "No agent has published the VM's definition.",
+            "Define and start the VM on a host whose agent is up to date."),
+    START_FAILED(
+            "start-failed",
+            "libvirt failed to start the VM on every host that was tried.",
+            "Fix the cause that libvirt gives, then run qf vm retry VM."),
+    CRASH_LOOP(
+            "crash-loop",
+            "The VM crashed too many times in a row.",
+            "Read its log in /var/log/libvirt/qemu, fix the cause, then run qf vm retry VM."),
+    END_UNKNOWN(
+            "end-unknown",
+            "The VM stopped, and libvirt does not say why.",
+            "Run qf vm retry VM to start it, or qf vm forget VM to leave it off."),
+    CATALOG_BEHIND(
+            "catalog-behind",
+            "A host changed the VM and failed before the other hosts had the change.",
+            "Boot that host, or define the VM as it last was on any host."),
+    BLOCK_JOB(
+            "block-job",
+            "The VM's host failed during a block job, which may have switched its disk.",
+            "Boot that host, or define the VM on any host with the disk that it last wrote."),
+    NEWER_OVERLAY(
+            "newer-overlay",
+            "An unknown image lies on top of one of the VM's disks.",
+            "If the VM last wrote it, define the VM with it. If not, move it away and run qf vm retry VM."),
+    DEFINITION_GONE(
+            "definition-gone",
+            "The VM's definition disappeared from its host across a reboot.",
+            "If the VM was deleted, run qf vm forget VM. If not, define it again."),
+    IMAGE_LOCKED(
+            "image-locked",
+            "A disk image is still locked by the failed host.",
+            "Wait for the NFSv4 lease to end. On NFSv3, boot the failed host or clear its locks on the server."),
+    HOST_BOOTING(
+            "host-booting",
+            "The VM's own host has rebooted and is not ready yet.",
+            "No action is needed. It gets 10 s."),
+    JUST_EDITED(
+            "just-edited",
+            "The VM's definition has just changed.",
+            "No action is needed. The start follows 5 s after the last change."),
+    STORAGE_SLOW(
+            "storage-slow",
+            "Starts are spaced out because a quorum storage is slow.",
+            "No action is needed. Faster storage shortens the wait."),
+    PERMIT_OPEN(
+            "permit-open",
+            "An earlier permit of the VM is still open.",
+            "Wait for it to end. If nothing is starting the VM, run qf permit end ID --idle."),
+    VM_LISTED(
+            "vm-listed",
+            "A host lists the VM but has not reported it running.",
+            "Check the VM with virsh on that host."),
+    RESTART_OFF(
+            "restart-off",
+            "The VM's policy turns restarts off.",
+            "Start it by hand, or turn restarts on with qf vm policy."),
+    MODE_MANUAL(
+            "mode-manual",
+            "The VM is down, and recovery.mode is manual.",
+            "Start it by hand, or set recovery.mode to restart."),
+    AT_RISK(
+            "at-risk",
+            "The VM would not come back after the loss of its host.",
+            "Remove the cause, or run qf vm policy VM --accept-risk."),
+    RISK_ACCEPTED(
+            "risk-accepted",
+            "The VM may not come back after the loss of its host, which an operator has accepted.",
+            "To be warned again, run qf vm policy VM --no-accept-risk."),
+    OLDER_AGENT(
+            "older-agent", "The VM's agent is too old to check whether the VM would come back.", "Upgrade that agent.");
+
+    private final String code;
+    private final String sentence;
+    private final String remedy;
+
+    RecoveryRefusal(String code, String sentence, String remedy) {
+        this.code = code;
+        this.sentence = sentence;
+        this.remedy = remedy;
+    }
+
+    @Override
+    public String code() {
+        return code;
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
+    }
+
+    @Override
+    public String remedy() {
+        return remedy;
+    }
+
+    @Override
+    public String anchor() {
+        return "docs/recovery.md#when-a-vm-does-not-come-back";
+    }
+}
