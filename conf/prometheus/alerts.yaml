@@ -2,7 +2,7 @@
 # client certificate of the cell: any certificate of its authority may read) and `quorumfence-coordinator` (port 8080,
 # path /metrics), and the label `instance` naming the host. The thresholds are those of the normal profile.
 #
-# Safety rests on none of them: they tell people. What a host or the gate refuses, and why, is in `qf status`.
+# Safety does not depend on these rules. `qf status` shows what is wrong and what to do.
 groups:
   - name: quorumfence-agent
     rules:
@@ -10,22 +10,22 @@ groups:
         expr: quorumfence_lease_used_ratio >= 0.5 and quorumfence_lease_used_ratio < 0.75
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} was not renewed for half of its lease"
-          description: "At 100 % its selfFence.action runs. qf status says when, and which plane renewed last."
+          summary: "{{ $labels.instance }} has not renewed its lease for half of the lease time"
+          description: "When the lease expires, selfFence.action runs. qf status shows when, and whether storage or network renewed it last."
 
       - alert: QuorumfenceLeaseNearlyUsed
         expr: quorumfence_lease_used_ratio >= 0.75 and quorumfence_lease_used_ratio < 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} was not renewed for three quarters of its lease"
-          description: "Bring back a majority of its storages, or its way to a majority of the hosts, at once."
+          summary: "{{ $labels.instance }} has not renewed its lease for three quarters of the lease time"
+          description: "Restore its path to a majority of the quorum storages or of the hosts now."
 
       - alert: QuorumfenceKeeperLate
         expr: quorumfence_keeper_gap_worst_seconds > quorumfence_watchdog_timeout_seconds / 2 and quorumfence_watchdog_open == 1
         labels: {severity: warning}
         annotations:
-          summary: "The keeper of {{ $labels.instance }} was late by {{ $value }} s once"
-          description: "Real-time priority or locked memory is missing, or the host's clock or hypervisor stood still."
+          summary: "The keeper of {{ $labels.instance }} once fed the watchdog {{ $value }} s late"
+          description: "The keeper lacks real-time priority or locked memory, or the host was paused."
 
       - alert: QuorumfenceAgentSilent
         expr: up{job="quorumfence-agent"} == 0
@@ -33,39 +33,39 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: the agent's metrics cannot be read"
-          description: "This says nothing about the host. qf hosts shows who sees it; restart the agent if it is down."
+          description: "The host may still be running. qf hosts shows which peers see it. Restart the agent if it is down."
 
       - alert: QuorumfenceAgentAlert
         expr: quorumfence_alert == 1
         for: 10s
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: alert {{ $labels.code }} stands"
-          description: "qf status and the agent's log have its line; docs/operations has a runbook for each code."
+          summary: "{{ $labels.instance }} raises the alert {{ $labels.code }}"
+          description: "qf status shows the details and the remedy. docs/operations/README.md has a runbook for each code."
 
       - alert: QuorumfenceAlertUndelivered
         expr: increase(quorumfence_alerts_failed_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: an alert of its agent reached nobody"
-          description: "Neither its webhook nor its command took it; status says which alert and why."
+          summary: "{{ $labels.instance }}: the agent could not deliver an alert"
+          description: "Neither its webhook nor its command accepted it. qf status shows the alert and the cause."
 
-      # T_self is 10 s, a renewal comes every second: less than half of it left means that both planes stutter.
+      # The lease lasts 10 s and is renewed every second, so less than half of it means that storage and network both stall.
       - alert: QuorumfenceLeaseRunsOut
         expr: quorumfence_lease_remaining_seconds > 0 and quorumfence_lease_remaining_seconds < 5
         for: 5s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }}: its lease is not renewed in time"
-          description: "Neither a storage majority nor a host majority answers. At 0 it stops its protected VMs."
+          summary: "{{ $labels.instance }}: the lease expires in {{ $value }} s"
+          description: "Neither a storage majority nor a host majority answers. When the lease expires, the host stops its protected VMs."
 
       - alert: QuorumfenceLeaseEnded
         expr: quorumfence_lease_remaining_seconds == 0
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }}: it has no lease"
-          description: "It starts and keeps no protected VM. It comes back as a new incarnation, after a reset."
+          summary: "{{ $labels.instance }} has no lease"
+          description: "It starts no protected VM and runs its selfFence.action. It rejoins once its VMs are stopped and the storages answer."
 
       - alert: QuorumfenceHostSuspected
         expr: quorumfence_suspects > 0
@@ -73,56 +73,56 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} suspects {{ $value }} hosts"
-          description: "Silent on storage and on every network plane, as this host sees it. qf status says what follows."
+          description: "It sees no heartbeat from them on any storage or network. qf status shows the failover."
 
       - alert: QuorumfenceStorageStale
         expr: quorumfence_storage_age_seconds > 5
         for: 5s
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: no good answer of quorum storage {{ $labels.storage }} for {{ $value }} s"
-          description: "While a majority of the storages or the peers answer, nothing is fenced for it."
+          summary: "{{ $labels.instance }}: quorum storage {{ $labels.storage }} has not answered for {{ $value }} s"
+          description: "Repair the storage or its path. VMs keep running while a majority of the storages or of the hosts answers."
 
       - alert: QuorumfenceStorageSlow
         expr: quorumfence_storage_latency_seconds > 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: storage {{ $labels.storage }} takes {{ $value }} s for a beat"
-          description: "An early sign, long before a limit: a beat is due every second."
+          summary: "{{ $labels.instance }}: a heartbeat on storage {{ $labels.storage }} takes {{ $value }} s"
+          description: "Slow storage delays failovers and starts. qf status shows the failover time to expect."
 
       - alert: QuorumfenceNoDatagrams
         expr: sum by (instance, plane) (rate(quorumfence_datagrams_received_total[1m])) == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: nobody is heard on plane {{ $labels.plane }}"
-          description: "The other planes and the storages carry on; a cut of all of them would be a suspicion."
+          summary: "{{ $labels.instance }} hears no peer on network {{ $labels.plane }}"
+          description: "Check the link and the UDP port. The other networks and the storages still carry its heartbeats."
 
-      # A wrong key or cell, another version, a clock of a stranger: see the agent's log for the cause.
+      # The cause may be a wrong key, another cell or another version.
       - alert: QuorumfenceDatagramsDropped
         expr: sum by (instance, plane, cause) (rate(quorumfence_datagrams_dropped_total[5m])) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: datagrams on {{ $labels.plane }} are not believed: {{ $labels.cause }}"
-          description: "Their sender is not seen on that plane. The agent's log names it."
+          summary: "{{ $labels.instance }} drops heartbeats on network {{ $labels.plane }}: {{ $labels.cause }}"
+          description: "Their sender counts as silent on that network. The agent's log names it."
 
       - alert: QuorumfenceLoopDelayed
         expr: quorumfence_loop_delay_worst_seconds > 0.5
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: the agent's loop was late by {{ $value }} s"
-          description: "The host is overloaded, or something blocks the agent. Renewals come late by as much."
+          summary: "{{ $labels.instance }}: the agent's loop ran {{ $value }} s late"
+          description: "The host is overloaded, or something blocks the agent. Lease renewals are delayed as well."
 
       - alert: QuorumfenceRecordsDiffer
         expr: max(quorumfence_record_version) - min(quorumfence_record_version) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Agents know different versions of the cell record for a minute"
-          description: "One of them reads no storage majority. With several cells in one Prometheus, add their label."
+          summary: "Agents have known different versions of the cell record for a minute"
+          description: "One of them cannot read a storage majority. If this Prometheus scrapes several cells, group the rule by cell."
 
   - name: quorumfence-coordinator
     rules:
@@ -131,8 +131,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: the coordinator cannot be read"
-          description: "Nobody asks the gate through it; VMs run on. Another coordinator may serve the same cells."
+          summary: "{{ $labels.instance }}: the coordinator's metrics cannot be read"
+          description: "Restart it. VMs keep running, but a failover needs a coordinator of the cell."
 
       # The best view counts: a coordinator that is cut off from the cell reports 0.
       - alert: QuorumfenceNoFailover
@@ -164,8 +164,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: the coordinator's certificate ends in {{ $value | humanizeDuration }}"
-          description: "From then on no agent answers it, and nothing fails over. Give it a new one and restart it."
+          summary: "{{ $labels.instance }}: the coordinator's certificate expires in {{ $value | humanizeDuration }}"
+          description: "After that no agent answers it, and nothing fails over. Renew the certificate and restart the coordinator."
 
       - alert: QuorumfenceAgentUnreachable
         expr: quorumfence_agent_reachable == 0
@@ -173,22 +173,22 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.host }} of cell {{ $labels.cell }} does not answer the coordinator"
-          description: "This says nothing about the host; its peers and the storages do."
+          description: "The host may still be running. qf hosts shows which peers and storages see it."
 
       - alert: QuorumfenceRequestsOpen
         expr: quorumfence_gate_requests_open > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} start requests wait for more than five minutes"
-          description: "Every rung has a deadline below that, throttled ones wait up to 30m; qf decisions lists the reasons."
+          summary: "{{ $value }} start requests have been pending for more than five minutes"
+          description: "qf decisions lists the reasons. Throttled requests wait for up to 30 minutes."
 
       - alert: QuorumfenceRefusals
         expr: sum by (reason) (increase(quorumfence_gate_decisions_total{verdict="REFUSE"}[15m])) > 10
         labels: {severity: warning}
         annotations:
-          summary: "The gate refused {{ $value }} times in 15 minutes: {{ $labels.reason }}"
-          description: "Each refusal says what would change the answer."
+          summary: "The coordinator refused {{ $value }} starts in 15 minutes: {{ $labels.reason }}"
+          description: "qf decisions lists them. docs/operations/refusals.md has a remedy for each code."
 
       - alert: QuorumfenceCloudStackNotReady
         expr: quorumfence_cloudstack_ready == 0
@@ -204,11 +204,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} decisions are not on disk yet"
-          description: "Decisions do not wait for the history; its disk is slow or full."
+          description: "The history's disk is slow or full. Decisions do not wait for it."
 
       - alert: QuorumfenceHistoryLost
         expr: quorumfence_history_lost > 0
         labels: {severity: warning}
         annotations:
           summary: "The history has lost {{ $value }} decisions"
-          description: "No permit is lost with them: those are in the cell's record."
+          description: "Check the history's disk. No permit is lost, because permits are kept in the cell record."
