@@ -30,13 +30,17 @@ final class FormatPage {
     record Field(String name, String type) {}
 
     FormatPage() {
+        lines = read(PAGE);
+        structures = readStructures();
+        codes = readCodes();
+    }
+
+    private static List<String> read(Path file) {
         try {
-            lines = Files.readAllLines(PAGE);
+            return Files.readAllLines(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        structures = readStructures();
-        codes = readCodes();
     }
 
     private List<String> below(String heading) {
@@ -90,6 +94,6 @@ final class FormatPage {
 
     /** The example's rows: bytes in hex, field, value. */
     List<String> example() {
-        return fenced("### A ballot block byte by byte");
+        return read(PAGE.resolveSibling("ballot-block.txt"));
     }
 }

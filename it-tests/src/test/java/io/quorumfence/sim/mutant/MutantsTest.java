@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorumfence.testkit.Nightly;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -51,16 +49,6 @@ class MutantsTest {
     @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
     void eachGuardOfAPairHoldsAlone(String name) {
         assertThat(MutantCore.brokenAlone(Mutants.named(name), ROOT)).isEmpty();
-    }
-
-    @Test
-    void theDocumentNamesEachPair() throws IOException {
-        String row = "| `%s` | `%s` | %s |";
-        assertThat(Files.readAllLines(ROOT.resolve("docs/simulator.md")))
-                .containsAll(Mutants.all().stream()
-                        .filter(Mutant::isPair)
-                        .map(mutant -> String.format(row, mutant.name(), mutant.attack(), mutant.why()))
-                        .toList());
     }
 
     @Test

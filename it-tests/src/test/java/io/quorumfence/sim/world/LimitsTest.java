@@ -18,14 +18,14 @@ class LimitsTest {
     @Test
     void eachExcuseIsACompleteRowOfTheManualAndEachRowAnExcuse() throws IOException {
         List<List<String>> rows = Files.readAllLines(Path.of("../docs/limits.md")).stream()
-                .filter(line -> line.startsWith("| `"))
+                .filter(line -> line.matches("\\|.*\\| `[a-z-]+` \\|"))
                 .map(line -> Arrays.stream(line.substring(1).split("\\|"))
                         .map(String::strip)
                         .toList())
                 .toList();
 
         assertThat(rows).allSatisfy(row -> assertThat(row).hasSize(4).doesNotContain(""));
-        assertThat(rows.stream().map(row -> row.get(0)))
+        assertThat(rows.stream().map(row -> row.get(3)).distinct())
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(Limit.values())
                         .map(limit -> "`" + limit.code() + "`")
                         .toList());
