@@ -35,13 +35,18 @@ agent() {
 }
 
 coordinator() {
+    if [ "$verb" = stop ]; then
+        kill -KILL "$(cat /run/coordinator)"
+        rm /run/coordinator
+        return
+    fi
     [ ! -e /run/coordinator ] || return 0
     mkdir -p /var/lib/quorumfence/coordinator
     chown quorumfence /var/lib/quorumfence/coordinator
     # shellcheck disable=SC2046 # the words of the unit
     setsid setpriv --reuid quorumfence --regid quorumfence --clear-groups $(line "$1") \
         >>/var/log/qf/coordinator.log 2>&1 &
-    touch /run/coordinator
+    echo $! >/run/coordinator
 }
 
 libvirt() {

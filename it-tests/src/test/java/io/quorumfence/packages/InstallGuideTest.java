@@ -75,6 +75,14 @@ class InstallGuideTest {
         });
     }
 
+    @Test
+    void qfWorksOnAHostWithoutACoordinatorWhileTheFirstIsDown() throws IOException {
+        onBareHosts((blocks, lab, packages) -> {
+            follow(blocks.subList(0, 3), lab, packages);
+            assertQfWorks(lab.box("h3"), lab.box("h1"), packages);
+        });
+    }
+
     private interface Procedure {
         void follow(List<Block> guide, Lab lab, Path packages) throws IOException;
     }
@@ -121,6 +129,15 @@ class InstallGuideTest {
                         "curl -s -w '%{http_code}' --cacert /etc/quorumfence/tls/ca.pem"
                                 + " https://10.77.1.2:8080/v1/hosts"))
                 .endsWith("401");
+    }
+
+    private static void assertQfWorks(Box box, Box first, Path packages) {
+        run(box, packages, "qf hosts\nrm /etc/quorumfence/coordinators ~/.config/quorumfence/token");
+        assertThat(run(box, packages, "! qf hosts")).contains("qf cell connect");
+        run(first, packages, "qf cell connect /root/cell.yaml\nsystemctl stop quorumfence-coordinator\nqf hosts");
+        assertThat(run(box, packages, "qf hosts")).contains("asking https://10.77.1.2:8080");
+        assertThat(run(box, packages, "qf host release h3 --why test || echo exit $?"))
+                .contains("exit 77");
     }
 
     /** A box loses its packages with its power, so the watchdog test also leaves a blank system. */

@@ -1,55 +1,37 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.json.jackson.JacksonCodec;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.ConnectException;
-import java.net.HttpURLConnection;
-import java.net.NoRouteToHostException;
-import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Optional;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordinator's REST for the command line. Blocks; every failure is one line. Uses {@link HttpURLConnection} and
- * Jackson's streaming parser because they load in a fraction of the time of their larger counterparts.
+ * The coordinators' REST for the command line. A read goes to the first coordinator that answers it. A change is sent
+ * once, because a lost answer does not tell whether it was made. Blocks; every failure is one line.
  */
 final class CoordinatorClient {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
     /** A change waits for the cell record, which slow storage delays; the coordinator bounds that wait. */
     private static final Duration CHANGE_LIMIT = Duration.ofMinutes(10);
 
-    static {
-        // The JDK would otherwise send a POST again after a broken connection.
-        System.setProperty("sun.net.http.retryPost", "false");
-    }
+    private final String advice;
+    private final Credentials credentials;
+    private final Consumer<String> notes;
+    private final Map<URI, Connection> connections = new HashMap<>();
 
-    private final URI base;
-    private final @Nullable SSLSocketFactory tls;
-    private final Optional<String> token;
+    /** The one that answered last comes first. */
+    private final List<URI> addresses;
 
-    CoordinatorClient(String url, Credentials credentials) {
-        try {
-            base = URI.create(url.endsWith("/") ? url.substring(0, url.length() - 1) : url);
-        } catch (IllegalArgumentException e) {
-            throw new CliFault(Exit.USAGE, "--coordinator '" + url + "' is not a URL");
-        }
-        boolean fits = ("http".equals(base.getScheme()) || "https".equals(base.getScheme())) && base.getHost() != null;
-        if (!fits) {
-            throw new CliFault(Exit.USAGE, "--coordinator '" + url + "' must be like http://127.0.0.1:8080");
-        }
-        token = credentials.token(url);
-        tls = "https".equals(base.getScheme()) ? credentials.tls().getSocketFactory() : null;
+    CoordinatorClient(Coordinators coordinators, Credentials credentials, Consumer<String> notes) {
+        this.addresses = new ArrayList<>(coordinators.addresses());
+        this.advice = coordinators.advice();
+        this.credentials = credentials;
+        this.notes = notes;
     }
 
     /** An answer, whatever its status. */
@@ -68,17 +50,36 @@ final class CoordinatorClient {
         return answer.body();
     }
 
-    /** Reads, and leaves the status to the caller. */
+    /** Reads, and leaves the status to the caller. It is 503 only if no coordinator does better. */
     Answer look(String path) {
-        return send("GET", path, null, ANSWER_LIMIT);
+        List<CliFault> failures = new ArrayList<>();
+        Map.Entry<URI, Answer> unavailable = null;
+        for (URI address : List.copyOf(addresses)) {
+            Connection connection = connection(address);
+            try {
+                Answer answer = connection.send("GET", path, null, ANSWER_LIMIT);
+                if (answer.status() != 503) {
+                    return stayWith(address, answer);
+                }
+                unavailable = unavailable == null ? Map.entry(address, answer) : unavailable;
+            } catch (CliFault failure) {
+                failures.add(failure);
+            }
+        }
+        if (unavailable != null) {
+            return stayWith(unavailable.getKey(), unavailable.getValue());
+        }
+        List<String> causes = failures.stream().map(CliFault::getMessage).toList();
+        int exit = failures.stream().mapToInt(CliFault::exit).min().orElseThrow();
+        throw new CliFault(exit, String.join("; ", causes) + (exit == Exit.UNAVAILABLE ? "; " + advice : ""));
     }
 
     Answer post(String path, JsonObject body, Duration wait) {
-        return send("POST", path, body, wait.plus(CHANGE_LIMIT));
+        return change("POST", path, body, wait.plus(CHANGE_LIMIT));
     }
 
     Answer delete(String path) {
-        return send("DELETE", path, null, CHANGE_LIMIT);
+        return change("DELETE", path, null, CHANGE_LIMIT);
     }
 
     /** What an answer that is no verdict means for the caller. */
@@ -88,7 +89,9 @@ final class CoordinatorClient {
                 ? "the coordinator answered HTTP " + answer.status()
                 : code + ": " + answer.text("detail");
         if (answer.status() == 401 || answer.status() == 403) {
-            return new CliFault(Exit.NOT_PERMITTED, line + "; give a token with --token-file or QF_TOKEN_FILE");
+            String remedy =
+                    "; give a token with --token-file or QF_TOKEN_FILE, or run qf as root on a coordinator's host";
+            return new CliFault(Exit.NOT_PERMITTED, line + remedy);
         }
         if (answer.status() == 503 || answer.status() == 429) {
             return new CliFault(Exit.UNAVAILABLE, line);
@@ -96,55 +99,24 @@ final class CoordinatorClient {
         return new CliFault(answer.status() >= 500 || code.isEmpty() ? Exit.SOFTWARE : Exit.USAGE, line);
     }
 
-    private HttpURLConnection open(String method, String path, Duration limit) throws IOException {
-        HttpURLConnection call =
-                (HttpURLConnection) URI.create(base + path).toURL().openConnection();
-        if (call instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(tls);
+    private Answer change(String method, String path, @Nullable JsonObject body, Duration limit) {
+        if (addresses.size() > 1) {
+            // Finds a coordinator that works. A frozen one would accept the change's connection and never answer.
+            look("/health");
         }
-        call.setRequestMethod(method);
-        call.setInstanceFollowRedirects(false);
-        call.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
-        call.setReadTimeout((int) Math.min(Integer.MAX_VALUE, limit.toMillis()));
-        call.setRequestProperty("Accept", "application/json, application/problem+json");
-        token.ifPresent(secret -> call.setRequestProperty("Authorization", "Bearer " + secret));
-        return call;
+        return connection(addresses.get(0)).send(method, path, body, limit);
     }
 
-    private static Answer answer(HttpURLConnection call) throws IOException {
-        int status = call.getResponseCode();
-        try (InputStream in = status < 400 ? call.getInputStream() : call.getErrorStream()) {
-            String text = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            if (!text.isBlank() && new JacksonCodec().fromString(text, Object.class) instanceof JsonObject body) {
-                return new Answer(status, body);
-            }
-            throw new DecodeException("not an object");
+    private Answer stayWith(URI address, Answer answer) {
+        if (!address.equals(addresses.get(0))) {
+            notes.accept("the coordinator at " + addresses.get(0) + " is not available; asking " + address);
+            addresses.remove(address);
+            addresses.add(0, address);
         }
+        return answer;
     }
 
-    private Answer send(String method, String path, @Nullable JsonObject body, Duration limit) {
-        try {
-            HttpURLConnection call = open(method, path, limit);
-            if (body != null) {
-                call.setRequestProperty("Content-Type", "application/json");
-                call.setDoOutput(true);
-                call.getOutputStream().write(body.encode().getBytes(StandardCharsets.UTF_8));
-            }
-            return answer(call);
-        } catch (DecodeException e) {
-            throw new CliFault(Exit.SOFTWARE, base + " answered something that is not JSON; is it a coordinator?");
-        } catch (SocketTimeoutException e) {
-            throw new CliFault(Exit.UNAVAILABLE, "the coordinator at " + base + " gave no answer in time");
-        } catch (ConnectException | UnknownHostException | NoRouteToHostException e) {
-            throw new CliFault(
-                    Exit.UNAVAILABLE, "no coordinator at " + base + "; name it with --coordinator or QF_COORDINATOR");
-        } catch (SSLException e) {
-            throw new CliFault(
-                    Exit.UNAVAILABLE,
-                    "TLS with " + base + " failed; name its authority with --coordinator-ca or QF_CA, and use a name"
-                            + " that its certificate lists: " + e.getMessage());
-        } catch (IOException e) {
-            throw new CliFault(Exit.UNAVAILABLE, "the coordinator at " + base + " broke off: " + e.getMessage());
-        }
+    private Connection connection(URI address) {
+        return connections.computeIfAbsent(address, url -> new Connection(url, credentials));
     }
 }

@@ -4,6 +4,7 @@ import io.quorumfence.wire.CellCertificate;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -26,7 +28,8 @@ import picocli.CommandLine.ScopeType;
 
 /**
  * Where {@code qf} finds its token and certificates: in options, then in the environment, then in the files
- * {@code token}, {@code ca.pem} and {@code coordinator} of {@code ~/.config/quorumfence}.
+ * {@code token}, {@code ca.pem} and {@code coordinator} of {@code ~/.config/quorumfence}. A host of a cell also has
+ * {@code coordinators} and {@code tls/ca.pem} in {@code /etc/quorumfence}.
  */
 final class Credentials {
     private final Map<String, String> environment;
@@ -49,19 +52,28 @@ final class Credentials {
         this.environment = environment;
     }
 
-    Optional<String> savedCoordinator() {
-        return saved("coordinator").map(Credentials::text);
+    List<URI> savedCoordinators() {
+        return Coordinators.read(saved("coordinator"));
     }
 
-    /** The saved token goes over plain HTTP only to the saved coordinator: a mistyped URL must not reveal it. */
-    Optional<String> token(String url) {
+    List<URI> cellCoordinators() {
+        return Coordinators.read(ofHost("coordinators"));
+    }
+
+    boolean isOnCellHost() {
+        return ofHost("agent.yaml").isPresent();
+    }
+
+    /** The saved token goes over plain HTTP only to a listed coordinator: a mistyped URL must not reveal it. */
+    Optional<String> token(URI url) {
         Optional<String> token = Optional.ofNullable(tokenFile)
                 .map(Credentials::text)
                 .or(() -> variable("QF_TOKEN"))
                 .or(() -> variable("QF_TOKEN_FILE").map(Path::of).map(Credentials::text))
                 .or(() -> saved("token")
-                        .filter(file ->
-                                url.startsWith("https:") || savedCoordinator().equals(Optional.of(url)))
+                        .filter(file -> url.getScheme().equals("https")
+                                || lists(saved("coordinator"), url)
+                                || lists(ofHost("coordinators"), url))
                         .map(Credentials::text));
         if (token.isPresent() && !token.get().matches("[!-~]+")) {
             throw new CliFault(Exit.USAGE, "the token must be one word, as qf token create printed it");
@@ -69,23 +81,25 @@ final class Credentials {
         return token;
     }
 
-    SSLContext tls() {
+    SSLContext tls(URI url) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(identity(), trust(), null);
+            context.init(identity(), trust(url), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new CliFault(Exit.USAGE, "cannot set up TLS: " + e.getMessage());
         }
     }
 
-    private TrustManager[] trust() throws GeneralSecurityException, IOException {
+    private TrustManager[] trust(URI url) throws GeneralSecurityException, IOException {
         Optional<Path> fromVariable = variable("QF_CA").map(Path::of);
         Optional<Path> file = Optional.ofNullable(caFile).or(() -> fromVariable).or(() -> saved("ca.pem"));
-        if (file.isEmpty()) {
+        Optional<Path> ofCell = ofHost("tls/ca.pem").filter(ca -> caFile == null && lists(ofHost("coordinators"), url));
+        if (file.isEmpty() && ofCell.isEmpty()) {
             return trusting(null);
         }
-        List<X509Certificate> authorities = new ArrayList<>(certificates(file.get()));
+        List<X509Certificate> authorities = new ArrayList<>();
+        Stream.concat(file.stream(), ofCell.stream()).forEach(ca -> authorities.addAll(certificates(ca)));
         if (caFile == null && fromVariable.isPresent()) {
             // QF_CA may name the agents' authority while the coordinator is behind a proxy with a public certificate.
             authorities.addAll(List.of(((X509TrustManager) trusting(null)[0]).getAcceptedIssuers()));
@@ -143,7 +157,21 @@ final class Credentials {
                 .filter(Files::exists);
     }
 
-    private static String text(Path file) {
+    private Optional<Path> ofHost(String name) {
+        return Optional.of(Path.of(variable("QF_ETC").orElse("/etc/quorumfence"), name))
+                .filter(Files::exists);
+    }
+
+    /** A damaged list names no coordinator here, so that it does not stop a user who names one by hand. */
+    private static boolean lists(Optional<Path> file, URI url) {
+        try {
+            return Coordinators.read(file).contains(url);
+        } catch (CliFault damaged) {
+            return false;
+        }
+    }
+
+    static String text(Path file) {
         try {
             return Files.readString(file).replace("\uFEFF", "").strip();
         } catch (IOException e) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         exitCodeOnExecutionException = Exit.SOFTWARE,
         footer = {
             "",
-            "With the agent's package also: doctor, cell init, cell enforce, cell rejoin, record, replay, config.",
+            "With the agent's package also: doctor, cell init|enforce|rejoin|connect, record, replay, config.",
             "",
             "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;",
             "64 the command line or the request is wrong; 69 nobody answers; 70 a fault in qf or the coordinator;",
@@ -57,8 +57,8 @@ public final class Qf implements Runnable {
             names = "--coordinator",
             paramLabel = "URL",
             scope = ScopeType.INHERIT,
-            description = "where the coordinator listens; default $QF_COORDINATOR, ~/.config/quorumfence/coordinator,"
-                    + " else http://127.0.0.1:8080")
+            description = "coordinators to try in turn, separated by commas; default $QF_COORDINATOR,"
+                    + " ~/.config/quorumfence/coordinator, /etc/quorumfence/coordinators, else http://127.0.0.1:8080")
     private @Nullable String coordinator;
 
     @CommandLine.Mixin
@@ -81,8 +81,11 @@ public final class Qf implements Runnable {
         json
     }
 
+    private final @Nullable String fromVariable;
+    private @Nullable CoordinatorClient client;
+
     private Qf(Map<String, String> environment) {
-        coordinator = environment.get(COORDINATOR);
+        fromVariable = environment.get(COORDINATOR);
         credentials = new Credentials(environment);
     }
 
@@ -131,11 +134,19 @@ public final class Qf implements Runnable {
         throw new CommandLine.ParameterException(spec.commandLine(), "a command is missing");
     }
 
+    /** One for the whole command, so that it stays with the coordinator that has answered. */
     CoordinatorClient client() {
-        String url = Optional.ofNullable(coordinator)
-                .or(credentials::savedCoordinator)
-                .orElse("http://127.0.0.1:8080");
-        return new CoordinatorClient(url, credentials);
+        if (client == null) {
+            Coordinators coordinators = Optional.ofNullable(coordinator)
+                    .map(text -> Coordinators.named("--coordinator", text))
+                    .or(() -> Optional.ofNullable(fromVariable).map(text -> Coordinators.named(COORDINATOR, text)))
+                    .orElseGet(() -> Coordinators.found(credentials));
+            client = new CoordinatorClient(
+                    coordinators,
+                    credentials,
+                    note -> spec.commandLine().getErr().println("qf: " + note));
+        }
+        return client;
     }
 
     boolean wantsJson() {

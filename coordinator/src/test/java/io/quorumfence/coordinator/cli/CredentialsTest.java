@@ -12,6 +12,7 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -126,6 +127,24 @@ class CredentialsTest {
     }
 
     @Test
+    void aHostOfTheCellReadsWithItsOwnTokenAndChangesNothing(@TempDir Path host) throws IOException {
+        Path etc = host.resolve("etc");
+        Files.createDirectories(etc.resolve("tls"));
+        Files.copy(rig.authority.files("cloud").ca(), etc.resolve("tls/ca.pem"));
+        Path saved = Files.createDirectories(host.resolve(".config/quorumfence"));
+        Files.writeString(saved.resolve("token"), api.secret(Role.READ));
+        Map<String, String> environment = Map.of("HOME", host.toString(), "QF_ETC", etc.toString());
+        assertThat(qf.run(environment, "hosts", "--coordinator", api.url())).isEqualTo(Exit.UNAVAILABLE);
+        assertThat(qf.err).as("the cell's authority counts only for its list").contains("TLS with");
+
+        Files.writeString(etc.resolve("coordinators"), api.url() + "\n");
+        assertThat(qf.run(environment, "hosts")).as(qf.err).isZero();
+        assertThat(qf.run(environment, "host", "release", "h1", "--why", "test"))
+                .isEqualTo(Exit.NOT_PERMITTED);
+        assertThat(qf.err).contains("as root on a coordinator's host");
+    }
+
+    @Test
     void savedFilesNeedNoOptions(@TempDir Path home) throws IOException {
         Path saved = Files.createDirectories(home.resolve(".config/quorumfence"));
         Files.writeString(saved.resolve("coordinator"), api.url() + "\n");
@@ -135,6 +154,7 @@ class CredentialsTest {
         assertThat(qf.err).contains("--coordinator-ca");
         Files.copy(rig.authority.files("cloud").ca(), saved.resolve("ca.pem"));
         assertThat(qf.run(environment, "hosts")).isZero();
-        assertThat(new Credentials(environment).token(rig.url()).isPresent()).isFalse();
+        assertThat(new Credentials(environment).token(URI.create(rig.url())).isPresent())
+                .isFalse();
     }
 }

@@ -8,6 +8,7 @@ import io.quorumfence.agent.setup.CellEnforce;
 import io.quorumfence.agent.setup.CellFile;
 import io.quorumfence.agent.setup.CellInit;
 import io.quorumfence.agent.setup.CellKeys;
+import io.quorumfence.agent.setup.ClientSetup;
 import io.quorumfence.agent.setup.HostRejoin;
 import io.quorumfence.agent.setup.LocalAgent;
 import io.quorumfence.agent.setup.RemoteShell;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code qf cell init}, {@code enforce} and {@code rejoin}, and the hidden commands that they run on the hosts. */
+/** The {@code qf cell} commands that work over ssh, and the hidden commands that they run on the hosts. */
 @Command(name = "cell", mixinStandardHelpOptions = true, description = "Sets a cell up over ssh.")
 public final class CellSetupCommand {
     @Spec
@@ -107,6 +108,17 @@ public final class CellSetupCommand {
         return Operation.reported(spec, () -> {
             CellFile cell = CellFile.read(target.file);
             new HostRejoin(cell, keys.of(target, cell), RemoteShell.overSsh(), steps(target)).run(cell.host(host));
+            return 0;
+        });
+    }
+
+    @Command(
+            name = "connect",
+            mixinStandardHelpOptions = true,
+            description = "Lets root use qf on every host: lists the coordinators there, and adds a read-only token.")
+    int connect(@Mixin Target target) {
+        return Operation.reported(spec, () -> {
+            new ClientSetup(CellFile.read(target.file), RemoteShell.overSsh(), steps(target)).connect();
             return 0;
         });
     }

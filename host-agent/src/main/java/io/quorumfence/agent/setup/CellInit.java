@@ -35,6 +35,7 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
             Parallel.map(agents, RemoteAgent::await).forEach(steps::say);
         });
         new CoordinatorSetup(cell, keys, shell, steps).run(cell.coordinators());
+        new ClientSetup(cell, shell, steps).run(cell.hosts());
         steps.finish("Cell " + cell.cell() + " runs. Next: qf doctor and qf cell enforce, each with the cell file.\n"
                 + keys.directory() + " holds the cell's certificate authority: move it to a safe place off the hosts.");
     }

@@ -12,7 +12,9 @@ import java.util.List;
 final class CloudStackFindings {
     private static final String CHECK = """
             grep -Eqs '^([^#]*[ {,])?"?cloudstack"? *:' %s || exit 0
-            qf cloudstack -o json || [ $? -eq 1 ]
+            # Its own address comes first. Without the option, qf would go on to another coordinator.
+            own=$(grep -hs '^http' ~/.config/quorumfence/coordinator /etc/quorumfence/coordinators | head -n 1)
+            qf cloudstack -o json ${own:+--coordinator "$own"} || [ $? -eq 1 ]
             """.formatted(GeneratedFiles.COORDINATOR);
 
     private CloudStackFindings() {}

@@ -44,6 +44,7 @@ public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps 
         }
         new CoordinatorSetup(cell, keys, shell, steps)
                 .run(cell.coordinators().stream().filter(host::equals).toList());
+        new ClientSetup(cell, shell, steps).run(List.of(host));
         steps.finish("Host " + host.id() + " is back in the cell. Check it with qf doctor.");
     }
 

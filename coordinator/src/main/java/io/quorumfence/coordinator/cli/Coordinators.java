@@ -1,0 +1,75 @@
+package io.quorumfence.coordinator.cli;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The coordinators that {@code qf} tries, in order.
+ *
+ * @param advice what to tell the user when none answers
+ */
+record Coordinators(List<URI> addresses, String advice) {
+    private static final URI DEFAULT = URI.create("http://127.0.0.1:8080");
+    private static final String BY_HAND = "name one with --coordinator or QF_COORDINATOR";
+    private static final String CHECK = "check the service quorumfence-coordinator there, or " + BY_HAND;
+
+    Coordinators {
+        addresses = List.copyOf(addresses);
+    }
+
+    /** Exactly those that an option or a variable names. */
+    static Coordinators named(String source, String text) {
+        return new Coordinators(parse(source, text), CHECK);
+    }
+
+    /** The user's saved addresses, else the cell's. If one of the saved is in the cell, the cell's others follow. */
+    static Coordinators found(Credentials files) {
+        List<URI> saved = files.savedCoordinators();
+        List<URI> cell = files.cellCoordinators();
+        if (!saved.isEmpty() && saved.stream().noneMatch(cell::contains) && !cell.isEmpty()) {
+            return new Coordinators(saved, CHECK);
+        }
+        List<URI> all = Stream.concat(saved.stream(), cell.stream()).distinct().toList();
+        String advice = all.isEmpty() ? BY_HAND : CHECK;
+        if (cell.isEmpty() && files.isOnCellHost()) {
+            advice = "this host has no list of its cell's coordinators: run qf cell connect CELL-FILE once, or "
+                    + BY_HAND;
+        }
+        return new Coordinators(all.isEmpty() ? List.of(DEFAULT) : all, advice);
+    }
+
+    static List<URI> read(Optional<Path> file) {
+        return file.map(path -> parse(path.toString(), Credentials.text(path))).orElse(List.of());
+    }
+
+    /** URLs between commas or white space, with {@code #} comments. */
+    private static List<URI> parse(String source, String text) {
+        List<URI> addresses = Stream.of(text.replaceAll("#.*", "").split("[,\\s\\h]+"))
+                .filter(word -> !word.isEmpty())
+                .map(word -> address(source, word))
+                .distinct()
+                .toList();
+        if (addresses.isEmpty()) {
+            throw new CliFault(Exit.USAGE, source + " names no coordinator; it must be like " + DEFAULT);
+        }
+        return addresses;
+    }
+
+    private static URI address(String source, String word) {
+        try {
+            URI url = new URI(word.replaceAll("/+$", ""));
+            String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
+            if (List.of("http", "https").contains(scheme) && url.getHost() != null && url.getPort() <= 65_535) {
+                return new URI(scheme + ":" + url.getRawSchemeSpecificPart());
+            }
+        } catch (URISyntaxException e) {
+            // Reported below, like any other word that is no address.
+        }
+        throw new CliFault(Exit.USAGE, source + ": '" + word + "' must be like " + DEFAULT);
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.agent.app.StartException;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Lets root use {@code qf} on a host: gives it the coordinators' addresses and, unless it has a token, one of its own
+ * that can only read. Needs none of the cell's keys, and can be repeated.
+ */
+public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
+    private static final String LIST = GeneratedFiles.ETC + "coordinators";
+    private static final String TOKEN = "~/.config/quorumfence/token";
+    private static final int TOKEN_NAME_MAX = 32;
+
+    /** Any answer will do, a refusal too. */
+    private static final String PROBE = """
+            [ -e %s ] || exit 0
+            qf hosts --coordinator %s --coordinator-ca %s >/dev/null 2>&1 && echo answers && exit
+            case $? in 1 | 2 | 77) echo answers ;; esac
+            """;
+
+    /** Removes the token that an interrupted run or an earlier system of the host has left. */
+    private static final String REVOKE = """
+            name=%s tokens=%s
+            line() { awk -v name="$name" '$1 == name' "$tokens"; }
+            [ -z "$(line)" ] || qf token revoke "$name" --file "$tokens" >/dev/null
+            """;
+
+    private static final String CREATE = """
+            secret=$(qf token create "$name" --role read --file "$tokens")
+            printf '%s\\n' "$secret" "$(line)"
+            """;
+
+    private static final String APPEND = """
+            [ -z "$(tail -c 1 "$tokens")" ] || echo >>"$tokens"
+            printf '%%s\\n' %s >>"$tokens"
+            sync "$tokens"
+            """;
+
+    /** Sets all hosts of an existing cell up, if its coordinators answer as {@code qf cell init} starts them. */
+    public void connect() throws IOException {
+        Steps.refuseIfAny(cell.coordinators().stream()
+                .filter(host -> !answers(host))
+                .map(host -> host.id() + ": no coordinator with tokens and the cell's certificate answers at "
+                        + url(host) + "; start it, or correct coordinators and coordinatorPort in the cell file."
+                        + " For another set-up, see docs/security.md#how-qf-connects")
+                .toList());
+        run(cell.hosts());
+        steps.finish("Root can use qf on every host of " + cell.cell() + ".");
+    }
+
+    void run(List<CellFile.Host> hosts) throws IOException {
+        for (CellFile.Host host : hosts) {
+            steps.step("give qf on " + host.id() + " the coordinators, and a read-only token if it has none", () -> {
+                String script = "[ ! -e " + TOKEN + " ] || echo yes\n" + Scripts.replace(LIST, "644", list(host));
+                if (shell.run(host, script).isBlank()) {
+                    // Last, so that a repeated run makes another token unless every coordinator has this one.
+                    shell.run(host, Scripts.create(TOKEN, "600", issue(tokenName(host)) + "\n"));
+                }
+            });
+        }
+    }
+
+    private boolean answers(CellFile.Host host) {
+        String probe = PROBE.formatted(GeneratedFiles.TOKENS, Scripts.quoted(url(host)), GeneratedFiles.CA);
+        return !shell.run(host, probe).isBlank();
+    }
+
+    /** A host's own coordinator comes first. */
+    private String list(CellFile.Host host) {
+        return cell.coordinators().stream()
+                .sorted(Comparator.comparing(other -> !other.equals(host)))
+                .map(other -> url(other) + "\n")
+                .collect(Collectors.joining(
+                        "", "# The cell's coordinators, in the order in which qf tries them.\n", ""));
+    }
+
+    private String url(CellFile.Host host) {
+        return new GeneratedFiles(cell).url(host, cell.port());
+    }
+
+    /** Makes a token that all coordinators accept, and returns its secret. */
+    private String issue(String name) {
+        String revoke = REVOKE.formatted(Scripts.quoted(name), GeneratedFiles.TOKENS);
+        CellFile.Host first = cell.coordinators().get(0);
+        List<String> secretAndLine = shell.run(first, revoke + CREATE).lines().toList();
+        if (secretAndLine.size() != 2 || !secretAndLine.get(1).startsWith(name + " read ")) {
+            throw StartException.unavailable(first.id() + ": qf token create did not make the token " + name);
+        }
+        String append = revoke + APPEND.formatted(Scripts.quoted(secretAndLine.get(1)));
+        cell.coordinators().stream().skip(1).forEach(other -> shell.run(other, append));
+        return secretAndLine.get(0);
+    }
+
+    static String tokenName(CellFile.Host host) {
+        String name = "host-" + host.id();
+        return name.length() <= TOKEN_NAME_MAX
+                ? name
+                : "%s.%08x".formatted(name.substring(0, TOKEN_NAME_MAX - 9), name.hashCode());
+    }
+}
