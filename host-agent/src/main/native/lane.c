@@ -22,12 +22,13 @@
 #include "lane_look.h"
 #include "lane_probe.h"
 #include "lane_rados.h"
+#include "lane_rbd.h"
 #include "words.h"
 
 static const char usage[] =
     "usage: qf-lane --storage ID --path FILE_OR_DEVICE [--mount DIR] [--keep-open MS] --lock FILE | --probe | --look"
     "; for Ceph, instead of --path: --ceph-conf FILE --user NAME [--keyring FILE] --pool NAME --object NAME"
-    " --timeout SECONDS [--writer NAME]...";
+    " --timeout SECONDS [--writer NAME]...; or only --look-all or --look-rbd";
 
 struct lane_options {
     const char *storage;
@@ -158,6 +159,10 @@ int main(int argc, char **argv) {
         say("qf-lane", "/dev/null cannot be opened: %s", strerror(errno));
         return EXIT_UNAVAILABLE;
     }
+    if (argc == 2 && strcmp(argv[1], "--look-all") == 0)
+        return lane_look_all();
+    if (argc == 2 && strcmp(argv[1], "--look-rbd") == 0)
+        return lane_rbd_look();
     if (!parse(argc, argv, &options)) {
         say("qf-lane", "%s", usage);
         return EXIT_BAD_INPUT;

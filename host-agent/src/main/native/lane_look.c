@@ -2,17 +2,23 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/fsuid.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "exits.h"
 #include "lane_frames.h"
 
+#define STACK_BYTES (256 * 1024)
+
 /* Read-only: closing a block device that was open for writing makes udev look at it, which would hang there too. */
 static int first_block(const char *path) {
-    static _Alignas(LANE_BLOCK) unsigned char block[LANE_BLOCK];
+    _Alignas(LANE_BLOCK) unsigned char block[LANE_BLOCK];
     int fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
     if (fd < 0 && errno == EINVAL) {
         fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -42,8 +48,62 @@ static bool is_loss(int error) {
     }
 }
 
-int lane_look(const char *path) {
+/* Opening anything but a disk may have effects, as with a watchdog. An NFS server may not trust root, and the file's
+ * owner applies to the calling thread alone. */
+static int look(const char *path) {
+    struct stat st;
+    if (stat(path, &st) != 0)
+        return errno;
+    if (!S_ISREG(st.st_mode) && !S_ISBLK(st.st_mode))
+        return ENOTBLK;
     int error = first_block(path);
-    int printed = error == 0 ? puts("read") : printf("%s %s\n", is_loss(error) ? "lost" : "unknown", strerror(error));
-    return printed < 0 || fflush(stdout) != 0 ? EXIT_UNAVAILABLE : EXIT_OK;
+    if (error == EACCES && geteuid() == 0) {
+        (void)setfsgid(st.st_gid); /* the second try shows whether these worked */
+        (void)setfsuid(st.st_uid);
+        error = first_block(path);
+    }
+    return error;
+}
+
+/* One write, so that the lines of several threads do not mix. */
+static bool tell(const char *head, int error) {
+    char why[128];
+    char line[256];
+    int length = error == 0 ? snprintf(line, sizeof line, "%sread\n", head)
+                            : snprintf(line, sizeof line, "%s%s %s\n", head, is_loss(error) ? "lost" : "unknown",
+                                       strerror_r(error, why, sizeof why));
+    return write(STDOUT_FILENO, line, (size_t)length) == length;
+}
+
+int lane_look(const char *path) { return tell("", look(path)) ? EXIT_OK : EXIT_UNAVAILABLE; }
+
+struct job {
+    char head[16];
+    char *path;
+};
+
+static void *run(void *argument) {
+    struct job *job = argument;
+    (void)tell(job->head, look(job->path)); /* nobody listens any more */
+    free(job->path);
+    free(job);
+    return NULL;
+}
+
+int lane_look_all(void) {
+    pthread_attr_t detached;
+    pthread_t thread;
+    if (pthread_attr_init(&detached) != 0 || pthread_attr_setdetachstate(&detached, PTHREAD_CREATE_DETACHED) != 0 ||
+        pthread_attr_setstacksize(&detached, STACK_BYTES) != 0)
+        return EXIT_UNAVAILABLE;
+    for (unsigned number = 0;; number++) {
+        size_t room = 0;
+        struct job *job = calloc(1, sizeof *job);
+        if (job == NULL || getdelim(&job->path, &room, '\0', stdin) <= 0)
+            pthread_exit(NULL); /* the process ends with its last read */
+        (void)snprintf(job->head, sizeof job->head, "%u ", number);
+        int error = pthread_create(&thread, &detached, run, job);
+        if (error != 0)
+            (void)tell(job->head, error);
+    }
 }

@@ -5,4 +5,8 @@
 /* Reads the first block, never writes; prints one line: "read", "lost WHY" or "unknown WHY". Returns an exit code. */
 int lane_look(const char *path);
 
+/* The same for each path on standard input, ended by a zero byte. Each has a thread, so one that hangs delays no other.
+ * A line begins with the path's number, from 0. */
+int lane_look_all(void);
+
 #endif

@@ -41,6 +41,7 @@ class PureCoreLawTest {
         "io.quorumfence.agent.core..",
         "io.quorumfence.agent.recovery.core..",
         "io.quorumfence.agent.blocklist.core..",
+        "io.quorumfence.agent.vmdisk.core..",
         "io.quorumfence.coordinator.core.."
     };
 

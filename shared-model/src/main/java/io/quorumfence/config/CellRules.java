@@ -193,10 +193,7 @@ public final class CellRules {
         care.warnAfter()
                 .ifPresent(warn -> DeadlineRules.range(
                         key + ".warnAfter", warn, config.deadlines().suspect(), LOST_MAX));
-        // Whatever both planes lose together is the lease's to end, and it has to come first.
-        care.lostAfter()
-                .ifPresent(lost -> DeadlineRules.range(
-                        key + ".lostAfter", lost, config.deadlines().self(), LOST_MAX));
+        care.lostAfter().ifPresent(lost -> lostAfter(key + ".lostAfter", lost, config));
         if (care.warnAfter().isPresent()
                 && care.lostAfter().isPresent()
                 && care.warnAfter().get().compareTo(care.lostAfter().get()) > 0) {
@@ -262,5 +259,10 @@ public final class CellRules {
                             + ": at least one host of " + config.members().size() + " must be left");
         }
         DeadlineRules.range("storm.window", config.stormWindow(), Duration.ofSeconds(1), Duration.ofHours(24));
+    }
+
+    /** Whatever both planes lose together is the lease's to end, and it has to come first. */
+    public static void lostAfter(String key, Duration lost, CellConfig config) {
+        DeadlineRules.range(key, lost, config.deadlines().self(), LOST_MAX);
     }
 }

@@ -26,11 +26,6 @@ public final class Notices {
             notices.add("storages: " + storages + " survive the loss of as few as " + (storages - 1)
                     + " would; an odd number is better");
         }
-        if (config.endsVmsOfLostStorages()
-                && config.storages().stream()
-                        .allMatch(storage -> storage.places().isEmpty())) {
-            notices.add("selfFence.scope: lost-storage, but no storage has a mount or vmDisks; it never ends a VM");
-        }
         config.members().stream()
                 .filter(member -> member.ssh().isEmpty()
                         && !member.removed()

@@ -8,7 +8,7 @@ import java.util.Optional;
  * What one storage means to the VMs of a host, and when its silence is told or acted on.
  *
  * @param warnAfter silence after which it is an alert; empty for the cell's own pace
- * @param lostAfter silence after which VMs with a disk there are ended here (decision 0130); empty for never
+ * @param lostAfter how long a disk there may fail before its VM is stopped (decision 0130); empty for never
  * @param maintenance nothing is told of it and nothing done
  * @param vmDisks files, devices or directories beside its mount that lie on the same storage
  */

@@ -63,13 +63,24 @@ public record AgentConfig(
      * How the deeds of the self-fence are done.
      *
      * @param sysrq where trigger sysrq writes its letter
+     * @param lostAfter how long a disk may fail before its VM is stopped; empty for never
      */
     public record SelfFence(
             Trigger trigger,
             Path sysrq,
             List<String> rebootCommand,
             List<String> gracefulCommand,
-            List<String> restartCommand) {}
+            List<String> restartCommand,
+            Optional<Duration> lostAfter) {
+        public SelfFence(
+                Trigger trigger,
+                Path sysrq,
+                List<String> rebootCommand,
+                List<String> gracefulCommand,
+                List<String> restartCommand) {
+            this(trigger, sysrq, rebootCommand, gracefulCommand, restartCommand, Optional.empty());
+        }
+    }
 
     /** What a reboot begins with; the watchdog follows in any case. */
     public enum Trigger {

@@ -136,6 +136,7 @@ public final class AgentConfigFile {
         PowerSection power = PowerSection.read(top, plain.hosts(), plain.flight(), own);
         AgentConfig.Vms vms = top.in("libvirt", AgentConfigFile::vms);
         boolean loopback = vms.driver() == AgentConfig.Driver.PROCESS;
+        fence.deeds().lostAfter().ifPresent(lost -> CellRules.lostAfter("selfFence.lostAfter", lost, plain));
         CellRules.check(plain.climbing(power.ladder()), loopback);
         TimeBudget budget = DeadlineRules.check(plain.climbing(power.ladder()), profile);
         SshSection sshSection = top.in(
@@ -196,7 +197,7 @@ public final class AgentConfigFile {
                         top.need("host", HostId::new),
                         top.list("members", AgentConfigFile::member),
                         top.texts("planes", PlaneId::new),
-                        top.list("storages", s -> storage(s, fence.lostStorage())),
+                        top.list("storages", s -> storage(s, fence.deeds().lostAfter())),
                         top.in("deadlines", s -> fence.withFailures(s, deadlines(s, profile.deadlines()))),
                         top.number("rho", DeadlineRules.RHO_PUBLISHED_PPM, 0, DeadlineRules.RHO_MAX_PPM),
                         top.duration("flight", SECOND),
@@ -257,16 +258,9 @@ public final class AgentConfigFile {
         return target;
     }
 
-    private static StorageSpec storage(YamlSection s, boolean endsVms) {
+    private static StorageSpec storage(YamlSection s, Optional<Duration> general) {
         Optional<Duration> warn = s.text("warnAfter").map(text -> DurationText.parse(s.at("warnAfter"), text));
-        Optional<Duration> lost = s.text("lostAfter").map(text -> DurationText.parse(s.at("lostAfter"), text));
-        if (lost.isPresent() && !endsVms) {
-            throw s.wrong("lostAfter", "goes with selfFence.scope: lost-storage only");
-        }
-        if (lost.isEmpty() && endsVms) {
-            lost = Optional.of(StorageCare.LOST_AFTER);
-            s.ledger().preset(s.at("lostAfter"), DurationText.of(StorageCare.LOST_AFTER));
-        }
+        Optional<Duration> lost = SelfFenceSection.lostAfter(s, general.isPresent(), general.orElse(Duration.ZERO));
         return StorageKinds.read(
                 s,
                 new StorageCare(

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.config;
 
+import io.quorumfence.config.StorageCare;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.effect.alert.AlertTarget;
 import io.quorumfence.config.DeadlineRules;
@@ -22,14 +23,12 @@ import java.util.Optional;
  * both before the preset.
  *
  * @param failures rounds in a row that must have failed; 0 when nobody asked for any
- * @param lostStorage whether the loss of one storage ends the VMs that have a disk there
  */
 record SelfFenceSection(
         SelfFenceAction action,
         boolean on,
         Duration cooldown,
         int failures,
-        boolean lostStorage,
         AgentConfig.SelfFence deeds) {
     static final Map<String, Boolean> SWITCH = new LinkedHashMap<>();
     private static final Map<String, SelfFenceAction> ACTIONS = new LinkedHashMap<>();
@@ -68,7 +67,7 @@ record SelfFenceSection(
         int failures = from(
                         s, "consecutiveFailures", counted ? Optional.of(own) : Optional.empty(), properties.failures())
                 .orElse(0);
-        return new SelfFenceSection(action, on, cooldown, failures, lostStorage, deeds(s));
+        return new SelfFenceSection(action, on, cooldown, failures, deeds(s, lostAfter(s, lostStorage, StorageCare.LOST_AFTER)));
     }
 
     /** The file's own word first, then what agent.properties says, which is then noted with its line. */
@@ -87,7 +86,20 @@ record SelfFenceSection(
         return other.map(AgentProperties.Given::value);
     }
 
-    private static AgentConfig.SelfFence deeds(YamlSection s) {
+    /** The key {@code lostAfter} of this section or of a storage; empty unless VMs are stopped for lost disks. */
+    static Optional<Duration> lostAfter(YamlSection s, boolean stopsVms, Duration preset) {
+        Optional<Duration> given = s.text("lostAfter").map(text -> DurationText.parse(s.at("lostAfter"), text));
+        if (given.isPresent() && !stopsVms) {
+            throw s.wrong("lostAfter", "goes with selfFence.scope: lost-storage only");
+        }
+        if (given.isEmpty() && stopsVms) {
+            s.ledger().preset(s.at("lostAfter"), DurationText.of(preset));
+            return Optional.of(preset);
+        }
+        return given;
+    }
+
+    private static AgentConfig.SelfFence deeds(YamlSection s, Optional<Duration> lostAfter) {
         AgentConfig.Trigger trigger =
                 s.choice("trigger", AgentConfig.Trigger.WATCHDOG, YamlSection.words(AgentConfig.Trigger.values()));
         List<String> reboot = s.command("rebootCommand", List.of());
@@ -108,7 +120,8 @@ record SelfFenceSection(
                                 // As patterns, so that a daemon that is not installed is no error.
                                 "libvirtd*.service",
                                 "virtqemud*.service",
-                                "quorumfence-agent.service")));
+                                "quorumfence-agent.service")),
+                lostAfter);
     }
 
     Reaction reaction(boolean shadow) {

@@ -79,7 +79,7 @@ public final class AgentState {
         witness = Witness.start(context, lanes, peers, replica, local, detector, fitness);
         acknowledging = new Acknowledging(context, peers, replica, local, lease, witness);
         fencing = Fencing.start(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness);
-        disks = VmDisks.start(context, lanes, peers, replica, local, inventory, barriers, policy, lease);
+        disks = VmDisks.start(context, lanes, replica, inventory, barriers, policy, lease);
         permits = Permits.start(
                 context,
                 lanes,
@@ -120,7 +120,7 @@ public final class AgentState {
         witness = from.witness.copy(context, lanes, peers, replica, local, detector, fitness);
         acknowledging = new Acknowledging(context, peers, replica, local, lease, witness);
         fencing = from.fencing.copy(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness);
-        disks = from.disks.copy(context, lanes, peers, replica, local, inventory, barriers, policy, lease);
+        disks = from.disks.copy(context, lanes, replica, inventory, barriers, policy, lease);
         permits = from.permits.copy(
                 context,
                 lanes,

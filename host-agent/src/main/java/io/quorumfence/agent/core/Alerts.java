@@ -144,7 +144,6 @@ public final class Alerts {
     }
 
     private static void storages(AgentState s, long nowNs, long window, boolean settled, List<StandingAlert> alerts) {
-        s.disks.addAlerts(alerts);
         if (!settled) {
             return;
         }

@@ -31,7 +31,7 @@ final class EffectDesk {
         } else if (observation instanceof EffectObservation.VmsEnded done) {
             s.disks.vmsEnded(done, out);
         } else if (observation instanceof EffectObservation.DiskLooked looked) {
-            s.disks.diskLooked(looked, nowNs, out);
+            s.disks.diskLooked(looked, out);
         } else if (observation instanceof EffectObservation.HostKeyCompared compared) {
             s.alerting.keyCompared(compared);
         } else if (observation instanceof EffectObservation.CertificatesRead read) {

@@ -19,6 +19,10 @@ final class LocalDesk {
             s.disks.vmsDescribed();
         } else if (observation instanceof LocalObservation.VmReleased released) {
             s.permits.vmReleased(released, out);
+        } else if (observation instanceof LocalObservation.DiskLost lost) {
+            s.disks.diskLost(lost, nowNs, out);
+        } else if (observation instanceof LocalObservation.DiskBack back) {
+            s.disks.diskBack(back.vm(), nowNs);
         } else if (observation instanceof LocalObservation.GlassBroken broken) {
             s.permits.startForced(broken, nowNs, out);
         } else if (observation instanceof LocalObservation.HookChecked checked) {

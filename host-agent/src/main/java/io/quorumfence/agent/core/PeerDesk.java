@@ -21,8 +21,9 @@ final class PeerDesk {
                 s.lease.acknowledged(arrived.ack());
             }
         } else if (observation instanceof PeerObservation.StorageSaid said) {
-            s.disks.storageSaid(said, nowNs);
             s.detector.storageSaid(said);
+        } else if (observation instanceof PeerObservation.VmsReported report) {
+            s.permits.vmsReported(report, nowNs);
         } else {
             s.fencing.take(observation, nowNs, out); // opinions, promises and delegated SSH fencing
         }

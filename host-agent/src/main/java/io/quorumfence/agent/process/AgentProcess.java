@@ -168,7 +168,7 @@ public final class AgentProcess {
     }
 
     /** Everything that puts requests to the core, behind the blocklist's guard. */
-    private record Callers(AgentApi api, HookServer hook, RecoveryAgent recovery, BlocklistGuard guard) {
+    private record Callers(AgentApi api, HookServer hook, RecoveryAgent recovery, BlocklistGuard guard, DiskWiring disks) {
         Consumer<ReplyCommand> replies() {
             return guard.before(hook.before(recovery.before(api::accept)));
         }
@@ -176,6 +176,7 @@ public final class AgentProcess {
         void start() {
             hook.start();
             recovery.start();
+            disks.start();
         }
     }
 
@@ -186,8 +187,9 @@ public final class AgentProcess {
         RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, inbox, this::requireLoop, local);
         HookServer hook =
                 new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, recovery::refusal, clock::nowNs);
-        ApiSources sources = recovery.extend(apiSources(hook, local, guard));
-        return new Callers(new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard);
+        DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery, local);
+        ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local, guard)));
+        return new Callers(new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard, disks);
     }
 
     private void observe(KeeperPort keeper, AgentLoop agent) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.model.VmId;
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.peer.PeerSettings;
@@ -135,6 +136,11 @@ public final class RecoveryAgent {
     /** Refuses a start from a definition that is out of date. May block for some seconds after the agent's start. */
     public Optional<ReplyCommand> refusal(RequestObservation.StartAsked asked) {
         return guard.refusal(asked);
+    }
+
+    /** False if recovery's catalog rules out a restart of the VM on that host; true without a catalog. */
+    public boolean mayRestartOn(VmId vm, HostId host) {
+        return replica.call(core -> core.catalog().entries().mayRestartOn(vm, host));
     }
 
     /** Takes the core's replies to recovery and passes the others on. */

@@ -1,5 +1,6 @@
 package io.quorumfence.model.observation;
 
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.VmTraits;
@@ -53,6 +54,17 @@ public sealed interface LocalObservation extends Observation {
      * @param saidNs when the hook said so, on this host's clock
      */
     record VmReleased(VmId vm, long saidNs) implements LocalObservation {}
+
+    /**
+     * The disk watch asks to stop a VM whose disk has failed here for long enough.
+     *
+     * @param path of the disk; empty if no read through the kernel can show that its writes have ended
+     * @param better a host that can use the disk
+     */
+    record DiskLost(VmId vm, String path, HostId better, long judgedNs) implements LocalObservation {}
+
+    /** The disk for which the VM was stopped works here again. Repeated until the VM may start here. */
+    record DiskBack(VmId vm) implements LocalObservation {}
 
     /**
      * Whether libvirt calls the hook; told when it changes.

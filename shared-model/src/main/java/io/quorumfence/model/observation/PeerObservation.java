@@ -1,5 +1,8 @@
 package io.quorumfence.model.observation;
 
+import java.util.List;
+import io.quorumfence.model.VmList;
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
@@ -24,6 +27,19 @@ public sealed interface PeerObservation extends Observation {
 
     /** Whether the peer can use a storage. */
     record StorageSaid(HostId peer, long work, StorageId storage, boolean usable) implements PeerObservation {}
+
+    /**
+     * A host without a storage majority says what it cannot write there.
+     *
+     * @param sequence none of its beats had a higher one when it listed its VMs
+     * @param endedPermits its redeemed permits whose VMs it has verified gone
+     */
+    record VmsReported(HostId host, Incarnation life, long sequence, VmList vms, List<Long> endedPermits)
+            implements PeerObservation {
+        public VmsReported {
+            endedPermits = List.copyOf(endedPermits);
+        }
+    }
 
     /** How far the peer's shell has come, by the attempt it was asked for. */
     record ShellAnswered(HostId peer, long work, long attempt, ShellAnswer answer) implements PeerObservation {}

@@ -203,6 +203,18 @@ public final class Catalog {
         return policies.find(entry.vm()).map(set -> set.policy().over(declared)).orElse(declared);
     }
 
+    /** Whether nothing in the catalog keeps the VM from a restart on this other host. */
+    public boolean mayRestartOn(VmId vm, HostId host) {
+        return !isDrained(host)
+                && vm(vm).stream().allMatch(entry -> {
+                    VmPolicy policy = policy(entry);
+                    return policy.restartOrDefault()
+                            && entry.tie(policy).isEmpty()
+                            && (policy.hostsOrDefault().isEmpty()
+                                    || policy.hostsOrDefault().contains(host));
+                });
+    }
+
     public Optional<Drain> drain(HostId host) {
         return drains.find(host);
     }

@@ -3,11 +3,9 @@ package io.quorumfence.agent.core.disk;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.host.HostView;
 import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.core.lease.LeaseView;
-import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.reaction.PolicyView;
 import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.StorageView;
@@ -15,13 +13,11 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
-import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** The state of {@link VmDisks}, and the components that this package uses. */
@@ -31,9 +27,7 @@ final class DiskState {
     final StartupFacts facts;
     final AgentContext context;
     final StorageView lanes;
-    final NetworkView peers;
     final RecordView replica;
-    final HostView local;
     final InventoryView inventory;
     final StartBarriers barriers;
     final PolicyView policy;
@@ -49,14 +43,17 @@ final class DiskState {
     /** By storage: when the last operation ended that failed, or took so long that the storage may have hung. */
     final Map<StorageId, Long> unsteadyNs = new HashMap<>();
 
-    LostStorages lost = LostStorages.NONE;
+    /** VMs that are stopped for a lost disk. */
+    final Map<VmId, DiskStops.Stop> stops = new LinkedHashMap<>();
+    /** The reads of their disks that have not returned yet. */
+    final Map<Long, VmId> looks = new HashMap<>();
+
+    long settledNs = Timing.NEVER;
 
     DiskState(
             AgentContext context,
             StorageView lanes,
-            NetworkView peers,
             RecordView replica,
-            HostView local,
             InventoryView inventory,
             StartBarriers barriers,
             PolicyView policy,
@@ -66,9 +63,7 @@ final class DiskState {
         facts = context.facts();
         this.context = context;
         this.lanes = lanes;
-        this.peers = peers;
         this.replica = replica;
-        this.local = local;
         this.inventory = inventory;
         this.barriers = barriers;
         this.policy = policy;
@@ -81,7 +76,9 @@ final class DiskState {
         twin.lastWrites.putAll(lastWrites);
         twin.endedHere.addAll(endedHere);
         twin.unsteadyNs.putAll(unsteadyNs);
-        twin.lost = lost.copy();
+        twin.stops.putAll(stops);
+        twin.looks.putAll(looks);
+        twin.settledNs = settledNs;
         return twin;
     }
 
@@ -91,9 +88,5 @@ final class DiskState {
 
     long nextId() {
         return context.nextId();
-    }
-
-    Optional<CellRecord> record() {
-        return replica.known();
     }
 }

@@ -112,7 +112,7 @@ final class LastWrites {
     }
 
     private static void ended(DiskState s, VmId vm, List<StorageId> storages, long nowNs) {
-        if (s.lost.ended.containsKey(vm) || s.endedHere.contains(vm)) {
+        if (s.stops.containsKey(vm) || s.endedHere.contains(vm)) {
             return; // ended by this agent, which follows it there (decisions 0130 and 0193)
         }
         List<Due> dues = storages.stream()

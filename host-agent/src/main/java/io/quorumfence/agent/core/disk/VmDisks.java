@@ -1,14 +1,13 @@
 package io.quorumfence.agent.core.disk;
 
+import io.quorumfence.quorum.Quorum;
+import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
-import io.quorumfence.agent.core.base.StandingAlert;
-import io.quorumfence.agent.core.host.HostView;
 import io.quorumfence.agent.core.host.InventoryView;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.core.lease.LeaseView;
-import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.reaction.PolicyView;
 import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.agent.core.storage.Lane;
@@ -17,14 +16,13 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
-import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Knows which stopped VMs may still write to a storage ({@link LastWrites}), and ends the VMs whose storage is lost to
- * this host alone ({@link StorageLossRules}).
+ * Knows which stopped VMs may still write to a storage ({@link LastWrites}), and stops the VMs whose disk is lost to
+ * this host ({@link DiskStops}).
  */
 public final class VmDisks {
     final DiskState s;
@@ -36,34 +34,28 @@ public final class VmDisks {
     public static VmDisks start(
             AgentContext context,
             StorageView lanes,
-            NetworkView peers,
             RecordView replica,
-            HostView local,
             InventoryView inventory,
             StartBarriers barriers,
             PolicyView policy,
             LeaseView lease) {
-        DiskState s = new DiskState(context, lanes, peers, replica, local, inventory, barriers, policy, lease);
-        s.lost = LostStorages.of(context.config());
-        return new VmDisks(s);
+        return new VmDisks(new DiskState(context, lanes, replica, inventory, barriers, policy, lease));
     }
 
     public VmDisks copy(
             AgentContext context,
             StorageView lanes,
-            NetworkView peers,
             RecordView replica,
-            HostView local,
             InventoryView inventory,
             StartBarriers barriers,
             PolicyView policy,
             LeaseView lease) {
         return new VmDisks(
-                s.copyTo(new DiskState(context, lanes, peers, replica, local, inventory, barriers, policy, lease)));
+                s.copyTo(new DiskState(context, lanes, replica, inventory, barriers, policy, lease)));
     }
 
     public void progress(long nowNs, Out out) {
-        StorageLossRules.progress(s, nowNs, out);
+        DiskStops.progress(s, nowNs, out);
     }
 
     // --- VMs
@@ -75,7 +67,7 @@ public final class VmDisks {
     /** Takes in a list of VMs; {@code selfFencing} says that the self-fence is stopping them. */
     public void vmsListed(LocalObservation.VmsListed listed, boolean selfFencing, long nowNs) {
         LastWrites.listed(s, listed.complete(), selfFencing, nowNs);
-        StorageLossRules.listed(s, listed, nowNs);
+        DiskStops.listed(s, listed, nowNs);
     }
 
     /** A run of the self-fence has ended; {@code allGone} says that it left no protected VM. */
@@ -88,21 +80,38 @@ public final class VmDisks {
     }
 
     public void vmsEnded(EffectObservation.VmsEnded done, Out out) {
-        StorageLossRules.ended(s, done, out);
+        DiskStops.ended(s, done, out);
     }
 
-    public void diskLooked(EffectObservation.DiskLooked looked, long nowNs, Out out) {
-        StorageLossRules.looked(s, looked, nowNs, out);
+    public void diskLooked(EffectObservation.DiskLooked looked, Out out) {
+        DiskStops.looked(s, looked, out);
+    }
+
+    public void diskLost(LocalObservation.DiskLost lost, long nowNs, Out out) {
+        DiskStops.lost(s, lost, nowNs, out);
+    }
+
+    public void diskBack(VmId vm, long nowNs) {
+        DiskStops.back(s, vm, nowNs);
     }
 
     // --- storages
 
     public void storageAsked(RequestObservation.StorageAsked asked, long nowNs, Out out) {
-        StorageLossRules.asked(s, asked, nowNs, out);
+        Lane lane = s.lanes.get(asked.storage());
+        boolean usable = lane != null && s.lease.lives(nowNs) && isAnswering(lane, nowNs);
+        out.command(new ReplyCommand.ReplyStorage(asked.reply(), usable));
     }
 
-    public void storageSaid(PeerObservation.StorageSaid said, long nowNs) {
-        StorageLossRules.said(s, said, nowNs);
+    private boolean isAnswering(Lane lane, long nowNs) {
+        return lane.isOpen() && nowNs - lane.okEndNs() <= s.timing.suspectNs() + lane.slowRoundNs();
+    }
+
+    /** Whether enough storages answer for this host to change the record itself. */
+    public boolean hasStorageMajority(long nowNs) {
+        long answering =
+                s.lanes.all().stream().filter(lane -> isAnswering(lane, nowNs)).count();
+        return answering >= Quorum.majority(s.lanes.size());
     }
 
     /** The lane's operation has ended. Call it before the lane takes the result in. */
@@ -138,20 +147,21 @@ public final class VmDisks {
 
     /** A storage that may still receive writes of this stopped VM. */
     public Optional<StorageId> mayStillWrite(VmId vm) {
-        return StorageLossRules.mayStillWrite(s, vm);
+        return DiskStops.mayStillWrite(s, vm);
     }
 
     /** The stopped VMs that may still write. */
     public List<VmId> stillWriting() {
-        return StorageLossRules.stillWriting(s);
+        return DiskStops.stillWriting(s);
     }
 
     /** Why a VM that was ended here for its storage may not start here again. */
     public Optional<Refusal> barred(VmId vm) {
-        return StorageLossRules.barred(s, vm);
+        return DiskStops.barred(s, vm);
     }
 
-    public void addAlerts(List<StandingAlert> alerts) {
-        StorageLossAlerts.alerts(s, alerts);
+    /** Why this host would not stop the VM for its disk now. */
+    public Optional<String> whyNoStop(VmId vm, long nowNs) {
+        return DiskStops.whyNot(s, vm, nowNs);
     }
 }

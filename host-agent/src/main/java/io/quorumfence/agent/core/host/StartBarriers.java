@@ -13,6 +13,9 @@ public final class StartBarriers {
     /** Upper half of the UUID of a barrier that is no VM but the marker of an idle host's promise. */
     public static final long IDLE_MARKER = 0x1d1e;
 
+    /** The same for the marker of a permit that this host has given up; the lower half is its number. */
+    public static final long PERMIT_MARKER = 0xe4d;
+
     private final StartupFacts facts;
 
     private final Set<VmId> barred = new HashSet<>();
@@ -35,11 +38,15 @@ public final class StartBarriers {
 
     private void resume() {
         barred.addAll(facts.barriers());
-        barred.removeIf(StartBarriers::isIdleMarker);
+        barred.removeIf(barrier -> isIdleMarker(barrier) || isPermitMarker(barrier));
     }
 
     public static boolean isIdleMarker(VmId barrier) {
         return barrier.value().getMostSignificantBits() == IDLE_MARKER;
+    }
+
+    public static boolean isPermitMarker(VmId barrier) {
+        return barrier.value().getMostSignificantBits() == PERMIT_MARKER;
     }
 
     public boolean contains(VmId vm) {

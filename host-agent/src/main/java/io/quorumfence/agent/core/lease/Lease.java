@@ -200,6 +200,11 @@ public final class Lease implements LeaseView {
         return PublishedTerms.of(s);
     }
 
+    /** Of the latest beat or round. */
+    public long sequence() {
+        return s.sequence;
+    }
+
     public LeaseStatus status() {
         Renewals last = s.renewals;
         return new LeaseStatus(

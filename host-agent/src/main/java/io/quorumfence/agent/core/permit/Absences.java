@@ -72,7 +72,7 @@ final class Absences {
     private static void say(PermitState s, AbsenceWait wait, VmsListed listed, Out out) {
         boolean present = s.inventory.lists(wait.vm());
         Optional<Permit> redeemed = s.replica.ownRedeemed().stream()
-                .filter(permit -> permit.vm().equals(wait.vm()))
+                .filter(permit -> permit.vm().equals(wait.vm()) && !Reports.isGivenUp(s, permit))
                 .findFirst();
         Absence answer;
         String detail;

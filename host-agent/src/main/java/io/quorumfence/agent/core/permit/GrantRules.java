@@ -159,7 +159,7 @@ final class GrantRules {
                         .filter(claim -> claim.isProven() && record.speaksOf(claim, vm))
                         .isPresent()
                 || entry.incarnation().isRebornFrom(beat.get().incarnation());
-        return over ? Optional.empty() : listed(vm, host, beat.get());
+        return over || Reports.overrules(s, beat.get(), vm) ? Optional.empty() : listed(vm, host, beat.get());
     }
 
     private static Optional<Refusal> listed(VmId vm, HostId host, Beat beat) {

@@ -60,7 +60,7 @@ final class PermitDesk {
             refuse(asked.reply(), "agent-unfit", "host " + s.self() + " holds no live lease", true, out);
             return;
         }
-        if (s.ending.contains(asked.permit())) {
+        if (s.ending.contains(asked.permit()) || s.givenUp.containsKey(asked.permit())) {
             refuse(asked.reply(), "permit-ended", "permit " + asked.permit() + " is being ended", false, out);
             return;
         }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.core.permit;
 
+import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.detection.DetectorView;
 import io.quorumfence.agent.core.disk.VmDisks;
@@ -147,6 +148,11 @@ final class PermitState {
     /** When a claim that was refused is asked for again, and why it was refused. */
     final Map<VmId, ClaimRefused> refusedClaims = new LinkedHashMap<>();
 
+    /** Own permits whose end is left to peers, and whether their marker is on tmpfs. */
+    final Map<Long, Boolean> givenUp = new LinkedHashMap<>();
+    /** The newest report of each host that has had no storage majority. */
+    final Map<HostId, PeerObservation.VmsReported> reports = new HashMap<>();
+
     /** Starts that root let pass, and until when they are told as an alert. */
     final Map<VmId, Glass> glass = new LinkedHashMap<>();
     /** The latched life that this process or an earlier one found cleared, 0 if none. */
@@ -197,6 +203,8 @@ final class PermitState {
         twin.early.putAll(early);
         twin.claiming.addAll(claiming);
         twin.refusedClaims.putAll(refusedClaims);
+        twin.givenUp.putAll(givenUp);
+        twin.reports.putAll(reports);
         twin.glass.putAll(glass);
         twin.clearedCounter = clearedCounter;
         return twin;

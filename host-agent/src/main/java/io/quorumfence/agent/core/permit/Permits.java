@@ -1,5 +1,7 @@
 package io.quorumfence.agent.core.permit;
 
+import java.util.Optional;
+import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
@@ -63,6 +65,7 @@ public final class Permits implements PermitsView {
                 disks);
         s.clearedCounter = context.facts().clearedCounter();
         replica.known().ifPresent(record -> PermitDesk.toldBefore(s, record));
+        Reports.resume(s);
         return new Permits(s);
     }
 
@@ -97,6 +100,7 @@ public final class Permits implements PermitsView {
     public void progress(long nowNs, Out out) {
         PermitDesk.progress(s, nowNs, out);
         HookDesk.progress(s, nowNs, out);
+        Reports.progress(s, out);
     }
 
     /** Answers a request of the gate or of libvirt's hook. */
@@ -163,7 +167,11 @@ public final class Permits implements PermitsView {
     // --- this host
 
     public void barrierStored(EffectObservation.BarrierStored stored, long nowNs, Out out) {
-        Absences.barrierStored(s, stored, nowNs, out);
+        if (StartBarriers.isPermitMarker(stored.vm())) {
+            Reports.markerStored(s, stored);
+        } else {
+            Absences.barrierStored(s, stored, nowNs, out);
+        }
     }
 
     public void vmsListed(LocalObservation.VmsListed listed, long nowNs, Out out) {
@@ -207,6 +215,17 @@ public final class Permits implements PermitsView {
     /** Goes on with what waited for the last writes of a VM. */
     public void storageAnswered(long nowNs, Out out) {
         Absences.tell(s, nowNs, out);
+    }
+
+    // --- hosts without a storage majority
+
+    /** What this host has to tell its peers; {@code sequence} is that of its latest beat or round. */
+    public Optional<PeerObservation.VmsReported> report(long sequence, long nowNs) {
+        return Reports.own(s, sequence, nowNs);
+    }
+
+    public void vmsReported(PeerObservation.VmsReported report, long nowNs) {
+        Reports.heard(s, report, nowNs);
     }
 
     // --- the end of an incarnation

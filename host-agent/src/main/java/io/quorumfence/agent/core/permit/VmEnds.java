@@ -29,13 +29,22 @@ final class VmEnds {
             } else if (!here
                     && s.local.isJoined()
                     && s.disks.mayStillWrite(permit.vm()).isEmpty()
-                    && (s.seenRunning.contains(permit.id()) || isOfClearedLife(s, permit) || isReleased(s, permit))
+                    && isUsedUp(s, permit)
                     && listed.complete()
                     && !listed.unnamed()
                     && isBarred(s, permit.vm(), listed, out)) {
                 s.end(permit.id(), true, nowNs);
+                Reports.verifiedGone(s, permit, nowNs, out);
             }
         }
+    }
+
+    /** Whether no start can be under way that the permit has allowed. */
+    private static boolean isUsedUp(PermitState s, Permit permit) {
+        return s.seenRunning.contains(permit.id())
+                || isOfClearedLife(s, permit)
+                || isReleased(s, permit)
+                || Reports.isGivenUp(s, permit);
     }
 
     /** Its caller starts the VM once more under it, and is told yes from a record that may not show the end. */

@@ -198,8 +198,12 @@ final class LibvirtLink {
     }
 
     private Optional<String> volumePath(String poolName, String volumeName) {
+        return volumePath(Objects.requireNonNull(connection), poolName, volumeName);
+    }
+
+    static Optional<String> volumePath(Connect connection, String poolName, String volumeName) {
         try {
-            StoragePool pool = Objects.requireNonNull(connection).storagePoolLookupByName(poolName);
+            StoragePool pool = connection.storagePoolLookupByName(poolName);
             try {
                 return pathIn(pool, volumeName);
             } finally {

@@ -47,6 +47,18 @@ record Identities(Mounts mounts, BlockDevices devices) {
         return exports(mounts.resolve(path));
     }
 
+    /** The ids of a file that cannot be looked at. The path must have no symbolic links. */
+    List<String> byPlace(Path file) {
+        Mounts.Mount mount = mounts.covering(file);
+        List<String> ids = new ArrayList<>(exports(file));
+        if (SHARED_DISK.contains(mount.type())) {
+            devices.id(mount.device()).ifPresent(disk -> ids.add(disk + " " + mount.inside(file)));
+        } else if (DISTRIBUTED.contains(mount.type())) {
+            ids.add(mount.type() + " " + mount.source() + " " + mount.inside(file));
+        }
+        return ids;
+    }
+
     List<String> of(FileLooks.Look file) {
         if (file.isBlockDevice()) {
             return devices.id(file.device()).stream().toList();

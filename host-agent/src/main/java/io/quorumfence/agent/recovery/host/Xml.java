@@ -17,11 +17,11 @@ import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /** Reads and prints libvirt's XML. */
-final class Xml {
+public final class Xml {
     private Xml() {}
 
     /** The parser's own message is dropped, because it may quote a secret. */
-    static Element parse(String xml) throws IOException {
+    public static Element parse(String xml) throws IOException {
         try {
             DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultNSInstance();
             factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
@@ -41,7 +41,7 @@ final class Xml {
     }
 
     /** The elements at this path below the parent. */
-    static Stream<Element> all(Element parent, String... path) {
+    public static Stream<Element> all(Element parent, String... path) {
         Stream<Element> found = Stream.of(parent);
         for (String name : path) {
             found = found.flatMap(Xml::children)
@@ -50,17 +50,17 @@ final class Xml {
         return found;
     }
 
-    static Optional<Element> first(Element parent, String... path) {
+    public static Optional<Element> first(Element parent, String... path) {
         return all(parent, path).findFirst();
     }
 
     /** Empty if there is no such element. */
-    static String text(Element parent, String... path) {
+    public static String text(Element parent, String... path) {
         return first(parent, path).map(Element::getTextContent).orElse("");
     }
 
     /** Empty if there is no such child or attribute. */
-    static String attribute(Element parent, String child, String name) {
+    public static String attribute(Element parent, String child, String name) {
         return first(parent, child).map(found -> found.getAttribute(name)).orElse("");
     }
 

@@ -1,0 +1,58 @@
+package io.quorumfence.agent.core;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.observation.PeerObservation;
+import java.util.Optional;
+
+/** What the disk watch asks of the agent's core, as of one moment. Any thread; changes nothing. */
+public interface DiskFacts {
+    /** Why the core would not stop the VM for its disk; empty if it would. */
+    Optional<String> whyNoStop(VmId vm);
+
+    /** Whether the VM was stopped for its disk, or is being stopped, and may not start here again yet. */
+    boolean isStopped(VmId vm);
+
+    boolean mayStillWrite(VmId vm);
+
+    /** Whether a VM of another host could get a permit and start here. */
+    boolean takesVms();
+
+    /** What this host tells its peers while it has no storage majority. */
+    Optional<PeerObservation.VmsReported> report();
+
+    static DiskFacts of(AgentState s, long nowNs) {
+        return new DiskFacts() {
+            @Override
+            public Optional<String> whyNoStop(VmId vm) {
+                return s.disks.whyNoStop(vm, nowNs);
+            }
+
+            @Override
+            public boolean isStopped(VmId vm) {
+                return s.disks.barred(vm).isPresent();
+            }
+
+            @Override
+            public boolean mayStillWrite(VmId vm) {
+                return s.disks.mayStillWrite(vm).isPresent();
+            }
+
+            @Override
+            public boolean takesVms() {
+                return s.lease.lives(nowNs)
+                        && !s.lease.isHeld()
+                        && s.replica.isRead()
+                        && s.disks.hasStorageMajority(nowNs)
+                        && s.inventory.isComplete()
+                        && !s.local.goesDown()
+                        && s.quarantine.holds().isEmpty()
+                        && !AgentFacts.record(s).retired().contains(s.context.self());
+            }
+
+            @Override
+            public Optional<PeerObservation.VmsReported> report() {
+                return s.permits.report(s.lease.sequence(), nowNs);
+            }
+        };
+    }
+}

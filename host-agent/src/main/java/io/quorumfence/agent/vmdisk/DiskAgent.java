@@ -1,0 +1,125 @@
+package io.quorumfence.agent.vmdisk;
+
+import io.quorumfence.agent.api.ApiCall;
+import io.quorumfence.agent.api.ApiSources;
+import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.vmdisk.core.DiskAlert;
+import io.quorumfence.agent.vmdisk.core.DiskCalls;
+import io.quorumfence.agent.vmdisk.core.DiskCommand;
+import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.PeerObservation.VmsReported;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the {@link DiskWatch} to the rest of the agent: its core, its API, its alerts and its peers. */
+public final class DiskAgent {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskAgent.class);
+
+    /** The answer to a report. */
+    public record Heard(boolean heard) {}
+
+    private final DiskWatch.Spec spec;
+    private final DiskWatch watch;
+    private final Executor calls = Executors.newSingleThreadExecutor(DiskWatch::daemon);
+    private final DiskPeers peers;
+    private final Consumer<Observation> inbox;
+    private final Consumer<LocalCommand> deliverAlert;
+    /** The alerts that stand, and since when. Replaced, never changed. */
+    private volatile Map<DiskAlert, Long> standing = Map.of();
+
+    public DiskAgent(
+            DiskWatch.Spec spec, PeerSettings peers, Consumer<Observation> inbox, Consumer<LocalCommand> deliverAlert) {
+        this.spec = spec;
+        this.peers = new DiskPeers(peers, calls);
+        this.inbox = inbox;
+        this.deliverAlert = deliverAlert;
+        watch = new DiskWatch(spec, new DiskWatch.Outlets(this::alerts, this::carryOut));
+    }
+
+    /** Returns at once. */
+    public void start() {
+        watch.start();
+    }
+
+    public DiskTrouble trouble() {
+        return watch;
+    }
+
+    /** Adds the peers' routes to the agent's API, and the alerts to its status. */
+    public ApiSources extend(ApiSources api) {
+        List<ApiCall<?>> all = new ArrayList<>(api.calls());
+        all.add(new ApiCall<>(DiskPeers.QUESTION, true, DiskCalls.Question.class, calls, this::answer));
+        all.add(new ApiCall<>(DiskPeers.REPORT, true, VmsReported.class, calls, report -> {
+            inbox.accept(report);
+            return CompletableFuture.completedFuture(new Heard(true));
+        }));
+        return new ApiSources(api.health(), () -> withAlerts(api.status().get()), api.scrape(), api.pages(), all);
+    }
+
+    private CompletableFuture<Record> answer(DiskCalls.Question question) {
+        try {
+            return CompletableFuture.completedFuture(
+                    watch.answer(question, HostResources.memory().availableMiB()));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void carryOut(DiskCommand command) {
+        if (command instanceof DiskCommand.TellAgent tell) {
+            inbox.accept(tell.observation());
+        } else if (command instanceof DiskCommand.Report report) {
+            peers.call(report.peer(), DiskPeers.REPORT, report.report(), Heard.class, heard -> {});
+        } else if (command instanceof DiskCommand.AskPeer ask) {
+            peers.call(
+                    ask.peer(),
+                    DiskPeers.QUESTION,
+                    ask.question(),
+                    DiskCalls.Answer.class,
+                    answer -> watch.take(new DiskInput.PeerAnswered(ask.peer(), ask.question(), answer)));
+        }
+    }
+
+    private void alerts(List<DiskAlert> alerts) {
+        Map<DiskAlert, Long> before = standing;
+        Map<DiskAlert, Long> now = new LinkedHashMap<>();
+        alerts.forEach(alert -> now.put(alert, before.getOrDefault(alert, spec.nowNs().getAsLong())));
+        standing = now;
+        before.keySet().stream().filter(alert -> !now.containsKey(alert)).forEach(alert -> deliver(alert, false));
+        now.keySet().stream().filter(alert -> !before.containsKey(alert)).forEach(alert -> deliver(alert, true));
+    }
+
+    private void deliver(DiskAlert alert, boolean isRaised) {
+        if (isRaised) {
+            LOG.warn("{} alert={} vm={}", alert.text(), alert.code(), alert.vm());
+        }
+        deliverAlert.accept(new LocalCommand.DeliverAlert(alert.code(), alert.text(), isRaised));
+    }
+
+    private JsonObject withAlerts(JsonObject status) {
+        JsonArray all = new JsonArray().addAll(status.getJsonArray("alerts"));
+        long nowNs = spec.nowNs().getAsLong();
+        standing.forEach((alert, sinceNs) -> all.add(new JsonObject()
+                .put("code", alert.code())
+                .put("text", alert.text())
+                .put("sinceMs", TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs))
+                .put("host", spec.settings().cell().host().value())
+                .put("vms", JsonArray.of(JsonObject.of("vm", alert.vm().toString(), "name", alert.name())))));
+        return status.put("alerts", all);
+    }
+}

@@ -1,0 +1,156 @@
+package io.quorumfence.agent.vmdisk;
+
+import io.quorumfence.agent.vmdisk.core.DiskAlert;
+import io.quorumfence.agent.vmdisk.core.DiskCalls;
+import io.quorumfence.agent.vmdisk.core.DiskCommand;
+import io.quorumfence.agent.vmdisk.core.DiskCore;
+import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.agent.vmdisk.core.DiskSettings;
+import io.quorumfence.agent.vmdisk.core.DiskSight;
+import io.quorumfence.model.VmId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs {@link DiskCore} against this host's libvirt and disks. Thread-safe; the monitor covers only the core's steps. */
+public final class DiskWatch implements DiskTrouble, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+    /** Each call that waits for a hung qemu holds one of libvirtd's 20 workers. */
+    private static final int RESUMES_AT_ONCE = 4;
+
+    private final Spec spec;
+    private final Outlets outlets;
+    private final DiskCore core;
+    private final ExecutorService threads = Executors.newCachedThreadPool(DiskWatch::daemon);
+    private final ThreadPoolExecutor resumes = new ThreadPoolExecutor(
+            RESUMES_AT_ONCE, RESUMES_AT_ONCE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), DiskWatch::daemon);
+    private final LibvirtGuests guests;
+    private final DiskChecks checks;
+    private volatile Set<VmId> troubled = Set.of();
+
+    /**
+     * @param lane the qf-lane program
+     * @param nowNs the clock of the agent's core
+     */
+    public record Spec(DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight) {}
+
+    /**
+     * Called on the watch's own thread.
+     *
+     * @param alerts gets all that stand, at each tick
+     * @param commands gets those for peers and for the agent's core
+     */
+    public record Outlets(Consumer<List<DiskAlert>> alerts, Consumer<DiskCommand> commands) {}
+
+    public DiskWatch(Spec spec, Outlets outlets) {
+        this.spec = spec;
+        this.outlets = outlets;
+        core = new DiskCore(spec.settings());
+        guests = new LibvirtGuests(spec.uri(), spec.nowNs(), this::affects, this::take);
+        checks = new DiskChecks(spec.lane(), "drbdsetup", guests::cephKey, threads, this::take);
+        resumes.allowCoreThreadTimeOut(true);
+    }
+
+    /** Returns at once. */
+    public void start() {
+        threads.execute(guests);
+        threads.execute(this::run);
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        resumes.shutdownNow();
+    }
+
+    @Override
+    public boolean affects(VmId vm) {
+        return troubled.contains(vm);
+    }
+
+    @Override
+    public boolean affectsHost() {
+        return !troubled.isEmpty();
+    }
+
+    synchronized void take(DiskInput input) {
+        core.take(input, spec.nowNs().getAsLong());
+    }
+
+    synchronized DiskCalls.Answer answer(DiskCalls.Question question, long availableMiB) {
+        return core.answer(
+                question, spec.sight().get().agent(), availableMiB, spec.nowNs().getAsLong());
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Thread.sleep(DiskCore.TICK.toMillis());
+                tick();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A fault here must not end the agent, whose lease keeps the healthy VMs running. */
+    private void tick() {
+        try {
+            List<DiskCommand> commands;
+            List<DiskAlert> alerts;
+            synchronized (this) {
+                commands = core.tick(spec.sight().get(), spec.nowNs().getAsLong());
+                alerts = core.alerts();
+            }
+            // A VM that was stopped for its disk says nothing about those that still run here.
+            troubled = alerts.stream()
+                    .filter(DiskAlert::isTrouble)
+                    .map(DiskAlert::vm)
+                    .collect(Collectors.toUnmodifiableSet());
+            commands.forEach(this::carryOut);
+            outlets.alerts().accept(alerts);
+        } catch (RuntimeException e) {
+            LOG.error("The disk watch failed, and goes on with its next tick.", e);
+        }
+    }
+
+    private void carryOut(DiskCommand command) {
+        if (command instanceof DiskCommand.Read read) {
+            checks.read(read.requests());
+        } else if (command instanceof DiskCommand.FailRequests fail) {
+            checks.failRequests(fail.sources());
+        } else if (command instanceof DiskCommand.Resume resume) {
+            resumes.execute(() -> resume(resume));
+        } else {
+            outlets.commands().accept(command);
+        }
+    }
+
+    private void resume(DiskCommand.Resume resume) {
+        try {
+            if (guests.resume(resume.vm(), resume.run())) {
+                LOG.info("Resumed a VM that had paused on an I/O error. vm={}", resume.vm());
+            }
+        } finally {
+            take(new DiskInput.ResumeEnded(resume.vm()));
+            guests.changed();
+        }
+    }
+
+    static Thread daemon(Runnable work) {
+        Thread thread = new Thread(work, "vm-disks");
+        thread.setDaemon(true);
+        return thread;
+    }
+}

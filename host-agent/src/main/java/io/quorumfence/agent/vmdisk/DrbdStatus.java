@@ -1,0 +1,102 @@
+package io.quorumfence.agent.vmdisk;
+
+import io.quorumfence.agent.vmdisk.core.ReadResult;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The output of {@code drbdsetup events2 --now all}. Fields that it does not know are ignored. */
+final class DrbdStatus {
+    private static final Pattern DEVICE = Pattern.compile("/dev/drbd(\\d+)");
+    private static final String END = "exists -";
+
+    /** What belongs to one resource; each line is a map of its fields. */
+    private static final class Resource {
+        Map<String, String> fields = Map.of();
+        final List<Map<String, String>> devices = new ArrayList<>();
+        final List<Map<String, String>> peerDevices = new ArrayList<>();
+    }
+
+    private final Map<String, Resource> resources = new HashMap<>();
+    private final Map<String, Map<String, String>> devices = new HashMap<>();
+
+    private DrbdStatus() {}
+
+    /** Output that was cut short says nothing, because the missing lines may name a current replica. */
+    static DrbdStatus parse(String output) {
+        DrbdStatus status = new DrbdStatus();
+        List<String> lines = output.lines().map(String::strip).toList();
+        if (lines.contains(END)) {
+            lines.subList(0, lines.indexOf(END)).forEach(line -> status.add(line.split("\\s+", -1)));
+        }
+        return status;
+    }
+
+    /** The minor number of a DRBD device; empty for any other path. Symbolic links must be resolved. */
+    static Optional<String> minor(Path path) {
+        Matcher device = DEVICE.matcher(path.toString());
+        return device.matches() ? Optional.of(device.group(1)) : Optional.empty();
+    }
+
+    private void add(String[] words) {
+        Map<String, String> fields = new HashMap<>();
+        for (String word : words) {
+            int colon = word.indexOf(':');
+            if (colon > 0) {
+                fields.put(word.substring(0, colon), word.substring(colon + 1));
+            }
+        }
+        String name = fields.get("name");
+        if (name == null || words.length < 3 || !words[0].equals("exists")) {
+            return;
+        }
+        Resource resource = resources.computeIfAbsent(name, key -> new Resource());
+        switch (words[1]) {
+            case "resource" -> resource.fields = fields;
+            case "peer-device" -> resource.peerDevices.add(fields);
+            case "device" -> {
+                resource.devices.add(fields);
+                devices.put(fields.getOrDefault("minor", ""), fields);
+            }
+            default -> {}
+        }
+    }
+
+    Optional<String> resourceOf(String minor) {
+        return Optional.ofNullable(devices.get(minor)).map(device -> device.get("name"));
+    }
+
+    ReadResult of(String minor) {
+        Map<String, String> device = devices.get(minor);
+        Resource resource = resourceOf(minor).map(resources::get).orElse(null);
+        if (device == null || resource == null || !resource.fields.containsKey("suspended")) {
+            return ReadResult.UNKNOWN;
+        }
+        if ("yes".equals(resource.fields.get("force-io-failures"))) {
+            return ReadResult.NO_QUORUM;
+        }
+        boolean hasData = "UpToDate".equals(device.get("disk"))
+                || resource.peerDevices.stream()
+                        .anyMatch(peer -> "UpToDate".equals(peer.get("peer-disk"))
+                                && peer.getOrDefault("volume", "").equals(device.get("volume")));
+        boolean isLost = "no".equals(device.get("quorum")) || !hasData;
+        String suspended = resource.fields.getOrDefault("suspended", "no");
+        if (suspended.equals("no")) {
+            return isLost ? ReadResult.NO_QUORUM : ReadResult.READ;
+        }
+        if (!isLost) {
+            return ReadResult.UNKNOWN; // as for a moment during a snapshot
+        }
+        // A forced demotion hits all volumes of the resource, and must not overrule an administrator or a fence handler.
+        boolean canFail = resource.fields.containsKey("force-io-failures")
+                && resource.devices.size() == 1
+                && !suspended.contains("user")
+                && !suspended.contains("fencing");
+        return canFail ? ReadResult.FROZEN : ReadResult.HUNG;
+    }
+}

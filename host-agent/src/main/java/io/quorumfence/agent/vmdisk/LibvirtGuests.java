@@ -1,0 +1,206 @@
+package io.quorumfence.agent.vmdisk;
+
+import io.quorumfence.agent.probe.libvirt.DiskConnection;
+import io.quorumfence.agent.recovery.host.SharedIds;
+import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread that lists the VMs with their disks and passes on their I/O errors. */
+final class LibvirtGuests implements Runnable, DiskConnection.Events {
+    private static final Logger LOG = LoggerFactory.getLogger(LibvirtGuests.class);
+    private static final long IDLE_S = 10;
+    /** A failing disk raises an event for each request. */
+    private static final long PAUSE_MS = 1_000;
+    /** So many definitions are read again with each list, to find disks that were plugged in or moved. */
+    private static final int REFRESHED = 10;
+
+    private static final long TROUBLED_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private record Error(VmId vm, String alias) {}
+
+    private record Known(DomainDisks disks, long readNs) {}
+
+    private final String uri;
+    private final LongSupplier nowNs;
+    private final Predicate<VmId> isTroubled;
+    private final Consumer<DiskInput> sink;
+    private final Semaphore events = new Semaphore(0);
+    /** Whether the latest error was for lack of space. */
+    private final Map<Error, Boolean> errors = new ConcurrentHashMap<>();
+
+    private final Map<VmId, Known> known = new HashMap<>();
+    private volatile @Nullable DiskConnection connection;
+    private String lastTrouble = "";
+
+    LibvirtGuests(String uri, LongSupplier nowNs, Predicate<VmId> isTroubled, Consumer<DiskInput> sink) {
+        this.uri = uri;
+        this.nowNs = nowNs;
+        this.isTroubled = isTroubled;
+        this.sink = sink;
+    }
+
+    @Override
+    public void ioError(VmId vm, String alias, boolean isFull) {
+        errors.put(new Error(vm, alias), isFull);
+        changed();
+    }
+
+    @Override
+    public void changed() {
+        events.release();
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (true) {
+                boolean isCalm = look() && known.keySet().stream().noneMatch(isTroubled);
+                Thread.sleep(PAUSE_MS);
+                if (events.tryAcquire(isCalm ? IDLE_S : 1, TimeUnit.SECONDS)) {
+                    events.drainPermits();
+                }
+            }
+        } catch (InterruptedException e) {
+            disconnect();
+        }
+    }
+
+    private boolean look() {
+        try {
+            DiskConnection open = connection;
+            if (open == null) {
+                open = DiskConnection.open(uri, this);
+                connection = open;
+            }
+            list(open);
+            lastTrouble = "";
+            return true;
+        } catch (IOException | RuntimeException e) {
+            if (!e.toString().equals(lastTrouble)) {
+                lastTrouble = e.toString();
+                LOG.warn("The disk watch cannot list the VMs, and tries again. cause={}", e.getMessage());
+            }
+            disconnect();
+            return false;
+        }
+    }
+
+    private void disconnect() {
+        DiskConnection open = connection;
+        connection = null;
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot close a libvirt connection. cause={}", e.getMessage());
+        }
+    }
+
+    private void list(DiskConnection open) throws IOException {
+        long begunNs = nowNs.getAsLong();
+        Map<Error, Boolean> failed = Map.copyOf(errors);
+        Map<VmId, DiskConnection.Active> active = open.list();
+        known.keySet().retainAll(active.keySet());
+        Set<VmId> stale = stale(failed.keySet(), begunNs);
+        SharedIds ids = SharedIds.read();
+        DomainDisks.Host host =
+                new DomainDisks.Host(open::volumePath, (path, isWritten) -> DiskChecks.describe(ids, path, isWritten));
+        List<RunningVm> vms = new ArrayList<>();
+        for (Map.Entry<VmId, DiskConnection.Active> entry : active.entrySet()) {
+            VmId vm = entry.getKey();
+            DiskConnection.Active state = entry.getValue();
+            Known old = known.get(vm);
+            if (old == null || old.disks().vm().run() != state.id() || stale.contains(vm)) {
+                Optional<String> xml = open.xml(vm);
+                if (xml.isEmpty()) {
+                    continue;
+                }
+                // libvirt adds the backing images while it starts the VM, which it lists as paused meanwhile.
+                boolean isFinal = old != null || !state.isPaused();
+                old = new Known(DomainDisks.read(vm, state.id(), xml.get(), host), isFinal ? begunNs : 0);
+                known.put(vm, old);
+            }
+            vms.add(old.disks().vm().paused(pause(state)));
+        }
+        sink.accept(new DiskInput.Listed(vms, begunNs));
+        failed.forEach(this::pass);
+    }
+
+    private Set<VmId> stale(Set<Error> failed, long begunNs) {
+        Set<VmId> stale = new HashSet<>();
+        known.entrySet().stream()
+                .sorted(Comparator.comparingLong(entry -> entry.getValue().readNs()))
+                .limit(REFRESHED)
+                .forEach(entry -> stale.add(entry.getKey()));
+        failed.forEach(error -> stale.add(error.vm()));
+        known.forEach((vm, old) -> {
+            if (begunNs - old.readNs() > TROUBLED_NS && isTroubled.test(vm)) {
+                stale.add(vm);
+            }
+        });
+        return stale;
+    }
+
+    private static RunningVm.Pause pause(DiskConnection.Active state) {
+        if (state.isPausedForError()) {
+            return RunningVm.Pause.IO_ERROR;
+        }
+        return state.isPaused() ? RunningVm.Pause.OTHER : RunningVm.Pause.NONE;
+    }
+
+    private void pass(Error error, boolean isFull) {
+        errors.remove(error, isFull);
+        Optional.ofNullable(known.get(error.vm()))
+                .map(vm -> vm.disks().targets().get(error.alias()))
+                .ifPresent(target -> sink.accept(new DiskInput.GuestError(error.vm(), target, isFull)));
+    }
+
+    /** Blocks while qemu hangs. Any thread. */
+    boolean resume(VmId vm, long run) {
+        DiskConnection open = connection;
+        return open != null && open.resume(vm, run);
+    }
+
+    /** The Ceph key in a secret; the empty text if there is none. Blocks. Any thread. */
+    String cephKey(String secret) {
+        return Optional.ofNullable(connection)
+                .flatMap(open -> open.secret(secret))
+                .map(Base64.getEncoder()::encodeToString)
+                .orElseGet(() -> privateKey(secret));
+    }
+
+    /** libvirt does not hand out a private secret, but keeps it in a file for root. */
+    private static String privateKey(String uuid) {
+        try {
+            return uuid.matches("[-\\p{XDigit}]{36}")
+                    ? Files.readString(Path.of("/etc/libvirt/secrets", uuid + ".base64"))
+                            .strip()
+                    : "";
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}

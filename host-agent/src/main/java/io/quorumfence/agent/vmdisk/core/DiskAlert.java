@@ -1,0 +1,63 @@
+package io.quorumfence.agent.vmdisk.core;
+
+import io.quorumfence.model.VmId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An alert about one disk of one VM. Its text stays the same for as long as its cause does.
+ *
+ * @param disk the name in the guest's definition, such as {@code vda}; empty if libvirt did not say which
+ */
+public record DiskAlert(String code, VmId vm, String name, String disk, String text) {
+    /** Whether a running VM has the trouble now, unlike the alert that says what became of a VM. */
+    public boolean isTrouble() {
+        return !code.equals("vms-without-storage");
+    }
+
+    static List<DiskAlert> of(Guest guest, Reads reads, long nowNs) {
+        List<DiskAlert> alerts = new ArrayList<>();
+        for (RunningVm.Disk disk : guest.vm.disks()) {
+            ofDisk(guest, disk, reads, nowNs).ifPresent(alerts::add);
+        }
+        if (alerts.isEmpty() && guest.hasErrors()) {
+            alerts.add(about("vm-disk-failed", guest.vm, "", "VM " + guest.vm.name() + " has had an I/O error."));
+        }
+        return alerts;
+    }
+
+    private static Optional<DiskAlert> ofDisk(Guest guest, RunningVm.Disk disk, Reads reads, long nowNs) {
+        List<Reads.Image> images = disk.chain().stream().map(reads::of).toList();
+        Optional<Guest.Failure> failure = guest.failure(disk);
+        String code = "vm-disk-failed";
+        String what;
+        if (images.stream().anyMatch(image -> image.result.isQuorumLost())) {
+            what = "has lost its DRBD quorum or all current replicas";
+        } else if (images.stream().anyMatch(Reads.Image::isLost)
+                || failure.filter(known -> !known.full()).isPresent()) {
+            what = "returns I/O errors";
+        } else if (failure.isPresent()) {
+            code = "vm-disk-full";
+            what = "has no space left";
+        } else if (images.stream().anyMatch(image -> image.hangs(nowNs))) {
+            code = "vm-disk-hangs";
+            what = "has not answered a read for " + Reads.HANG_NS / Reads.SECOND + " s";
+        } else {
+            return Optional.empty();
+        }
+        String source = disk.chain().isEmpty() ? "" : " (" + disk.chain().get(0).name() + ")";
+        String text = "Disk " + disk.target() + " of VM " + guest.vm.name() + source + " " + what + ".";
+        return Optional.of(about(code, guest.vm, disk.target(), text));
+    }
+
+    /** What became of a VM whose disk has been bad for {@code lostAfter}. */
+    static DiskAlert outcome(RunningVm vm, String disk, String what) {
+        return about(
+                "vms-without-storage", vm, disk, "VM " + vm.name() + " cannot use disk " + disk + " and " + what + ".");
+    }
+
+    private static DiskAlert about(String code, RunningVm vm, String disk, String text) {
+        return new DiskAlert(code, vm.vm(), vm.name(), disk, text);
+    }
+}

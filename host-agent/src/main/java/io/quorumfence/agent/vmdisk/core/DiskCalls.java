@@ -1,0 +1,30 @@
+package io.quorumfence.agent.vmdisk.core;
+
+import io.quorumfence.model.VmId;
+import java.util.List;
+
+/** What agents ask each other about disks. */
+public final class DiskCalls {
+    private DiskCalls() {}
+
+    /** For which of these VMs does the host have the disks and the memory? It keeps checking while it is asked. */
+    public record Question(List<Need> vms) {
+        public Question {
+            vms = List.copyOf(vms);
+        }
+    }
+
+    /** What one VM needs. */
+    public record Need(VmId vm, long memoryMiB, List<DiskSource> sources) {
+        public Need {
+            sources = List.copyOf(sources);
+        }
+    }
+
+    /** The VMs of the question that could start on the host now. */
+    public record Answer(List<VmId> usable) {
+        public Answer {
+            usable = List.copyOf(usable);
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.quorumfence.agent.vmdisk.core;
+
+import io.quorumfence.agent.core.DiskFacts;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.observation.LocalObservation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Watches the disks of this host's VMs. {@link #take} only notes what happened, and {@link #tick} decides. The agent's
+ * core carries out a stop, so that the start barrier and the rules on late writes apply. One thread at a time.
+ */
+public final class DiskCore {
+    public static final Duration TICK = Duration.ofSeconds(1);
+
+    /** A longer gap between ticks means that the agent was paused. */
+    private static final long GAP_NS = 5 * Reads.SECOND;
+    /** The agent's core has taken or dropped a request to stop by then. */
+    private static final long STOP_NS = 5 * Reads.SECOND;
+
+    /** A VM that is stopped here, until its disk works again. */
+    private record Stopped(RunningVm vm, String disk, DiskSource source, long askedNs) {}
+
+    private final DiskSettings settings;
+    private final Reads reads = new Reads(false);
+    private final Offers offers = new Offers();
+    private final StopRule rule;
+    private final PeerRounds rounds;
+    private final Map<VmId, Guest> guests = new LinkedHashMap<>();
+    private final Map<VmId, Stopped> stopped = new LinkedHashMap<>();
+    private List<DiskAlert> alerts = List.of();
+    private boolean haveSourcesChanged;
+    private long tickedNs = Timing.NEVER;
+
+    public DiskCore(DiskSettings settings) {
+        this.settings = settings;
+        rule = new StopRule(settings, reads);
+        rounds = new PeerRounds(settings.peers());
+    }
+
+    /** The alerts that stood at the last tick. */
+    public List<DiskAlert> alerts() {
+        return alerts;
+    }
+
+    public void take(DiskInput input, long nowNs) {
+        if (input instanceof DiskInput.Listed listed) {
+            listed(listed, nowNs);
+        } else if (input instanceof DiskInput.ReadEnded read) {
+            (read.id() < 0 ? offers.reads : reads).ended(read, nowNs);
+        } else if (input instanceof DiskInput.GuestError error) {
+            guest(error.vm()).forEach(guest -> guest.failed(error.target(), error.full(), nowNs));
+        } else if (input instanceof DiskInput.ResumeEnded resumed) {
+            guest(resumed.vm()).forEach(guest -> guest.resumeEnded(nowNs));
+        } else if (input instanceof DiskInput.PeerAnswered said) {
+            for (DiskCalls.Need need : said.question().vms()) {
+                boolean isUsable = said.answer().usable().contains(need.vm());
+                guest(need.vm()).stream()
+                        .filter(guest -> guest.vm.sources().equals(need.sources()))
+                        .forEach(guest -> guest.offered(said.peer(), isUsable, nowNs));
+            }
+        }
+    }
+
+    /** Answers a peer at once. */
+    public DiskCalls.Answer answer(DiskCalls.Question question, DiskFacts agent, long availableMiB, long nowNs) {
+        return offers.answer(question, agent.takesVms(), availableMiB, nowNs);
+    }
+
+    private List<Guest> guest(VmId vm) {
+        Guest guest = guests.get(vm);
+        return guest == null ? List.of() : List.of(guest);
+    }
+
+    private void listed(DiskInput.Listed listed, long nowNs) {
+        Set<VmId> active = new HashSet<>();
+        for (RunningVm vm : listed.vms()) {
+            active.add(vm.vm());
+            Guest known = guests.get(vm.vm());
+            if (known == null || known.vm.run() != vm.run()) {
+                guests.put(vm.vm(), new Guest(vm, nowNs));
+                haveSourcesChanged = true;
+            } else {
+                haveSourcesChanged |= !known.vm.disks().equals(vm.disks());
+                known.listed(vm, listed.begunNs(), nowNs);
+            }
+        }
+        haveSourcesChanged |= guests.keySet().retainAll(active);
+    }
+
+    public List<DiskCommand> tick(DiskSight sight, long nowNs) {
+        if (nowNs - tickedNs > GAP_NS) {
+            reads.forgetLosses();
+        }
+        tickedNs = nowNs;
+        List<DiskCommand> out = new ArrayList<>();
+        List<DiskAlert> standing = new ArrayList<>();
+        List<Guest> troubled = troubled(nowNs);
+        for (Guest guest : troubled) {
+            attend(guest, sight, standing, out, nowNs);
+        }
+        followStopped(sight.agent(), standing, out, nowNs);
+        alerts = List.copyOf(standing);
+        rounds.tick(troubled.stream().filter(this::wantsOffers).toList(), sight.agent(), nowNs, out);
+        read(troubled, nowNs, out);
+        return out;
+    }
+
+    private List<Guest> troubled(long nowNs) {
+        boolean isAnyBad = reads.isAnyBad(nowNs);
+        List<Guest> troubled = new ArrayList<>();
+        for (Guest guest : guests.values()) {
+            guest.forgetOldErrors(reads, nowNs);
+            boolean isBad = isAnyBad && guest.vm.sources().stream().anyMatch(source -> isBad(source, nowNs));
+            if (!isBad) {
+                guest.badSinceNs = Timing.NEVER;
+                guest.forcedNs = Timing.NEVER;
+            } else if (guest.badSinceNs == Timing.NEVER) {
+                guest.badSinceNs = nowNs;
+            }
+            if (isBad || guest.hasErrors()) {
+                troubled.add(guest);
+            }
+        }
+        return troubled;
+    }
+
+    private boolean isBad(DiskSource source, long nowNs) {
+        return reads.of(source).isLost() || reads.of(source).hangs(nowNs);
+    }
+
+    private boolean wantsOffers(Guest guest) {
+        return settings.lostAfter().isPresent()
+                && StopRule.obstacle(guest.vm).isEmpty()
+                && guest.vm.sources().stream().anyMatch(source -> reads.of(source).lostSinceNs != Timing.NEVER);
+    }
+
+    private void attend(Guest guest, DiskSight sight, List<DiskAlert> standing, List<DiskCommand> out, long nowNs) {
+        standing.addAll(DiskAlert.of(guest, reads, nowNs));
+        if (sight.agent().isStopped(guest.vm.vm()) || nowNs - guest.stopAskedNs < STOP_NS) {
+            return;
+        }
+        if (!settings.cell().reaction().shadow()) {
+            guest.resume(reads, nowNs, out);
+        }
+        if (settings.lostAfter().isEmpty() || guest.badSinceNs == Timing.NEVER) {
+            return;
+        }
+        StopRule.Verdict verdict = rule.judge(guest, sight, nowNs);
+        if (verdict instanceof StopRule.Keep keep) {
+            kept(guest, keep.why(), standing, nowNs);
+        } else if (settings.cell().reaction().shadow()) {
+            kept(guest, "this host is in shadow mode", standing, nowNs);
+        } else if (guest.forcedNs != Timing.NEVER && nowNs - guest.forcedNs > Reads.HANG_NS) {
+            kept(guest, "DRBD holds its writes, and drbdsetup secondary --force did not end them", standing, nowNs);
+        }
+        if (verdict instanceof StopRule.Stop stop) {
+            stop(guest, stop, out, nowNs);
+        }
+    }
+
+    private void kept(Guest guest, String why, List<DiskAlert> standing, long nowNs) {
+        guest.vm.disks().stream()
+                .filter(disk -> disk.chain().stream()
+                        .anyMatch(source ->
+                                isBad(source, nowNs) && nowNs - guest.badSinceNs >= settings.lostAfterNs(source)))
+                .findFirst()
+                .ifPresent(disk -> standing.add(DiskAlert.outcome(guest.vm, disk.target(), "stays here: " + why)));
+    }
+
+    private void stop(Guest guest, StopRule.Stop stop, List<DiskCommand> out, long nowNs) {
+        RunningVm vm = guest.vm;
+        boolean isShadow = settings.cell().reaction().shadow();
+        List<DiskSource> frozen = vm.sources().stream()
+                .filter(source -> reads.of(source).result == ReadResult.FROZEN)
+                .toList();
+        if (!frozen.isEmpty() && !isShadow) {
+            // The VM is stopped once a later check shows that DRBD holds no request any more.
+            out.add(new DiskCommand.FailRequests(frozen));
+            guest.forcedNs = guest.forcedNs == Timing.NEVER ? nowNs : guest.forcedNs;
+            return;
+        }
+        DiskSource source = stop.source();
+        String path = source.kind() == DiskSource.Kind.PATH ? source.name() : "";
+        out.add(new DiskCommand.TellAgent(new LocalObservation.DiskLost(vm.vm(), path, stop.better(), nowNs)));
+        if (isShadow) {
+            guest.forgetOffers();
+        } else {
+            guest.stopAskedNs = nowNs;
+            stopped.put(vm.vm(), new Stopped(vm, stop.disk().target(), source, nowNs));
+            haveSourcesChanged = true;
+        }
+    }
+
+    private void followStopped(DiskFacts agent, List<DiskAlert> standing, List<DiskCommand> out, long nowNs) {
+        haveSourcesChanged |=
+                stopped.values().removeIf(known -> !agent.isStopped(known.vm().vm()) && nowNs - known.askedNs() > STOP_NS);
+        for (Stopped known : stopped.values()) {
+            VmId vm = known.vm().vm();
+            if (!agent.isStopped(vm)) {
+                continue;
+            }
+            standing.add(DiskAlert.outcome(
+                    known.vm(),
+                    known.disk(),
+                    agent.mayStillWrite(vm)
+                            ? "is being stopped; it may restart when the kernel has ended its last writes"
+                            : "was stopped here, to restart on another host"));
+            if (reads.of(known.source()).begunNs > known.askedNs() && !isBad(known.source(), nowNs)) {
+                out.add(new DiskCommand.TellAgent(new LocalObservation.DiskBack(vm)));
+            }
+        }
+    }
+
+    private void read(List<Guest> troubled, long nowNs, List<DiskCommand> out) {
+        if (haveSourcesChanged) {
+            haveSourcesChanged = false;
+            Set<DiskSource> all = new LinkedHashSet<>();
+            guests.values().forEach(guest -> all.addAll(guest.vm.sources()));
+            stopped.values().forEach(known -> all.add(known.source()));
+            reads.watch(all);
+        }
+        Set<DiskSource> urgent = new HashSet<>();
+        troubled.forEach(guest -> urgent.addAll(guest.vm.sources()));
+        List<DiskCommand.Request> requests = new ArrayList<>();
+        reads.begin(urgent, nowNs, requests);
+        offers.tick(nowNs, requests);
+        if (!requests.isEmpty()) {
+            out.add(new DiskCommand.Read(requests));
+        }
+    }
+}

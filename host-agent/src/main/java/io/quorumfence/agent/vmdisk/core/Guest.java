@@ -1,0 +1,157 @@
+package io.quorumfence.agent.vmdisk.core;
+
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.HostId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** One run of a VM on this host: its errors, the attempts to resume it, and which hosts could take it. */
+final class Guest {
+    /** Longer than the pause between two attempts to resume, so that an alert does not flap with them. */
+    private static final long QUIET_NS = 15 * Reads.SECOND;
+
+    private static final long FIRST_RETRY_NS = 2 * Reads.SECOND;
+    private static final long LAST_RETRY_NS = 8 * Reads.SECOND;
+    /** A peer that has not said yes for so long starts over. */
+    private static final long OFFER_NS = 10 * Reads.SECOND;
+
+    /** The latest error of a disk. */
+    record Failure(boolean full, long atNs) {}
+
+    /** A peer has said yes to every question in this time. */
+    private record Offer(long sinceNs, long lastNs) {}
+
+    RunningVm vm;
+    /** Since when a disk has been lost or has hung. */
+    long badSinceNs = Timing.NEVER;
+    /** When the agent's core was last asked to stop it. */
+    long stopAskedNs = Timing.NEVER;
+
+    /** When DRBD was first told to fail its requests in this trouble. */
+    long forcedNs = Timing.NEVER;
+
+    private final Map<String, Failure> failures = new LinkedHashMap<>();
+    private final Map<HostId, Offer> offers = new TreeMap<>();
+    /** When the present pause for an error was first listed. */
+    private long pausedNs = Timing.NEVER;
+
+    private boolean isResuming;
+    private long resumedNs = Timing.NEVER;
+    private long retryNs;
+
+    Guest(RunningVm vm, long nowNs) {
+        this.vm = vm;
+        listed(vm, nowNs, nowNs);
+    }
+
+    void listed(RunningVm now, long begunNs, long nowNs) {
+        if (!now.disks().equals(vm.disks())) {
+            offers.clear();
+        }
+        vm = now;
+        if (now.pause() != RunningVm.Pause.IO_ERROR) {
+            pausedNs = Timing.NEVER;
+        } else if (pausedNs == Timing.NEVER && begunNs >= resumedNs) {
+            pausedNs = nowNs;
+        }
+    }
+
+    void failed(String target, boolean full, long nowNs) {
+        failures.put(target, new Failure(full, nowNs));
+    }
+
+    Optional<Failure> failure(RunningVm.Disk disk) {
+        return Optional.ofNullable(failures.get(disk.target()));
+    }
+
+    boolean isPausedForError() {
+        return vm.pause() == RunningVm.Pause.IO_ERROR;
+    }
+
+    /** The pause began while no agent listened, so any disk may be the cause. */
+    boolean isPausedUnexplained() {
+        return isPausedForError() && failures.isEmpty();
+    }
+
+    boolean hasErrors() {
+        return isPausedForError() || !failures.isEmpty();
+    }
+
+    /** An error stands until the guest runs, its disk can be read, and no further error has come for a while. */
+    void forgetOldErrors(Reads reads, long nowNs) {
+        if (failures.isEmpty() || isPausedForError()) {
+            return;
+        }
+        failures.entrySet()
+                .removeIf(entry -> nowNs - entry.getValue().atNs() > QUIET_NS
+                        && vm.disks().stream()
+                                .filter(disk -> disk.target().equals(entry.getKey()))
+                                .flatMap(disk -> disk.chain().stream())
+                                .map(reads::of)
+                                .noneMatch(image -> image.isLost() || image.hangs(nowNs)));
+    }
+
+    /**
+     * A read cannot tell whether there is space again, so the guest tries. qemu repeats the failed request, and pauses
+     * again without showing the guest an error if that still fails.
+     */
+    void resume(Reads reads, long nowNs, List<DiskCommand> out) {
+        boolean isDue = pausedNs != Timing.NEVER && !isResuming && nowNs - resumedNs >= retryNs;
+        if (isDue && failedSources().stream().allMatch(source -> mayWork(source, reads.of(source), nowNs))) {
+            boolean isAgain = nowNs - resumedNs < 2 * QUIET_NS;
+            retryNs = isAgain ? Math.min(LAST_RETRY_NS, 2 * retryNs) : FIRST_RETRY_NS;
+            isResuming = true;
+            out.add(new DiskCommand.Resume(vm.vm(), vm.run()));
+        }
+    }
+
+    private List<DiskSource> failedSources() {
+        return vm.disks().stream()
+                .filter(disk -> failures.isEmpty() || failures.containsKey(disk.target()))
+                .flatMap(disk -> disk.chain().stream())
+                .toList();
+    }
+
+    private boolean mayWork(DiskSource source, Reads.Image image, long nowNs) {
+        return source.kind() == DiskSource.Kind.OTHER
+                || (image.begunNs >= pausedNs && !image.isLost() && !image.hangs(nowNs));
+    }
+
+    void resumeEnded(long nowNs) {
+        isResuming = false;
+        resumedNs = nowNs;
+        pausedNs = Timing.NEVER;
+    }
+
+    void offered(HostId peer, boolean isUsable, long nowNs) {
+        Offer old = offers.remove(peer);
+        if (isUsable) {
+            boolean goesOn = old != null && nowNs - old.lastNs() <= OFFER_NS;
+            offers.put(peer, new Offer(old != null && goesOn ? old.sinceNs() : nowNs, nowNs));
+        }
+    }
+
+    void forgetOffers() {
+        offers.clear();
+    }
+
+    /** The hosts that could run it now, and since when. */
+    Map<HostId, Long> offers(long nowNs) {
+        Map<HostId, Long> sinceNs = new TreeMap<>();
+        offers.forEach((peer, offer) -> {
+            if (nowNs - offer.lastNs() <= OFFER_NS) {
+                sinceNs.put(peer, offer.sinceNs());
+            }
+        });
+        return sinceNs;
+    }
+
+    /** Whether the peer has said yes at or after this time. */
+    boolean hasOfferedAfter(HostId peer, long fromNs) {
+        Offer offer = offers.get(peer);
+        return offer != null && offer.lastNs() >= fromNs;
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorumfence.agent.vmdisk.core;
+
+import io.quorumfence.agent.core.DiskFacts;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.observation.PeerObservation.VmsReported;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The calls that a host in trouble repeats to all its peers. */
+final class PeerRounds {
+    private static final long ROUND_NS = 2 * Reads.SECOND;
+    /** Keeps a question within the size that agents accept. */
+    private static final int SOURCES_PER_CALL = 50;
+
+    private final List<HostId> peers;
+    private long roundNs = Timing.NEVER;
+    private int carrier;
+
+    PeerRounds(List<HostId> peers) {
+        this.peers = peers;
+    }
+
+    /** @param lost the VMs that look for another host */
+    void tick(List<Guest> lost, DiskFacts agent, long nowNs, List<DiskCommand> out) {
+        if (nowNs - roundNs < ROUND_NS || peers.isEmpty()) {
+            return;
+        }
+        roundNs = nowNs;
+        for (DiskCalls.Question question : questions(lost)) {
+            peers.forEach(peer -> out.add(new DiskCommand.AskPeer(peer, question)));
+        }
+        agent.report().ifPresent(report -> report(report, out));
+    }
+
+    private static List<DiskCalls.Question> questions(List<Guest> lost) {
+        List<DiskCalls.Question> questions = new ArrayList<>();
+        List<DiskCalls.Need> needs = new ArrayList<>();
+        int size = 0;
+        for (Guest guest : lost) {
+            List<DiskSource> sources = guest.vm.sources();
+            if (!needs.isEmpty() && size + sources.size() > SOURCES_PER_CALL) {
+                questions.add(new DiskCalls.Question(needs));
+                needs.clear();
+                size = 0;
+            }
+            needs.add(new DiskCalls.Need(guest.vm.vm(), guest.vm.memoryMiB(), sources));
+            size += sources.size();
+        }
+        if (!needs.isEmpty()) {
+            questions.add(new DiskCalls.Question(needs));
+        }
+        return questions;
+    }
+
+    /** The peers take turns to end the permits, because all at once would overtake each other's ballots. */
+    private void report(VmsReported report, List<DiskCommand> out) {
+        carrier = (carrier + 1) % peers.size();
+        VmsReported listOnly = new VmsReported(report.host(), report.life(), report.sequence(), report.vms(), List.of());
+        for (int i = 0; i < peers.size(); i++) {
+            out.add(new DiskCommand.Report(peers.get(i), i == carrier ? report : listOnly));
+        }
+    }
+}
