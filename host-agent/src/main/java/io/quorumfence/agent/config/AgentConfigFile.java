@@ -109,7 +109,7 @@ public final class AgentConfigFile {
         try {
             return YamlSection.read(file, TextFile.read(path), AgentDialect.DIALECT, top -> {
                 top.unread();
-                List<StorageSpec> storages = top.list("storages", s -> storage(s, true));
+                List<StorageSpec> storages = top.list("storages", s -> storage(s, Optional.of(StorageCare.LOST_AFTER)));
                 if (storages.isEmpty()) {
                     throw top.wrong("storages", "is empty");
                 }

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.campaign;
 
+import io.quorumfence.sim.schedule.DiskDraw;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.BlocklistDraw;
@@ -106,6 +107,8 @@ public final class Run {
         checks.put("recoveryStarts", recovery == null ? 0 : recovery.starts);
         checks.put("seedsWithBlocklist", cell.ceph.isOn() ? 1 : 0);
         checks.put("blocklistEntries", cell.ceph.added);
+        checks.put("seedsWithDiskFaults", cell.disks.isOn() ? 1 : 0);
+        checks.put("diskStops", cell.disks.stops());
         checks.put("vmStops", cell.oracle.stops.stopped);
         checks.put("needlessVmStops", cell.oracle.stops.needless);
         return checks;
@@ -130,6 +133,7 @@ public final class Run {
         cell.hosts().forEach(host -> host.sshOpen = cell.chance(0.5) || schedule.shortOutages());
         cutWays();
         BlocklistDraw.apply(schedule, cell);
+        long untilNs = DiskDraw.apply(schedule, cell);
         cell.powerOnAll();
         openGates();
         if (recovery != null) {
@@ -139,13 +143,13 @@ public final class Run {
         Injector injector = new Injector(cell);
         injector.plan(schedule.faults());
         look();
-        cell.time.runUntil(schedule.faultsUntilNs());
+        cell.time.runUntil(untilNs);
         if (isOver()) {
             return;
         }
         injector.heal();
         cell.gatesOpen = false;
-        cell.time.runUntil(schedule.faultsUntilNs() + schedule.tailNs());
+        cell.time.runUntil(untilNs + schedule.tailNs());
         if (cell.oracle.latest() == null && !Obstacles.hasStorageMajority(cell)) {
             cell.oracle.excuses.use(Limit.NO_STORAGE_MAJORITY, "the cell");
             return;

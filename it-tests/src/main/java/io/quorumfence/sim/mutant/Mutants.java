@@ -27,6 +27,8 @@ public final class Mutants {
                         ConfigMutants.all(),
                         ClassMutants.all(),
                         StorageMutants.all(),
+                        DiskMutants.ofOwnHost(),
+                        DiskMutants.ofPeers(),
                         StorageMutants.ofLastWrites(),
                         CloudStackMutants.all(),
                         MemberMutants.all(),

@@ -64,6 +64,8 @@ public record Attack(String name, String what, Supplier<String> script) {
                         ConfigAttacks.all(),
                         ClassAttacks.all(),
                         StorageAttacks.all(),
+                        DiskAttacks.all(),
+                        ReportAttacks.all(),
                         MemberAttacks.all(),
                         ShutdownAttacks.all(),
                         SlowStorageAttacks.all(),

@@ -1,6 +1,5 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.agent.core.Alerts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Hook;
 import io.quorumfence.config.HookMode;
@@ -33,15 +32,11 @@ final class StorageAttacks {
                 new Attack("LOSTONE", "one host of three loses a storage", StorageAttacks::one),
                 new Attack("LOSTAGAIN", "a VM that was ended for it is to start there again", StorageAttacks::again),
                 new Attack("LOSTALL", "every host loses the storage", StorageAttacks::everybody),
-                new Attack("LOSTMOST", "two hosts of three lose it", StorageAttacks::most),
                 new Attack("LOSTMAINT", "it is in maintenance", StorageAttacks::maintenance),
                 new Attack("LOSTHANGS", "it hangs, and answers again a minute later", StorageAttacks::hangs),
-                new Attack("LOSTPAUSE", "the agent is paused while it stutters", StorageAttacks::paused),
-                new Attack("LOSTNEW", "it has not answered this agent yet", StorageAttacks::unseen),
                 new Attack("LOSTHELD", "the kernel holds the last write of a VM", StorageAttacks::held),
                 new Attack("LOSTHEIR", "the same, and the agent that ended the VM is gone", StorageAttacks::heir),
                 new Attack("LOSTFLAPS", "it answers once more while the VM is being killed", StorageAttacks::flaps),
-                new Attack("LOSTCLAIM", "the only storage is lost, and the VM is claimed", StorageAttacks::claimed),
                 new Attack("LOSTKILLED", "it hangs, and an operator kills a VM", () -> killed(false)),
                 new Attack("LOSTRESTORED", "the same, and it comes back as it was before", () -> killed(true)),
                 new Attack("LOSTFENCED", "the same, and then its host is fenced", StorageAttacks::fenced),
@@ -58,6 +53,7 @@ final class StorageAttacks {
                         .map(config -> hook ? config.hooked(new Hook(HookMode.ENFORCE, Duration.ofSeconds(2))) : config)
                         .toList();
         Stage stage = new Stage(configs, 42);
+        stage.cell.disks.turnOn(Optional.of(LOST));
         stage.h(1).disks.put(Stage.VM, 0);
         if (storages > 1) {
             stage.h(1).disks.put(OTHER, 1);
@@ -83,6 +79,10 @@ final class StorageAttacks {
         return reply instanceof ReplyCommand.ReplyAbsence said ? said.answer() : Absence.UNKNOWN;
     }
 
+    static boolean isAbsent(Stage stage) {
+        return said(stage) == Absence.ABSENT;
+    }
+
     private static String untouched(Stage stage, String why) {
         stage.must(stage.vmRunsOn(1), "I5", why);
         return stage.verdict();
@@ -93,7 +93,7 @@ final class StorageAttacks {
         stage.cell.faults.fail(0, 0, 1);
         stage.run(7_000);
         stage.must(stage.vmRunsOn(1), "I5", "a VM was ended before its storage counts as lost");
-        stage.must(stage.await(10_000, () -> !stage.vmRunsOn(1)), "LOST", "the VM was not ended");
+        stage.must(stage.await(15_000, () -> !stage.vmRunsOn(1)), "LOST", "the VM was not ended");
         stage.must(stage.h(1).vms.isRunning(OTHER), "I5", "a VM on another storage was ended");
         stage.must(stage.await(5_000, () -> said(stage) == Absence.ABSENT), "LOST", "h1 does not say that it is gone");
         stage.must(isAlertRaised(stage), "LOST", "no alert names the storage and the VM");
@@ -126,13 +126,7 @@ final class StorageAttacks {
     }
 
     private static boolean isAlertRaised(Stage stage) {
-        return Alerts.standing(
-                        java.util.Objects.requireNonNull(stage.h(1).agent.state()),
-                        stage.h(1).nowNs())
-                .stream()
-                .anyMatch(alert -> alert.code().equals("vms-without-storage")
-                        && alert.text().contains("storage s1")
-                        && alert.text().contains(Stage.VM.toString()));
+        return DiskAttacks.alerts(stage, "vms-without-storage", Stage.VM.toString());
     }
 
     private static String everybody() {
@@ -142,14 +136,6 @@ final class StorageAttacks {
         }
         stage.run(60_000);
         return untouched(stage, "a VM was ended for a storage that nobody can use");
-    }
-
-    private static String most() {
-        Stage stage = stage(3, false, false);
-        stage.cell.faults.fail(0, 0, 1);
-        stage.cell.faults.fail(1, 0, 1);
-        stage.run(60_000);
-        return untouched(stage, "a VM was ended for a storage that most hosts have lost");
     }
 
     private static String maintenance() {
@@ -167,28 +153,6 @@ final class StorageAttacks {
         stage.hang(1, 0, -1);
         stage.run(10_000);
         return untouched(stage, "a VM was ended when its storage came back");
-    }
-
-    private static String paused() {
-        Stage stage = stage(3, false, false);
-        stage.h(1).agent.pause(5_000 * SimCell.MILLI, 0);
-        stage.cell.faults.fail(0, 0, 1);
-        stage.run(6_000);
-        stage.h(1).agent.pause(4_000 * SimCell.MILLI, 0);
-        stage.run(6_500);
-        stage.cell.faults.fail(0, 0, -1);
-        stage.run(20_000);
-        return untouched(stage, "a VM was ended for a silence that its paused host did not watch");
-    }
-
-    private static String unseen() {
-        Stage stage = stage(3, false, false);
-        stage.h(1).agent.stop();
-        stage.cell.faults.fail(0, 0, 1);
-        stage.run(500);
-        stage.h(1).agent.start();
-        stage.run(60_000);
-        return untouched(stage, "a VM was ended for a storage that never answered this agent");
     }
 
     /** The kernel gives reads back with errors, and begins to wait when the VM is killed. */
@@ -337,12 +301,5 @@ final class StorageAttacks {
         boolean soon = stage.cell.time.nowNs() - beganNs < 300 * SimCell.MILLI;
         stage.must(soon, "LOST", "h1 takes long to say that it is gone");
         return stage.verdict();
-    }
-
-    private static String claimed() {
-        Stage stage = stage(1, false, true);
-        stage.cell.faults.fail(0, 0, 1);
-        stage.run(60_000);
-        return untouched(stage, "a VM was ended whose claim nobody can end");
     }
 }

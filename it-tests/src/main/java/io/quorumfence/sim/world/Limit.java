@@ -32,6 +32,7 @@ public enum Limit {
     AGENT_STALLED,
     KEEPER_STALLED,
     EARLY_FENCING,
+    DISK_LOST,
     WRONG_CONFIRMATION;
 
     public String code() {

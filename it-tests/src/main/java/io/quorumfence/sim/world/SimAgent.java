@@ -112,6 +112,7 @@ public final class SimAgent {
         }
         host.note("agent starts, process " + process);
         host.cell.ceph.agentStarted(host);
+        host.cell.disks.agentStarted(host);
         offerKeeper();
         left.released.forEach((vm, saidNs) -> offer(new LocalObservation.VmReleased(vm, saidNs)));
         offer(() -> host.vms.listed(0));

@@ -37,6 +37,7 @@ public final class SimCell {
     public final SimSsh ssh = new SimSsh(this);
     public final SimPower power;
     public final SimCeph ceph;
+    public final SimDiskPaths disks = new SimDiskPaths(this);
     public final SimJournal journal;
     public final Oracle oracle;
     public long tickNs;

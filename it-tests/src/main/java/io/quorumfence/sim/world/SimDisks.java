@@ -1,5 +1,7 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.vmdisk.core.ReadResult;
+import java.util.Optional;
 import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.DiskLook;
 import io.quorumfence.model.StorageId;
@@ -9,7 +11,6 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -59,10 +60,14 @@ public final class SimDisks {
         }
     }
 
+    /** Empty unless a script has put the VM's disk on a quorum storage. */
+    Optional<String> pathOf(VmId vm) {
+        return Optional.ofNullable(disks.get(vm)).map(storage -> home(storage) + "/" + vm);
+    }
+
     private VmTraits traits(VmId vm) {
-        StorageId storage = disks.get(vm);
         return new VmTraits(
-                storage == null ? List.of() : List.of(home(storage) + "/" + vm),
+                pathOf(vm).stream().toList(),
                 declared.getOrDefault(vm, DeclaredClass.NONE),
                 false);
     }
@@ -71,7 +76,10 @@ public final class SimDisks {
         Set<VmId> others = new HashSet<>(host.vms.all());
         others.removeAll(command.vms());
         Set<VmId> there = new HashSet<>(host.vms.all());
-        Set<VmId> left = new HashSet<>(host.vms.killAll(others, "its agent, for a lost storage"));
+        boolean wasStuck = host.vms.stuckOnKill;
+        host.vms.stuckOnKill |= host.cell.disks.of(host).holdsKilled();
+        Set<VmId> left = new HashSet<>(host.vms.killAll(others, StopWatch.FOR_ITS_DISK));
+        host.vms.stuckOnKill = wasStuck;
         command.vms().stream()
                 .filter(vm -> there.contains(vm) && !left.contains(vm))
                 .forEach(this::writeLate);
@@ -110,11 +118,11 @@ public final class SimDisks {
     }
 
     private void read(LocalCommand.LookAtDisk command, int process) {
-        int storage = host.cell.storageIndex(command.storage());
-        if (!host.cell.faults.waits(host.index, storage, () -> read(command, process))
-                && host.agent.process() == process) {
-            DiskLook result = host.cell.faults.isFailing(host.index, storage) ? DiskLook.LOST : DiskLook.READ;
-            host.agent.offer(new EffectObservation.DiskLooked(command.look(), result, "simulated"));
-        }
+        host.cell.disks.of(host).read(command.path(), result -> {
+            if (host.agent.process() == process) {
+                DiskLook look = result == ReadResult.READ ? DiskLook.READ : DiskLook.LOST;
+                host.agent.offer(new EffectObservation.DiskLooked(command.look(), look, "simulated"));
+            }
+        });
     }
 }

@@ -79,6 +79,10 @@ public final class SimFaults {
         failing[host][storage] += by;
     }
 
+    boolean isHanging(int host, int storage) {
+        return hung[host][storage] > 0;
+    }
+
     boolean isFailing(int host, int storage) {
         return failing[host][storage] > 0;
     }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * injected faults would have allowed, whatever the agent made of them.
  */
 public final class StopWatch {
+    static final String FOR_ITS_DISK = "its agent, for a lost disk";
+
     private static final long DOWN = Long.MAX_VALUE / 2;
 
     private final SimCell cell;
@@ -172,6 +174,10 @@ public final class StopWatch {
     /** The cell is about to stop these VMs. */
     void stopping(SimHost host, List<VmId> vms, String how) {
         List<VmId> lost = vms.stream().filter(vm -> !host.spares(vm)).toList();
+        if (how.equals(FOR_ITS_DISK)) {
+            cell.disks.oracle.stopping(host, vms);
+            return;
+        }
         if (!isOn || lost.isEmpty()) {
             return;
         }

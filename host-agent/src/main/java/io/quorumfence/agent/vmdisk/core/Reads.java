@@ -88,7 +88,7 @@ final class Reads {
 
     /** How old the last result of an urgent image may be while all is well. */
     long freshNs(DiskSource source) {
-        return HANG_NS + (source.kind() == DiskSource.Kind.RBD ? 2 * SECOND * images.size() / RBD_PER_TICK : 0);
+        return ROUTINE_NS + (source.kind() == DiskSource.Kind.RBD ? 2 * SECOND * images.size() / RBD_PER_TICK : 0);
     }
 
     /** Nobody has watched for a while, and an image may have worked meanwhile. */

@@ -1,0 +1,122 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.model.VmId;
+import io.quorumfence.sim.world.SimDiskPaths.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks, by the true state of the paths, that a VM is stopped for its disk only after another host has been better off
+ * for {@code lostAfter}, and that no guest stays paused on a disk that works.
+ */
+final class DiskStopWatch {
+    /** The watch samples: it may miss a change at home or at a peer for this long. */
+    private static final long OWN_LAG_NS = 4_000 * SimCell.MILLI;
+
+    private static final long PEER_LAG_NS = 6_000 * SimCell.MILLI;
+    private static final long SLACK_NS = 1_000 * SimCell.MILLI;
+    private static final long RESUME_NS = 15_000 * SimCell.MILLI;
+
+    private record Place(SimHost host, VmId vm) {}
+
+    /** When each state was last true of one host's path to one disk. */
+    private static final class History {
+        long wellNs = Sightings.NEVER;
+        long badNs = Sightings.NEVER;
+        long failedNs = Sightings.NEVER;
+        long notWorseNs;
+        long notWaitingNs;
+    }
+
+    private final SimCell cell;
+    private final Map<Place, History> paths = new HashMap<>();
+    private final Set<Place> justified = new HashSet<>();
+    int stops;
+
+    DiskStopWatch(SimCell cell) {
+        this.cell = cell;
+    }
+
+    private History of(SimHost host, VmId vm) {
+        return paths.computeIfAbsent(new Place(host, vm), place -> {
+            History history = new History();
+            history.notWorseNs = cell.time.nowNs();
+            history.notWaitingNs = cell.time.nowNs();
+            return history;
+        });
+    }
+
+    void look() {
+        long nowNs = cell.time.nowNs();
+        for (VmId vm : cell.oracle.fates.lastHosts().keySet()) {
+            for (SimHost host : cell.hosts()) {
+                Path path = cell.disks.of(host).pathOf(vm);
+                History history = of(host, vm);
+                boolean reads = path == Path.WELL || path == Path.FULL;
+                history.wellNs = reads && host.powered ? nowNs : history.wellNs;
+                history.badNs = reads ? history.badNs : nowNs;
+                history.failedNs = path == Path.FAILS || path == Path.FROZEN ? nowNs : history.failedNs;
+            }
+            cell.hosts().forEach(host -> follow(host, vm, nowNs));
+        }
+    }
+
+    private void follow(SimHost host, VmId vm, long nowNs) {
+        History history = of(host, vm);
+        boolean isWorse = nowNs - history.badNs <= OWN_LAG_NS
+                && cell.hosts().stream().anyMatch(peer -> peer != host && nowNs - of(peer, vm).wellNs <= PEER_LAG_NS);
+        history.notWorseNs = isWorse ? history.notWorseNs : nowNs;
+        SimGuestDisks disks = cell.disks.of(host);
+        boolean waits = disks.pauseOf(vm) == RunningVm.Pause.IO_ERROR
+                && disks.pathOf(vm) == Path.WELL
+                && host.agent.isResponsive()
+                && !host.vms.libvirtHangs
+                && !host.config.reaction().shadow()
+                && !justified.contains(new Place(host, vm));
+        history.notWaitingNs = waits ? history.notWaitingNs : nowNs;
+        if (nowNs - history.notWaitingNs > RESUME_NS) {
+            cell.oracle.broken("RESUME", vm + " stays paused on " + host.id + " although its disk works");
+        }
+    }
+
+    private boolean isWorseOff(SimHost host, VmId vm) {
+        History history = of(host, vm);
+        long nowNs = cell.time.nowNs();
+        long lostNs = cell.disks.lostAfter.map(Duration::toNanos).orElse(Long.MAX_VALUE);
+        return nowNs - history.notWorseNs >= lostNs - SLACK_NS && nowNs - history.failedNs <= OWN_LAG_NS;
+    }
+
+    /** The disk watch asks for a stop. */
+    void asked(SimHost host, VmId vm) {
+        if (isWorseOff(host, vm)) {
+            justified.add(new Place(host, vm));
+        } else {
+            justified.remove(new Place(host, vm));
+        }
+    }
+
+    /** That breaks the VMs as a stop does. */
+    void failsRequests(SimHost host) {
+        if (host.vms.all().stream().noneMatch(vm -> isWorseOff(host, vm)) && !host.vms.isEmpty()) {
+            cell.oracle.broken("STOP", host.id + " makes DRBD fail its requests, and no rule required it");
+        }
+    }
+
+    void stopping(SimHost host, List<VmId> vms) {
+        for (VmId vm : vms) {
+            stops++;
+            cell.oracle.stops.stopped++;
+            if (justified.contains(new Place(host, vm))) {
+                cell.oracle.excuses.use(Limit.DISK_LOST, "stop of " + vm + " on " + host.id);
+            } else {
+                cell.oracle.stops.needless++;
+                cell.oracle.broken("STOP", vm + " on " + host.id + " stopped for its disk, and no rule required it");
+            }
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.agent.core.DiskFacts;
+import io.quorumfence.agent.vmdisk.core.DiskAlert;
+import io.quorumfence.agent.vmdisk.core.DiskCalls;
+import io.quorumfence.agent.vmdisk.core.DiskCommand;
+import io.quorumfence.agent.vmdisk.core.DiskCore;
+import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.agent.vmdisk.core.DiskSettings;
+import io.quorumfence.agent.vmdisk.core.DiskSight;
+import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.model.observation.LocalObservation;
+import java.util.List;
+import java.util.Objects;
+
+/** The production disk core in one agent process. It pauses and dies with that process. */
+final class SimDiskWatch {
+    /** As the agent's own limit for a call. */
+    private static final long CALL_NS = 3_000 * SimCell.MILLI;
+
+    private final SimHost host;
+    private final SimCell cell;
+    private final SimGuestDisks disks;
+    private final int process;
+    private final DiskCore core;
+
+    SimDiskWatch(SimHost host) {
+        this.host = host;
+        cell = host.cell;
+        disks = cell.disks.of(host);
+        process = host.agent.process();
+        core = new DiskCore(new DiskSettings(host.config, cell.disks.lostAfter));
+        later(0, this::tick);
+    }
+
+    List<DiskAlert> alerts() {
+        return core.alerts();
+    }
+
+    void take(DiskInput input) {
+        later(0, () -> core.take(input, host.nowNs()));
+    }
+
+    private void later(long delayNs, Runnable action) {
+        host.after(delayNs, () -> host.agent.run(process, action));
+    }
+
+    private DiskFacts facts() {
+        return DiskFacts.of(Objects.requireNonNull(host.agent.state()), host.nowNs());
+    }
+
+    private void tick() {
+        if (!host.vms.libvirtHangs) {
+            core.take(new DiskInput.Listed(disks.listed(), host.nowNs()), host.nowNs());
+        }
+        for (DiskCommand command : core.tick(new DiskSight(facts(), cell.disks.mayRestartOn), host.nowNs())) {
+            host.agent.run(process, () -> carryOut(command));
+        }
+        later(DiskCore.TICK.toNanos(), this::tick);
+    }
+
+    private void carryOut(DiskCommand command) {
+        if (command instanceof DiskCommand.Read read) {
+            read.requests()
+                    .forEach(request -> disks.read(
+                            request.source().name(),
+                            result ->
+                                    take(new DiskInput.ReadEnded(request.id(), result, disks.ids(request.source())))));
+        } else if (command instanceof DiskCommand.Resume resume) {
+            resume(resume);
+        } else if (command instanceof DiskCommand.FailRequests) {
+            cell.disks.oracle.failsRequests(host);
+            disks.failRequests();
+        } else if (command instanceof DiskCommand.AskPeer ask) {
+            ask(ask);
+        } else if (command instanceof DiskCommand.Report report) {
+            SimHost peer = cell.host(report.peer());
+            long delayNs = cell.disks.reportDelayNs;
+            cell.network.call(
+                    host.index, peer.index, () -> cell.time.after(delayNs, () -> peer.agent.offer(report.report())));
+        } else if (command instanceof DiskCommand.TellAgent tell) {
+            if (tell.observation() instanceof LocalObservation.DiskLost lost) {
+                cell.disks.oracle.asked(host, lost.vm());
+            }
+            host.agent.offer(tell.observation());
+        }
+    }
+
+    private void resume(DiskCommand.Resume resume) {
+        if (host.config.reaction().shadow()) {
+            cell.oracle.broken("RESUME", host.id + " resumes " + resume.vm() + " in shadow mode");
+        }
+        if (disks.quirks.contains(SimGuestDisks.Quirk.PAUSED_BY_OWNER)) {
+            cell.oracle.broken("RESUME", host.id + " resumes " + resume.vm() + ", which its owner has paused");
+        }
+        if (disks.pauseOf(resume.vm()) == RunningVm.Pause.IO_ERROR && !host.vms.libvirtHangs) {
+            disks.resume(resume.vm());
+        }
+        take(new DiskInput.ResumeEnded(resume.vm()));
+    }
+
+    private void ask(DiskCommand.AskPeer ask) {
+        SimHost peer = cell.host(ask.peer());
+        long endNs = cell.time.nowNs() + CALL_NS;
+        cell.network.call(host.index, peer.index, () -> {
+            SimDiskWatch its = cell.disks.of(peer).watch;
+            if (its != null) {
+                its.later(0, () -> {
+                    DiskCalls.Answer answer = its.answer(ask.question());
+                    cell.network.answer(peer.index, host.index, () -> {
+                        if (cell.time.nowNs() <= endNs) {
+                            take(new DiskInput.PeerAnswered(peer.id, ask.question(), answer));
+                        }
+                    });
+                });
+            }
+        });
+    }
+
+    private DiskCalls.Answer answer(DiskCalls.Question question) {
+        long availableMiB = disks.quirks.contains(SimGuestDisks.Quirk.NO_MEMORY) ? 0 : 1_000;
+        return core.answer(question, facts(), availableMiB, host.nowNs());
+    }
+}
