@@ -72,9 +72,12 @@ selfFence:
   action: stop-vms
   # What else stops VMs. An expired lease always concerns all protected VMs of the host.
   # all           nothing else (default)
-  # lost-storage  if only this host loses a storage, it stops the VMs with disks there, so that they can start elsewhere.
-  #               Needs an action that stops VMs, and a kernel that gives up on a lost storage: read docs/selffence.md.
+  # lost-storage  if a VM's disk fails here while another host can use it, this host stops the VM, so that it can start
+  #               there. Needs an action that stops VMs. `qf cell init` sets it; see docs/vm-health.md.
   scope: all
+  # With scope lost-storage: how long that must last, deadlines.self to 24h. Too low: VMs move for a passing fault.
+  # Too high: they are without their disk that long. Default: 3m.
+  # lostAfter: 3m
   # on or off. With off, this host never fences itself, so it is never proven stopped by time; peers still fence it by
   # other methods. `qf cell disarm` has the same effect at once and needs no quorum. Default: on.
   reaction: on
@@ -203,8 +206,7 @@ storages:
     mount: /srv/quorum1
     # Silence before the alert storage-lost; at least deadlines.suspect. Default: 2 * deadlines.suspect.
     # warnAfter: 30s
-    # With scope lost-storage: silence before this host stops the VMs with a disk below `mount` or `vmDisks`,
-    # deadlines.self to 24h. Too low: VMs move for a passing stall. Too high: they hang that long. Default: 3m.
+    # Replaces selfFence.lostAfter for VM disks below `mount` or `vmDisks`.
     # lostAfter: 3m
     # Further files, devices or directories that fail together with this storage. Default: none.
     # vmDisks: [/dev/vg_san1]

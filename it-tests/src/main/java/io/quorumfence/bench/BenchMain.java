@@ -15,6 +15,7 @@ public final class BenchMain {
             name = "bench",
             description = "Measurements, on real hosts and of the simulator; one JSON object a line.",
             subcommands = {
+                DisksBench.class,
                 FailoverBench.class,
                 LatencyBench.class,
                 RequestsBench.class,

@@ -1,5 +1,6 @@
 package io.quorumfence.tla;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -22,6 +23,12 @@ class ModelTest {
         System.out.println(configuration + ": " + verdict.states() + " distinct states");
         assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(Tlc.NOTHING);
         assertThat(verdict.states()).as("a space that is not empty").isGreaterThan(1_000);
+    }
+
+    @Test
+    void aHostWithoutStorageHandsItsVmOverSafely() throws Exception {
+        Tlc.Verdict verdict = Tlc.check("ReportOneVm");
+        assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(Tlc.NOTHING);
     }
 
     /** Minutes: {@code -Dqf.test.tier=nightly}, which {@code qf test --all} says. */
@@ -53,6 +60,11 @@ class ModelTest {
     static Stream<Arguments> rules() {
         return Stream.of(
                 arguments("LeaseTwoHosts", Set.of("Latch"), "StopsByItself"),
+                arguments("ReportOneVm", Set.of("MarkerSurvives"), "NeverTwice"),
+                arguments("ReportOneVm", Set.of("LastWritesFirst"), "NeverTwice"),
+                arguments("ReportOneVm", Set.of("SeenBeforeGivenUp"), "NeverTwice"),
+                arguments("ReportOneVm", Set.of("NoRedemptionWaits"), "NeverTwice"),
+                arguments("ReportOneVm", Set.of("NoRule"), "NeverMoves"),
                 arguments("LeaseTwoHosts", Set.of("AgeFromProcessStart", "FirstReadIsChange"), "ProvenIsGone"),
                 arguments("LeaseThreeHosts", Set.of("YoungPromiseIsSeen"), "SeenIsNotFenced"),
                 arguments("WitnessThreeStorages", Set.of("MailboxRead"), "NothingAfterLastSeen"),

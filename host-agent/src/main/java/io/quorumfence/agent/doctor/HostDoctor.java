@@ -45,6 +45,7 @@ public final class HostDoctor {
                 "certificates",
                 "valid for more than 30 days"));
         findings.add(SettingChecks.hook(config.cell().hook().mode(), hook(config)));
+        findings.add(SettingChecks.vmDisks(config.cell()));
         SettingChecks.cloudStack(read.properties(), CLOUDSTACK).ifPresent(findings::add);
         if (config.vms().driver() == AgentConfig.Driver.LIBVIRT) {
             GuestShutdownCheck.of(Path.of("/")).ifPresent(findings::add);

@@ -80,7 +80,7 @@ final class MountChecks {
                     "mount it with vers=4, or with nolock once every hook enforces"));
         }
         if (mount.options.contains("hard") && cell.endsVmsOfLostStorages()) {
-            findings.add(Finding.warn(
+            findings.add(Finding.note(
                     "mounts",
                     mount.point + " is a hard mount, so selfFence.scope: lost-storage cannot stop its VMs",
                     "mount it with softerr"));

@@ -25,6 +25,15 @@ final class SettingChecks {
                 : Finding.ok("self-fence", cell.action().word());
     }
 
+    static Finding vmDisks(CellConfig cell) {
+        return cell.endsVmsOfLostStorages()
+                ? Finding.ok("vm-disks", "a VM whose disk fails only here moves to another host")
+                : Finding.note(
+                        "vm-disks",
+                        "a VM whose disk fails only here raises an alert, but stays",
+                        "set selfFence: {scope: lost-storage} in agent.yaml; see docs/vm-health.md");
+    }
+
     static Finding hook(HookMode configured, HookPlace.Found found) {
         String trouble = found.trouble().orElse("");
         if (found.installed().size() != 1) {

@@ -38,12 +38,30 @@ record GeneratedFiles(CellFile cell) {
     }
 
     String agent(CellFile.Host self, List<HostSurvey> surveys) {
+        return agent(self, surveys, mayMoveVms());
+    }
+
+    /** A new cell moves VMs off lost disks, unless its own settings conflict with that, or agent.properties may. */
+    private boolean mayMoveVms() {
+        boolean namesAction = cell.agent().get("selfFence") instanceof Map<?, ?> own && own.containsKey("action");
+        try {
+            parse("as agent.yaml", agent(cell.hosts().get(0), List.of(), true));
+            return namesAction || !cell.agent().containsKey("agentProperties");
+        } catch (StartException e) {
+            return false;
+        }
+    }
+
+    private String agent(CellFile.Host self, List<HostSurvey> surveys, boolean movesVms) {
         Map<String, Object> yaml = new LinkedHashMap<>();
         yaml.put("cell", cell.cell().value());
         yaml.put("host", self.id().value());
         yaml.put("mode", "shadow");
         yaml.put("hook", Map.of("mode", "off"));
         yaml.put("watchdog", Map.of("kind", "device"));
+        if (movesVms) {
+            yaml.put("selfFence", Map.of("scope", "lost-storage"));
+        }
         yaml.put("planes", cell.planes());
         yaml.put(
                 "members",

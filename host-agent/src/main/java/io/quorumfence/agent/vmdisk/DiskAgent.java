@@ -106,16 +106,16 @@ public final class DiskAgent {
 
     private void deliver(DiskAlert alert, boolean isRaised) {
         if (isRaised) {
-            LOG.warn("{} alert={} vm={}", alert.text(), alert.code(), alert.vm());
+            LOG.warn("{} alert={} vm={}", alert.text(), alert.code().code(), alert.vm());
         }
-        deliverAlert.accept(new LocalCommand.DeliverAlert(alert.code(), alert.text(), isRaised));
+        deliverAlert.accept(new LocalCommand.DeliverAlert(alert.code().code(), alert.text(), isRaised));
     }
 
     private JsonObject withAlerts(JsonObject status) {
         JsonArray all = new JsonArray().addAll(status.getJsonArray("alerts"));
         long nowNs = spec.nowNs().getAsLong();
         standing.forEach((alert, sinceNs) -> all.add(new JsonObject()
-                .put("code", alert.code())
+                .put("code", alert.code().code())
                 .put("text", alert.text())
                 .put("sinceMs", TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs))
                 .put("host", spec.settings().cell().host().value())

@@ -109,8 +109,12 @@ class AgentConfigFileTest {
         AgentConfig config = read(MINIMAL + "selfFence: {scope: lost-storage}\n");
         assertThat(config.cell().storages())
                 .allSatisfy(storage -> assertThat(storage.care().lostAfter()).contains(Duration.ofMinutes(3)));
-        assertThat(config.notices())
-                .contains("selfFence.scope: lost-storage, but no storage has a mount or vmDisks; it never ends a VM");
+        AgentConfig sooner = read(MINIMAL + "selfFence: {scope: lost-storage, lostAfter: 1m}\n");
+        assertThat(sooner.selfFence().lostAfter()).contains(Duration.ofMinutes(1));
+        assertThat(sooner.cell().storages().get(0).care().lostAfter()).contains(Duration.ofMinutes(1));
+        assertThat(refusalOf(MINIMAL + "selfFence: {lostAfter: 1m}\n")).contains("selfFence.lostAfter: goes with");
+        assertThat(refusalOf(MINIMAL + "selfFence: {scope: lost-storage, lostAfter: 1s}\n"))
+                .contains("selfFence.lostAfter");
         assertThat(refusalOf(MINIMAL + "selfFence: {scope: some}\n"))
                 .contains("selfFence.scope: 'some' must be one of");
         assertThat(refusalOf(MINIMAL + "selfFence: {scope: lost-storage, action: log-only}\n"))

@@ -115,6 +115,20 @@ class CellSetupTest {
         assertThatThrownBy(() -> CellFile.parse("cell.yaml", TEXT + line)).hasMessageContainingAll("cell.yaml: ", why);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', true",
+        "'agent: {selfFence: {action: reboot}}', true",
+        "'agent: {selfFence: {scope: all}}', false",
+        "'agent: {selfFence: {action: log-only}}', false",
+        "'agent: {agentProperties: /etc/cloudstack/agent/agent.properties}', false"
+    })
+    void aNewCellMovesVmsOffLostDisksWhereItsActionAllowsIt(String line, boolean moves) {
+        GeneratedFiles files = new GeneratedFiles(CellFile.parse("cell.yaml", TEXT + line));
+
+        assertThat(files.agentConfig().selfFence().lostAfter().isPresent()).isEqualTo(moves);
+    }
+
     @Test
     void theKeeperGetsTheConfiguredWatchdog() {
         CellFile cell = CellFile.parse("f", TEXT + "agent: {profile: patient, watchdog: {accept: softdog}}");

@@ -74,7 +74,7 @@ final class DiskAttacks {
 
     static boolean alerts(Stage stage, String code, String text) {
         return disks(stage, 1).alerts().stream()
-                .anyMatch(alert -> alert.code().equals(code) && alert.text().contains(text));
+                .anyMatch(alert -> alert.code().is(code) && alert.text().contains(text));
     }
 
     private static String stays(Stage stage) {

@@ -146,6 +146,18 @@ public enum AlertCode implements Message {
             "vm-disk-cached",
             "A VM's disk uses the host's page cache, so old writes could land after a failover.",
             "Set cache='none' on its disks and restart the VM."),
+    VM_DISK_FAILED(
+            "vm-disk-failed",
+            "A VM's disk returns I/O errors or has lost its DRBD quorum.",
+            "Repair the storage or the host's path to it. A guest that paused then resumes."),
+    VM_DISK_FULL(
+            "vm-disk-full",
+            "The storage of a VM's disk has no space left.",
+            "Free space or enlarge the storage. A guest that paused then resumes."),
+    VM_DISK_HANGS(
+            "vm-disk-hangs",
+            "A VM's disk does not answer.",
+            "Check the storage and the host's path to it. Do not start the VM elsewhere by hand."),
     VM_LIST_INCOMPLETE(
             "vm-list-incomplete",
             "The agent cannot list all VMs of its host.",
@@ -156,8 +168,8 @@ public enum AlertCode implements Message {
             "Check the quorum storages and the size of the cell record. The agent retries every 10 s."),
     VMS_WITHOUT_STORAGE(
             "vms-without-storage",
-            "VMs have disks on a storage that their host has lost.",
-            "Repair the path to the storage. Request a start on another host for VMs that were stopped.");
+            "A VM's disk has been unusable for lostAfter, and the VM was stopped or has to stay.",
+            "Repair the path to the storage. If nothing restarts a stopped VM, request its start on another host.");
 
     private final String code;
     private final String sentence;

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.vmdisk.core;
 
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,10 +11,10 @@ import java.util.Optional;
  *
  * @param disk the name in the guest's definition, such as {@code vda}; empty if libvirt did not say which
  */
-public record DiskAlert(String code, VmId vm, String name, String disk, String text) {
+public record DiskAlert(AlertCode code, VmId vm, String name, String disk, String text) {
     /** Whether a running VM has the trouble now, unlike the alert that says what became of a VM. */
     public boolean isTrouble() {
-        return !code.equals("vms-without-storage");
+        return code != AlertCode.VMS_WITHOUT_STORAGE;
     }
 
     static List<DiskAlert> of(Guest guest, Reads reads, long nowNs) {
@@ -21,8 +22,8 @@ public record DiskAlert(String code, VmId vm, String name, String disk, String t
         for (RunningVm.Disk disk : guest.vm.disks()) {
             ofDisk(guest, disk, reads, nowNs).ifPresent(alerts::add);
         }
-        if (alerts.isEmpty() && guest.hasErrors()) {
-            alerts.add(about("vm-disk-failed", guest.vm, "", "VM " + guest.vm.name() + " has had an I/O error."));
+        if (alerts.isEmpty() && guest.hasWaitedForEvent(nowNs)) {
+            alerts.add(about(AlertCode.VM_DISK_FAILED, guest.vm, "", "VM " + guest.vm.name() + " is paused for an I/O error."));
         }
         return alerts;
     }
@@ -30,7 +31,7 @@ public record DiskAlert(String code, VmId vm, String name, String disk, String t
     private static Optional<DiskAlert> ofDisk(Guest guest, RunningVm.Disk disk, Reads reads, long nowNs) {
         List<Reads.Image> images = disk.chain().stream().map(reads::of).toList();
         Optional<Guest.Failure> failure = guest.failure(disk);
-        String code = "vm-disk-failed";
+        AlertCode code = AlertCode.VM_DISK_FAILED;
         String what;
         if (images.stream().anyMatch(image -> image.result.isQuorumLost())) {
             what = "has lost its DRBD quorum or all current replicas";
@@ -38,10 +39,10 @@ public record DiskAlert(String code, VmId vm, String name, String disk, String t
                 || failure.filter(known -> !known.full()).isPresent()) {
             what = "returns I/O errors";
         } else if (failure.isPresent()) {
-            code = "vm-disk-full";
+            code = AlertCode.VM_DISK_FULL;
             what = "has no space left";
         } else if (images.stream().anyMatch(image -> image.hangs(nowNs))) {
-            code = "vm-disk-hangs";
+            code = AlertCode.VM_DISK_HANGS;
             what = "has not answered a read for " + Reads.HANG_NS / Reads.SECOND + " s";
         } else {
             return Optional.empty();
@@ -54,10 +55,10 @@ public record DiskAlert(String code, VmId vm, String name, String disk, String t
     /** What became of a VM whose disk has been bad for {@code lostAfter}. */
     static DiskAlert outcome(RunningVm vm, String disk, String what) {
         return about(
-                "vms-without-storage", vm, disk, "VM " + vm.name() + " cannot use disk " + disk + " and " + what + ".");
+                AlertCode.VMS_WITHOUT_STORAGE, vm, disk, "VM " + vm.name() + " cannot use disk " + disk + " and " + what + ".");
     }
 
-    private static DiskAlert about(String code, RunningVm vm, String disk, String text) {
+    private static DiskAlert about(AlertCode code, RunningVm vm, String disk, String text) {
         return new DiskAlert(code, vm.vm(), vm.name(), disk, text);
     }
 }

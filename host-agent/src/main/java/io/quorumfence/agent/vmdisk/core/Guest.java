@@ -15,6 +15,7 @@ final class Guest {
 
     private static final long FIRST_RETRY_NS = 2 * Reads.SECOND;
     private static final long LAST_RETRY_NS = 8 * Reads.SECOND;
+    private static final long EVENT_NS = 3 * Reads.SECOND;
     /** A peer that has not said yes for so long starts over. */
     private static final long OFFER_NS = 10 * Reads.SECOND;
 
@@ -74,6 +75,11 @@ final class Guest {
     /** The pause began while no agent listened, so any disk may be the cause. */
     boolean isPausedUnexplained() {
         return isPausedForError() && failures.isEmpty();
+    }
+
+    /** libvirt's list can show a pause a moment before its event names the disk. */
+    boolean hasWaitedForEvent(long nowNs) {
+        return isPausedForError() && nowNs - pausedNs >= EVENT_NS;
     }
 
     boolean hasErrors() {

@@ -1,0 +1,107 @@
+package io.quorumfence.agent.vmdisk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.config.Natives;
+import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.agent.vmdisk.core.DiskCommand.Request;
+import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.agent.vmdisk.core.DiskSource;
+import io.quorumfence.agent.vmdisk.core.DiskSource.Kind;
+import io.quorumfence.agent.vmdisk.core.ReadResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DiskChecksTest {
+    private static final DiskSource DRBD = new DiskSource(Kind.DRBD, "/dev/drbd1000", List.of(), true, null);
+    private static final Executor THREADS = work -> DiskWatch.daemon(work).start();
+
+    private final BlockingQueue<DiskInput> answers = new LinkedBlockingQueue<>();
+
+    @TempDir
+    private Path dir;
+
+    private static Request file(long id, Object path, boolean identify) {
+        return new Request(id, new DiskSource(Kind.PATH, path.toString(), List.of(), true, null), identify);
+    }
+
+    private ReadResult next() {
+        return ((DiskInput.ReadEnded) Await.next(answers)).result();
+    }
+
+    private Path script(String name, String text) throws IOException {
+        Path file = Files.writeString(dir.resolve(name), "#!/bin/sh\n" + text + "\n");
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void answersEachRequestWithItsOwnResult() throws IOException {
+        Path disk = Files.write(dir.resolve("disk"), new byte[8192]);
+
+        new DiskChecks(Natives.directory().resolve("qf-lane"), "none", secret -> "", THREADS, answers::add)
+                .read(List.of(
+                        file(1, disk, true),
+                        file(2, "/proc/self/mem", false),
+                        file(3, "relative", true),
+                        file(4, dir + "/a\0b", true)));
+
+        assertThat(List.of(Await.next(answers), Await.next(answers), Await.next(answers), Await.next(answers)))
+                .containsExactlyInAnyOrder(
+                        new DiskInput.ReadEnded(1, ReadResult.READ, List.of()),
+                        new DiskInput.ReadEnded(2, ReadResult.FAILED, List.of()),
+                        new DiskInput.ReadEnded(3, ReadResult.UNKNOWN, List.of()),
+                        new DiskInput.ReadEnded(4, ReadResult.UNKNOWN, List.of()));
+    }
+
+    @Test
+    void aMissingProgramIsNoLoss() {
+        new DiskChecks(dir.resolve("none"), dir + "/none", secret -> "", THREADS, answers::add)
+                .read(List.of(file(1, dir, false), new Request(2, DRBD, false)));
+
+        assertThat(List.of(next(), next())).containsOnly(ReadResult.UNKNOWN);
+    }
+
+    @Test
+    void theCephKeyGoesThroughStandardInput() throws IOException {
+        Path lane = script("lane", "echo \"$*\" >\"$0.args\"; tr '\\0' '|' >\"$0.in\"; echo lost");
+        DiskSource.Ceph ceph = new DiskSource.Ceph(
+                List.of(new DiskSource.Monitor("2001:db8::1", "6789"), new DiskSource.Monitor("mon2", "")),
+                "",
+                "cloud",
+                "uuid",
+                "");
+
+        new DiskChecks(lane, "none", secret -> "key-of-" + secret, THREADS, answers::add)
+                .read(List.of(new Request(1, new DiskSource(Kind.RBD, "vms/v1", List.of(), true, ceph), false)));
+
+        assertThat(next()).isEqualTo(ReadResult.FAILED);
+        assertThat(dir.resolve("lane.args")).hasContent("--look-rbd");
+        assertThat(dir.resolve("lane.in")).hasContent("vms/v1|||cloud|[2001:db8::1]:6789,mon2|key-of-uuid|20|");
+    }
+
+    @Test
+    void demotesOnlyADeviceThatIsStillFrozen() throws IOException {
+        Path drbdsetup = script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"");
+        DiskChecks checks = new DiskChecks(dir, drbdsetup.toString(), secret -> "", Runnable::run, answers::add);
+        Path output = dir.resolve("drbdsetup.out");
+
+        Files.writeString(output, DrbdStatusTest.output("suspended:no", "disk:UpToDate quorum:yes", "UpToDate"));
+        checks.failRequests(List.of(DRBD));
+        Files.writeString(
+                output, DrbdStatusTest.output("suspended:quorum force-io-failures:no", "disk:UpToDate quorum:no", "DUnknown"));
+        checks.read(List.of(new Request(1, DRBD, false)));
+        checks.failRequests(List.of(DRBD));
+
+        assertThat(next()).isEqualTo(ReadResult.FROZEN);
+        assertThat(dir.resolve("drbdsetup.calls"))
+                .hasContent("events2 --now all\n".repeat(3) + "secondary --force cs-1");
+    }
+}
