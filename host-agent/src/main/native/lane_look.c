@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
+#include <semaphore.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -82,28 +83,36 @@ struct job {
     char *path;
 };
 
+static sem_t ended;
+
 static void *run(void *argument) {
     struct job *job = argument;
     (void)tell(job->head, look(job->path)); /* nobody listens any more */
     free(job->path);
     free(job);
+    (void)sem_post(&ended); /* far below its maximum */
     return NULL;
 }
 
 int lane_look_all(void) {
     pthread_attr_t detached;
     pthread_t thread;
+    unsigned running = 0;
     if (pthread_attr_init(&detached) != 0 || pthread_attr_setdetachstate(&detached, PTHREAD_CREATE_DETACHED) != 0 ||
-        pthread_attr_setstacksize(&detached, STACK_BYTES) != 0)
+        pthread_attr_setstacksize(&detached, STACK_BYTES) != 0 || sem_init(&ended, 0, 0) != 0)
         return EXIT_UNAVAILABLE;
     for (unsigned number = 0;; number++) {
         size_t room = 0;
         struct job *job = calloc(1, sizeof *job);
         if (job == NULL || getdelim(&job->path, &room, '\0', stdin) <= 0)
-            pthread_exit(NULL); /* the process ends with its last read */
+            break;
         (void)snprintf(job->head, sizeof job->head, "%u ", number);
         int error = pthread_create(&thread, &detached, run, job);
         if (error != 0)
             (void)tell(job->head, error);
+        running += error == 0;
     }
+    while (running > 0)
+        running -= sem_wait(&ended) == 0;
+    return EXIT_OK;
 }

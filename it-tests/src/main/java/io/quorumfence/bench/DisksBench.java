@@ -43,7 +43,10 @@ final class DisksBench implements Callable<Integer> {
     @Option(names = "--vms", defaultValue = "500", description = "Default ${DEFAULT-VALUE}")
     private int vms;
 
-    @Option(names = "--seconds", defaultValue = "120", description = "After as long a warm-up. Default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--seconds",
+            defaultValue = "120",
+            description = "After as long a warm-up. Default ${DEFAULT-VALUE}")
     private int seconds;
 
     @Override
@@ -82,7 +85,8 @@ final class DisksBench implements Callable<Integer> {
                         System::nanoTime,
                         () -> sight),
                 new DiskWatch.Outlets(
-                        alerts -> Stream.of(alerts).filter(any -> !any.isEmpty()).forEach(raised::complete),
+                        alerts ->
+                                Stream.of(alerts).filter(any -> !any.isEmpty()).forEach(raised::complete),
                         command -> {}))) {
             watch.start();
             TimeUnit.SECONDS.sleep(seconds);

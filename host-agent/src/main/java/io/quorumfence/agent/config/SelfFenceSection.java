@@ -1,12 +1,12 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.config.StorageCare;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.effect.alert.AlertTarget;
 import io.quorumfence.config.DeadlineRules;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.config.Reaction;
+import io.quorumfence.config.StorageCare;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.yaml.YamlSection;
 import java.net.URI;
@@ -25,11 +25,7 @@ import java.util.Optional;
  * @param failures rounds in a row that must have failed; 0 when nobody asked for any
  */
 record SelfFenceSection(
-        SelfFenceAction action,
-        boolean on,
-        Duration cooldown,
-        int failures,
-        AgentConfig.SelfFence deeds) {
+        SelfFenceAction action, boolean on, Duration cooldown, int failures, AgentConfig.SelfFence deeds) {
     static final Map<String, Boolean> SWITCH = new LinkedHashMap<>();
     private static final Map<String, SelfFenceAction> ACTIONS = new LinkedHashMap<>();
 
@@ -67,7 +63,8 @@ record SelfFenceSection(
         int failures = from(
                         s, "consecutiveFailures", counted ? Optional.of(own) : Optional.empty(), properties.failures())
                 .orElse(0);
-        return new SelfFenceSection(action, on, cooldown, failures, deeds(s, lostAfter(s, lostStorage, StorageCare.LOST_AFTER)));
+        return new SelfFenceSection(
+                action, on, cooldown, failures, deeds(s, lostAfter(s, lostStorage, StorageCare.LOST_AFTER)));
     }
 
     /** The file's own word first, then what agent.properties says, which is then noted with its line. */

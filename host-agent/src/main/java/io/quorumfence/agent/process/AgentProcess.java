@@ -168,7 +168,8 @@ public final class AgentProcess {
     }
 
     /** Everything that puts requests to the core, behind the blocklist's guard. */
-    private record Callers(AgentApi api, HookServer hook, RecoveryAgent recovery, BlocklistGuard guard, DiskWiring disks) {
+    private record Callers(
+            AgentApi api, HookServer hook, RecoveryAgent recovery, BlocklistGuard guard, DiskWiring disks) {
         Consumer<ReplyCommand> replies() {
             return guard.before(hook.before(recovery.before(api::accept)));
         }
@@ -189,7 +190,8 @@ public final class AgentProcess {
                 new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, recovery::refusal, clock::nowNs);
         DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery, local);
         ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local, guard)));
-        return new Callers(new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard, disks);
+        return new Callers(
+                new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard, disks);
     }
 
     private void observe(KeeperPort keeper, AgentLoop agent) {

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery;
 
-import io.quorumfence.model.VmId;
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.peer.PeerSettings;
@@ -11,6 +10,7 @@ import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;

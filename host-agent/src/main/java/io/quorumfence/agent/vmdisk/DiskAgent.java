@@ -98,7 +98,8 @@ public final class DiskAgent {
     private void alerts(List<DiskAlert> alerts) {
         Map<DiskAlert, Long> before = standing;
         Map<DiskAlert, Long> now = new LinkedHashMap<>();
-        alerts.forEach(alert -> now.put(alert, before.getOrDefault(alert, spec.nowNs().getAsLong())));
+        alerts.forEach(
+                alert -> now.put(alert, before.getOrDefault(alert, spec.nowNs().getAsLong())));
         standing = now;
         before.keySet().stream().filter(alert -> !now.containsKey(alert)).forEach(alert -> deliver(alert, false));
         now.keySet().stream().filter(alert -> !before.containsKey(alert)).forEach(alert -> deliver(alert, true));

@@ -18,9 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -50,7 +50,8 @@ final class DiskChecks {
      * @param cephKeys the key in a libvirt secret, or the empty text; may block
      * @param threads unbounded: the core has at most one request for each image
      */
-    DiskChecks(Path lane, String drbdsetup, UnaryOperator<String> cephKeys, Executor threads, Consumer<DiskInput> sink) {
+    DiskChecks(
+            Path lane, String drbdsetup, UnaryOperator<String> cephKeys, Executor threads, Consumer<DiskInput> sink) {
         this.lane = lane.toString();
         this.drbdsetup = drbdsetup;
         this.cephKeys = cephKeys;
@@ -136,8 +137,9 @@ final class DiskChecks {
         try {
             Process process = start(lane, "--look-all");
             // From another thread, because a long list and its answers fill both pipes.
-            threads.execute(() ->
-                    send(process, checks.stream().map(check -> check.request().source().name())));
+            threads.execute(() -> send(
+                    process,
+                    checks.stream().map(check -> check.request().source().name())));
             try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     int blank = line.indexOf(' ');
@@ -162,7 +164,9 @@ final class DiskChecks {
         String key = ceph.secret().isEmpty() ? "" : cephKeys.apply(ceph.secret());
         try {
             Process process = start(lane, "--look-rbd");
-            send(process, Stream.of(source.name(), ceph.snapshot(), ceph.config(), ceph.user(), monitors, key, RBD_SECONDS));
+            send(
+                    process,
+                    Stream.of(source.name(), ceph.snapshot(), ceph.config(), ceph.user(), monitors, key, RBD_SECONDS));
             String line = output(process).strip();
             if (result(line) == ReadResult.UNKNOWN) {
                 complain("cannot check an RBD image: " + line);
@@ -201,7 +205,8 @@ final class DiskChecks {
             if (forcing.add(source)) {
                 threads.execute(() -> {
                     try {
-                        force(DrbdStatus.minor(SharedIds.read().resolve(source.name())).orElse(""));
+                        force(DrbdStatus.minor(SharedIds.read().resolve(source.name()))
+                                .orElse(""));
                     } catch (IOException e) {
                         complain("cannot run " + drbdsetup + ": " + e.getMessage());
                     } finally {

@@ -32,8 +32,7 @@ record DomainDisks(RunningVm vm, Map<String, String> targets) {
      * @param volumes the path of a volume, by pool and name
      * @param paths describes the image at a path, given whether the VM writes it
      */
-    record Host(
-            BiFunction<String, String, Optional<String>> volumes, BiFunction<String, Boolean, DiskSource> paths) {}
+    record Host(BiFunction<String, String, Optional<String>> volumes, BiFunction<String, Boolean, DiskSource> paths) {}
 
     static DomainDisks read(VmId vm, long run, String xml, Host host) throws IOException {
         Element domain = Xml.parse(xml);
@@ -60,7 +59,8 @@ record DomainDisks(RunningVm vm, Map<String, String> targets) {
         // librbd's cache ends with the process.
         boolean isCached = !UNCACHED.contains(Xml.attribute(disk, "driver", "cache"))
                 && chain.stream()
-                        .anyMatch(source -> source.written() && (source.kind() == Kind.PATH || source.kind() == Kind.DRBD));
+                        .anyMatch(source ->
+                                source.written() && (source.kind() == Kind.PATH || source.kind() == Kind.DRBD));
         return new RunningVm.Disk(
                 Xml.attribute(disk, "target", "dev"),
                 chain,
@@ -90,7 +90,8 @@ record DomainDisks(RunningVm vm, Map<String, String> targets) {
             return host.paths().apply(path, isWritten);
         }
         String name = source.getAttribute("name") + source.getAttribute("volume");
-        return new DiskSource(Kind.OTHER, name.isEmpty() ? layer.getAttribute("type") : name, List.of(), isWritten, null);
+        return new DiskSource(
+                Kind.OTHER, name.isEmpty() ? layer.getAttribute("type") : name, List.of(), isWritten, null);
     }
 
     /** The definition travels with the VM, so the same words name the same image on every host. */

@@ -92,7 +92,8 @@ final class DrbdStatus {
         if (!isLost) {
             return ReadResult.UNKNOWN; // as for a moment during a snapshot
         }
-        // A forced demotion hits all volumes of the resource, and must not overrule an administrator or a fence handler.
+        // A forced demotion hits all volumes of the resource, and must not overrule an administrator or a fence
+        // handler.
         boolean canFail = resource.fields.containsKey("force-io-failures")
                 && resource.devices.size() == 1
                 && !suspended.contains("user")

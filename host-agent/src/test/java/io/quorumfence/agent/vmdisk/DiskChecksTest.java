@@ -2,7 +2,6 @@ package io.quorumfence.agent.vmdisk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.vmdisk.core.DiskCommand.Request;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
@@ -46,7 +45,7 @@ class DiskChecksTest {
     void answersEachRequestWithItsOwnResult() throws IOException {
         Path disk = Files.write(dir.resolve("disk"), new byte[8192]);
 
-        new DiskChecks(Natives.directory().resolve("qf-lane"), "none", secret -> "", THREADS, answers::add)
+        new DiskChecks(Path.of("target/native/qf-lane").toAbsolutePath(), "none", secret -> "", THREADS, answers::add)
                 .read(List.of(
                         file(1, disk, true),
                         file(2, "/proc/self/mem", false),
@@ -71,7 +70,7 @@ class DiskChecksTest {
 
     @Test
     void theCephKeyGoesThroughStandardInput() throws IOException {
-        Path lane = script("lane", "echo \"$*\" >\"$0.args\"; tr '\\0' '|' >\"$0.in\"; echo lost");
+        Path lane = script("lane", "echo \"$*\" >\"$0.args\"; tr '\\0' '|' >\"$0.in\"; echo lost why");
         DiskSource.Ceph ceph = new DiskSource.Ceph(
                 List.of(new DiskSource.Monitor("2001:db8::1", "6789"), new DiskSource.Monitor("mon2", "")),
                 "",
@@ -96,7 +95,8 @@ class DiskChecksTest {
         Files.writeString(output, DrbdStatusTest.output("suspended:no", "disk:UpToDate quorum:yes", "UpToDate"));
         checks.failRequests(List.of(DRBD));
         Files.writeString(
-                output, DrbdStatusTest.output("suspended:quorum force-io-failures:no", "disk:UpToDate quorum:no", "DUnknown"));
+                output,
+                DrbdStatusTest.output("suspended:quorum force-io-failures:no", "disk:UpToDate quorum:no", "DUnknown"));
         checks.read(List.of(new Request(1, DRBD, false)));
         checks.failRequests(List.of(DRBD));
 

@@ -43,7 +43,9 @@ class DomainDisksTest {
     }
 
     private static List<DiskSource> sources() throws IOException {
-        return read().vm().disks().stream().flatMap(disk -> disk.chain().stream()).toList();
+        return read().vm().disks().stream()
+                .flatMap(disk -> disk.chain().stream())
+                .toList();
     }
 
     @Test
@@ -72,8 +74,14 @@ class DomainDisksTest {
     void onlyAWrittenPathCanWaitInThePageCache() throws IOException {
         List<RunningVm.Disk> disks = read().vm().disks();
 
-        assertThat(disks).filteredOn(RunningVm.Disk::cached).map(RunningVm.Disk::target).containsExactly("vdb");
-        assertThat(disks).filteredOn(RunningVm.Disk::copying).map(RunningVm.Disk::target).containsExactly("vda");
+        assertThat(disks)
+                .filteredOn(RunningVm.Disk::cached)
+                .map(RunningVm.Disk::target)
+                .containsExactly("vdb");
+        assertThat(disks)
+                .filteredOn(RunningVm.Disk::copying)
+                .map(RunningVm.Disk::target)
+                .containsExactly("vda");
     }
 
     @Test

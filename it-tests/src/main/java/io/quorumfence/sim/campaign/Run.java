@@ -1,9 +1,9 @@
 package io.quorumfence.sim.campaign;
 
-import io.quorumfence.sim.schedule.DiskDraw;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.BlocklistDraw;
+import io.quorumfence.sim.schedule.DiskDraw;
 import io.quorumfence.sim.schedule.Injector;
 import io.quorumfence.sim.schedule.OwnerDraw;
 import io.quorumfence.sim.schedule.Schedule;

@@ -16,37 +16,108 @@ final class DiskMutants {
                 watch("stops-what-the-guest-never-felt", RULE, " && isFelt(guest, loss)", "", "disk-name-fails"),
                 watch("stops-for-lack-of-space", RULE, "!failure.full() && ", "", "disk-full-then-lost"),
                 watch("stops-in-maintenance", RULE, "!settings.isInMaintenance(loss.source())", "true", "LOSTMAINT"),
-                watch("stops-what-its-owner-paused", RULE, "vm.pause() == RunningVm.Pause.OTHER", "false", "disk-owner-paused"),
+                watch(
+                        "stops-what-its-owner-paused",
+                        RULE,
+                        "vm.pause() == RunningVm.Pause.OTHER",
+                        "false",
+                        "disk-owner-paused"),
                 watch("stops-with-cached-writes", RULE, "if (disk.cached())", "if (false)", "disk-cached"),
                 watch("stops-in-a-block-job", RULE, "if (disk.copying())", "if (false)", "disk-copying"),
-                watch("stops-on-an-old-failure", RULE, "&& image.endedNs >= dueNs\n                && nowNs - image.endedNs <= JUST_NS", "", "disk-late-hang"),
+                watch(
+                        "stops-on-an-old-failure",
+                        RULE,
+                        "&& image.endedNs >= dueNs\n                && nowNs - image.endedNs <= JUST_NS",
+                        "",
+                        "disk-late-hang"),
                 watch("a-pause-counts-as-loss", "DiskCore.java", "reads.forgetLosses();", "", "disk-unwatched"),
-                watch("resumes-on-a-failing-disk", "Guest.java", "!image.isLost() && !image.hangs(nowNs)", "true", "disk-mended"),
+                watch(
+                        "resumes-on-a-failing-disk",
+                        "Guest.java",
+                        "!image.isLost() && !image.hangs(nowNs)",
+                        "true",
+                        "disk-mended"),
                 watch("resumes-without-a-pause", "Guest.java", "nowNs - resumedNs >= retryNs", "true", "disk-full"),
-                watch("resumes-any-pause", "Guest.java", "now.pause() != RunningVm.Pause.IO_ERROR", "now.pause() == RunningVm.Pause.NONE", "disk-owner-mended"),
-                watch("resumes-in-shadow-mode", "DiskCore.java", "if (!settings.cell().reaction().shadow())", "if (true)", "disk-shadow"),
-                watch("demotes-in-shadow-mode", "DiskCore.java", "!frozen.isEmpty() && !isShadow", "!frozen.isEmpty()", "disk-shadow"),
+                watch(
+                        "resumes-any-pause",
+                        "Guest.java",
+                        "now.pause() != RunningVm.Pause.IO_ERROR",
+                        "now.pause() == RunningVm.Pause.NONE",
+                        "disk-owner-mended"),
+                watch(
+                        "resumes-in-shadow-mode",
+                        "DiskCore.java",
+                        "if (!settings.cell().reaction().shadow())",
+                        "if (true)",
+                        "disk-shadow"),
+                watch(
+                        "demotes-in-shadow-mode",
+                        "DiskCore.java",
+                        "!frozen.isEmpty() && !isShadow",
+                        "!frozen.isEmpty()",
+                        "disk-shadow"),
                 watch("kills-a-frozen-vm", "DiskCore.java", "!frozen.isEmpty() && !isShadow", "false", "disk-frozen"),
-                Mutant.of("stops-an-ignored-vm", "0130").core(STOPS, "s.replica.spares(vm)", "false").shownBy("disk-ignored"),
-                Mutant.of("stops-while-disarmed", "0130").core(STOPS, "return isOn ?", "return true ?").shownBy("disk-disarmed"),
-                Mutant.of("obeys-an-old-request", "0130").core(STOPS, "nowNs - lost.judgedNs() > STALE_NS", "false").shownBy("disk-old-request"));
+                Mutant.of("stops-an-ignored-vm", "0130")
+                        .core(STOPS, "s.replica.spares(vm)", "false")
+                        .shownBy("disk-ignored"),
+                Mutant.of("stops-while-disarmed", "0130")
+                        .core(STOPS, "return isOn ?", "return true ?")
+                        .shownBy("disk-disarmed"),
+                Mutant.of("obeys-an-old-request", "0130")
+                        .core(STOPS, "nowNs - lost.judgedNs() > STALE_NS", "false")
+                        .shownBy("disk-old-request"));
     }
 
     static List<Mutant> ofPeers() {
         return List.of(
-                watch("a-shared-outage-counts", RULE, "Math.max(image.lostSinceNs, offeredNs)", "image.lostSinceNs", "disk-last-back"),
-                watch("ignores-the-policy", RULE, "!sight.mayRestartOn().test(guest.vm.vm(), peer)", "false", "disk-policy"),
+                watch(
+                        "a-shared-outage-counts",
+                        RULE,
+                        "Math.max(image.lostSinceNs, offeredNs)",
+                        "image.lostSinceNs",
+                        "disk-last-back"),
+                watch(
+                        "ignores-the-policy",
+                        RULE,
+                        "!sight.mayRestartOn().test(guest.vm.vm(), peer)",
+                        "false",
+                        "disk-policy"),
                 watch("a-no-ends-no-offer", "Guest.java", "offers.remove(peer)", "offers.get(peer)", "disk-peer-flaps"),
-                watch("offers-what-it-cannot-read", "Offers.java", "image.result == ReadResult.READ", "true", "LOSTALL"),
-                watch("offers-on-an-old-read", "Offers.java", "nowNs - image.begunNs < reads.freshNs(source)", "true", "disk-peer-hangs"),
-                watch("offers-another-file", "Offers.java", "!Collections.disjoint(source.ids(), image.ids)", "true", "disk-other-file"),
+                watch(
+                        "offers-what-it-cannot-read",
+                        "Offers.java",
+                        "image.result == ReadResult.READ",
+                        "true",
+                        "LOSTALL"),
+                watch(
+                        "offers-on-an-old-read",
+                        "Offers.java",
+                        "nowNs - image.begunNs < reads.freshNs(source)",
+                        "true",
+                        "disk-peer-hangs"),
+                watch(
+                        "offers-another-file",
+                        "Offers.java",
+                        "!Collections.disjoint(source.ids(), image.ids)",
+                        "true",
+                        "disk-other-file"),
                 watch("offers-without-memory", "Offers.java", "need.memoryMiB() <= leftMiB", "true", "disk-no-memory"),
                 watch("offers-while-unfit", "Offers.java", "if (isFit && ", "if (", "disk-peer-unfit"),
-                Mutant.of("redeems-a-permit-given-up", "20").core("PermitDesk.java", " || s.givenUp.containsKey(asked.permit())", "").shownBy("report-late"),
-                Mutant.of("an-heir-forgets-what-was-reported", "20").core("Permits.java", "Reports.resume(s);", "").shownBy("report-late"),
-                Mutant.of("an-old-report-overrules-a-beat", "20").core("Reports.java", "report.sequence() >= beat.sequence()", "true").shownBy("report-old"),
-                Mutant.of("no-report-overrules-a-beat", "20").core("GrantRules.java", "Reports.overrules(s, beat.get(), vm)", "false").shownBy("report-moves"),
-                Mutant.of("a-report-ends-any-permit", "20").core("Reports.java", "permit.isHeldBy(report.host(), report.life())", "true").shownBy("report-foreign"));
+                Mutant.of("redeems-a-permit-given-up", "20")
+                        .core("PermitDesk.java", " || s.givenUp.containsKey(asked.permit())", "")
+                        .shownBy("report-late"),
+                Mutant.of("an-heir-forgets-what-was-reported", "20")
+                        .core("Permits.java", "Reports.resume(s);", "")
+                        .shownBy("report-late"),
+                Mutant.of("an-old-report-overrules-a-beat", "20")
+                        .core("Reports.java", "report.sequence() >= beat.sequence()", "true")
+                        .shownBy("report-old"),
+                Mutant.of("no-report-overrules-a-beat", "20")
+                        .core("GrantRules.java", "Reports.overrules(s, beat.get(), vm)", "false")
+                        .shownBy("report-moves"),
+                Mutant.of("a-report-ends-any-permit", "20")
+                        .core("Reports.java", "permit.isHeldBy(report.host(), report.life())", "true")
+                        .shownBy("report-foreign"));
     }
 
     private static Mutant watch(String name, String file, String find, String replace, String script) {

@@ -1,10 +1,10 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Reaction;
+import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.sim.schedule.Schedule;
@@ -38,7 +38,11 @@ final class DiskAttacks {
                 new Attack("disk-late-hang", "errors turn into a hang just before the stop", DiskAttacks::lateHang),
                 new Attack("disk-old-request", "the request to stop reaches the core late", DiskAttacks::oldRequest),
                 new Attack("disk-shadow", "a disk fails in shadow mode", DiskAttacks::shadow),
-                kept("disk-hangs", "it only hangs", "old writes", stage -> disks(stage, 1).set(Path.HANGS)),
+                kept(
+                        "disk-hangs",
+                        "it only hangs",
+                        "old writes",
+                        stage -> disks(stage, 1).set(Path.HANGS)),
                 kept("disk-second-hangs", "another disk hangs", "old writes", quirk(1, Quirk.SECOND_DISK_HANGS)),
                 kept("disk-cached", "writes wait in the page cache", "page cache", quirk(1, Quirk.CACHED)),
                 kept("disk-copying", "a block job runs", "block job", quirk(1, Quirk.COPYING)),

@@ -23,7 +23,8 @@ final class ReportAttacks {
 
     static List<Attack> all() {
         return List.of(
-                new Attack("report-moves", "the VM of a host that has only its peers moves twice", ReportAttacks::moves),
+                new Attack(
+                        "report-moves", "the VM of a host that has only its peers moves twice", ReportAttacks::moves),
                 new Attack("report-late", "the report arrives after the next agent has begun", ReportAttacks::late),
                 new Attack("report-old", "a report arrives that is older than a beat", ReportAttacks::old),
                 new Attack("report-foreign", "a report names another host's permit", ReportAttacks::foreign));
@@ -60,8 +61,9 @@ final class ReportAttacks {
     }
 
     private static void move(Stage stage, int from, int to) {
-        boolean isRedeemed =
-                grant(stage, from, to).filter(permit -> redeem(stage, to, permit)).isPresent();
+        boolean isRedeemed = grant(stage, from, to)
+                .filter(permit -> redeem(stage, to, permit))
+                .isPresent();
         stage.must(isRedeemed, "I7", "the VM gets no permit for h" + to);
         if (isRedeemed) {
             stage.h(to).vms.start(Stage.VM, 0, 0);
@@ -116,7 +118,11 @@ final class ReportAttacks {
 
     private static PeerObservation.VmsReported report(Stage stage, int host, List<Long> ended) {
         return new PeerObservation.VmsReported(
-                stage.h(host).id, Objects.requireNonNull(stage.h(host).tmpfs.life), 1, new VmList(List.of(), true), ended);
+                stage.h(host).id,
+                Objects.requireNonNull(stage.h(host).tmpfs.life),
+                1,
+                new VmList(List.of(), true),
+                ended);
     }
 
     private static String old() {

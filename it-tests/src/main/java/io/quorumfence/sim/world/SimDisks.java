@@ -1,7 +1,6 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.vmdisk.core.ReadResult;
-import java.util.Optional;
 import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.DiskLook;
 import io.quorumfence.model.StorageId;
@@ -12,6 +11,7 @@ import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -66,10 +66,7 @@ public final class SimDisks {
     }
 
     private VmTraits traits(VmId vm) {
-        return new VmTraits(
-                pathOf(vm).stream().toList(),
-                declared.getOrDefault(vm, DeclaredClass.NONE),
-                false);
+        return new VmTraits(pathOf(vm).stream().toList(), declared.getOrDefault(vm, DeclaredClass.NONE), false);
     }
 
     void end(LocalCommand.EndVms command) {

@@ -1,16 +1,16 @@
 package io.quorumfence.model.observation;
 
-import java.util.List;
-import io.quorumfence.model.VmList;
-import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Opinion;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.PromiseAnswer;
 import io.quorumfence.model.ShellAnswer;
 import io.quorumfence.model.StorageId;
+import io.quorumfence.model.VmList;
+import java.util.List;
 
 /** What peers sent; datagrams arrive verified (MAC, cell) and HTTP answers authenticated. */
 public sealed interface PeerObservation extends Observation {

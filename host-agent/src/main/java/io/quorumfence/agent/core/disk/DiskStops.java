@@ -66,7 +66,8 @@ final class DiskStops {
     /** Why this host would not stop the VM for its disk now. Shadow mode is no reason, because it only reports. */
     static Optional<String> whyNot(DiskState s, VmId vm, long nowNs) {
         if (!s.lease.lives(nowNs) || !s.replica.isRead()) {
-            return Optional.of("this host has no lease or has not read the cell record, so no restart can be permitted");
+            return Optional.of(
+                    "this host has no lease or has not read the cell record, so no restart can be permitted");
         }
         if (s.replica.spares(vm)) {
             return Optional.of("its class is ignore");

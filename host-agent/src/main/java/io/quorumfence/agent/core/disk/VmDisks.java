@@ -1,7 +1,5 @@
 package io.quorumfence.agent.core.disk;
 
-import io.quorumfence.quorum.Quorum;
-import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
@@ -14,9 +12,11 @@ import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.quorum.Quorum;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,8 +50,7 @@ public final class VmDisks {
             StartBarriers barriers,
             PolicyView policy,
             LeaseView lease) {
-        return new VmDisks(
-                s.copyTo(new DiskState(context, lanes, replica, inventory, barriers, policy, lease)));
+        return new VmDisks(s.copyTo(new DiskState(context, lanes, replica, inventory, barriers, policy, lease)));
     }
 
     public void progress(long nowNs, Out out) {

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.core.permit;
 
-import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.detection.DetectorView;
 import io.quorumfence.agent.core.disk.VmDisks;
@@ -19,6 +18,7 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
 import java.util.HashMap;

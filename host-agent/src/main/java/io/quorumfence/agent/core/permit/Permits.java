@@ -1,7 +1,5 @@
 package io.quorumfence.agent.core.permit;
 
-import java.util.Optional;
-import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
@@ -23,11 +21,13 @@ import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RegisterOutcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Decides which VM may start on this host, and ends its permit when the VM is gone. */
 public final class Permits implements PermitsView {

@@ -1,7 +1,7 @@
 package io.quorumfence.agent.vmdisk.core;
 
-import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,8 @@ public record DiskAlert(AlertCode code, VmId vm, String name, String disk, Strin
             ofDisk(guest, disk, reads, nowNs).ifPresent(alerts::add);
         }
         if (alerts.isEmpty() && guest.hasWaitedForEvent(nowNs)) {
-            alerts.add(about(AlertCode.VM_DISK_FAILED, guest.vm, "", "VM " + guest.vm.name() + " is paused for an I/O error."));
+            alerts.add(about(
+                    AlertCode.VM_DISK_FAILED, guest.vm, "", "VM " + guest.vm.name() + " is paused for an I/O error."));
         }
         return alerts;
     }
@@ -55,7 +56,10 @@ public record DiskAlert(AlertCode code, VmId vm, String name, String disk, Strin
     /** What became of a VM whose disk has been bad for {@code lostAfter}. */
     static DiskAlert outcome(RunningVm vm, String disk, String what) {
         return about(
-                AlertCode.VMS_WITHOUT_STORAGE, vm, disk, "VM " + vm.name() + " cannot use disk " + disk + " and " + what + ".");
+                AlertCode.VMS_WITHOUT_STORAGE,
+                vm,
+                disk,
+                "VM " + vm.name() + " cannot use disk " + disk + " and " + what + ".");
     }
 
     private static DiskAlert about(AlertCode code, RunningVm vm, String disk, String text) {

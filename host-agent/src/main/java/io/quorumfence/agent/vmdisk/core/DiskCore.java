@@ -200,8 +200,8 @@ public final class DiskCore {
     }
 
     private void followStopped(DiskFacts agent, List<DiskAlert> standing, List<DiskCommand> out, long nowNs) {
-        haveSourcesChanged |=
-                stopped.values().removeIf(known -> !agent.isStopped(known.vm().vm()) && nowNs - known.askedNs() > STOP_NS);
+        haveSourcesChanged |= stopped.values()
+                .removeIf(known -> !agent.isStopped(known.vm().vm()) && nowNs - known.askedNs() > STOP_NS);
         for (Stopped known : stopped.values()) {
             VmId vm = known.vm().vm();
             if (!agent.isStopped(vm)) {

@@ -56,7 +56,8 @@ final class PeerRounds {
     /** The peers take turns to end the permits, because all at once would overtake each other's ballots. */
     private void report(VmsReported report, List<DiskCommand> out) {
         carrier = (carrier + 1) % peers.size();
-        VmsReported listOnly = new VmsReported(report.host(), report.life(), report.sequence(), report.vms(), List.of());
+        VmsReported listOnly =
+                new VmsReported(report.host(), report.life(), report.sequence(), report.vms(), List.of());
         for (int i = 0; i < peers.size(); i++) {
             out.add(new DiskCommand.Report(peers.get(i), i == carrier ? report : listOnly));
         }

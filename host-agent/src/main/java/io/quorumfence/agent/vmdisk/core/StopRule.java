@@ -46,8 +46,7 @@ final class StopRule {
                             ? "its storage is in maintenance"
                             : "the guest has had no error from it, other than lack of space");
         }
-        Optional<String> obstacle =
-                obstacle(guest.vm).or(() -> sight.agent().whyNoStop(guest.vm.vm()));
+        Optional<String> obstacle = obstacle(guest.vm).or(() -> sight.agent().whyNoStop(guest.vm.vm()));
         if (obstacle.isPresent()) {
             return new Keep(obstacle.get());
         }
