@@ -854,6 +854,20 @@ components:
         acceptRisk:
           type: boolean
           description: The cell is healthy although the VM would not come back. Needs an agent of this release
+        after:
+          type: array
+          maxItems: 64
+          items: {type: string}
+          description: Names or UUIDs of the VMs that must be ready before this one restarts. A cycle is refused
+        afterTimeout: {type: string, examples: [5m], description: How long the VM waits for them}
+        ready:
+          type: string
+          examples: [agent, 30s]
+          description: The VM is ready when its guest agent answers, or this long after its start
+        resetAfter:
+          type: string
+          examples: ["off", 2m]
+          description: Reset the guest when its guest agent is silent and it does no I/O for this long; at least 15s
         reset: {type: boolean, writeOnly: true, description: First drop what operators have set}
     VmWithPolicy:
       type: object

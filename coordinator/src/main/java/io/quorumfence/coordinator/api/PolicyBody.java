@@ -1,8 +1,13 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Dependencies;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +24,14 @@ record PolicyBody(
         @Nullable List<String> apart,
         @Nullable Integer maxRestarts,
         @Nullable Boolean acceptRisk,
+        @Nullable List<String> after,
+        @Nullable String afterTimeout,
+        @Nullable String ready,
+        @Nullable String resetAfter,
         @Nullable Boolean reset) {
-    VmPolicy applyTo(VmPolicy before, Names names, Set<HostId> members) throws BadBody {
+    VmPolicy applyTo(VmId vm, Catalog catalog, Names names, Set<HostId> members) throws BadBody {
+        VmPolicy before = catalog.operatorPolicy(vm).map(Catalog.Policy::policy).orElse(VmPolicy.UNSET);
+        List<String> uuids = after == null ? null : uuids(after, vm, catalog.dependencies());
         List<HostId> allowed = new ArrayList<>();
         for (String name : hosts == null ? List.<String>of() : hosts) {
             HostId host = names.host("hosts", name);
@@ -30,10 +41,41 @@ record PolicyBody(
             allowed.add(host);
         }
         try {
-            return new VmPolicy(restart, priority, hosts == null ? null : allowed, apart, maxRestarts, acceptRisk)
+            return new VmPolicy(
+                            restart,
+                            priority,
+                            hosts == null ? null : allowed,
+                            apart,
+                            maxRestarts,
+                            acceptRisk,
+                            uuids,
+                            afterTimeout,
+                            ready,
+                            resetAfter)
                     .over(Boolean.TRUE.equals(reset) ? VmPolicy.UNSET : before);
         } catch (IllegalArgumentException e) {
             throw new BadBody(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** UUIDs are stored, so that the order survives a rename. */
+    private static List<String> uuids(List<String> words, VmId vm, Dependencies known) throws BadBody {
+        Set<String> uuids = new LinkedHashSet<>();
+        for (String word : words) {
+            List<VmEntry> found = known.find(word);
+            if (found.size() != 1) {
+                throw new BadBody("field 'after' names '" + word.replaceAll("\\p{Cntrl}", "?") + "', "
+                        + (found.isEmpty()
+                                ? "but no such VM has run in this cell"
+                                : "but several VMs have this name; use a UUID"));
+            }
+            List<String> cycle = known.path(found.get(0), vm);
+            if (!cycle.isEmpty()) {
+                throw new BadBody("field 'after' would close a cycle: " + cycle.get(cycle.size() - 1) + " after "
+                        + String.join(" after ", cycle));
+            }
+            uuids.add(found.get(0).vm().toString());
+        }
+        return List.copyOf(uuids);
     }
 }

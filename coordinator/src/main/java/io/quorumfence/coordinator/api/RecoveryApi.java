@@ -173,11 +173,9 @@ public final class RecoveryApi {
         VmId vm = vm(request, loop);
         Optional<Catalog.Policy> before = loop.planner().catalog().operatorPolicy(vm);
         VmPolicy policy = body(request, PolicyBody.class)
-                .applyTo(
-                        before.map(Catalog.Policy::policy).orElse(VmPolicy.UNSET),
-                        Names.of(request, gate),
-                        view.hosts());
-        Catalog.Policy next = new Catalog.Policy(vm, after(before.map(Catalog.Policy::revision)), policy);
+                .applyTo(vm, loop.planner().catalog(), Names.of(request, gate), view.hosts());
+        Catalog.Policy next = before.orElse(new Catalog.Policy(vm, 0, VmPolicy.UNSET))
+                .replacedBy(policy, after(before.map(Catalog.Policy::revision)));
         answer(request, loop.edit(new Edit(List.of(next), List.of(), List.of())), () -> policy(vm, loop));
     }
 
@@ -242,7 +240,7 @@ public final class RecoveryApi {
                 .map(catalog::policy)
                 .or(() -> catalog.operatorPolicy(vm).map(Catalog.Policy::policy))
                 .orElse(VmPolicy.UNSET);
-        return JsonObject.of("vm", vm.toString(), "policy", RecoveryJson.policy(policy));
+        return JsonObject.of("vm", vm.toString(), "policy", RecoveryJson.policy(policy, catalog));
     }
 
     /** The wall clock only orders edits whose coordinators did not know of each other's. */

@@ -72,7 +72,7 @@ final class RecoveryJson {
             Optional.ofNullable(vm.destination()).ifPresent(host -> json.put("destination", host.value()));
             catalog.vm(vm.vm())
                     .ifPresent(entry -> json.put("memoryMiB", entry.profile().memoryMiB())
-                            .put("policy", policy(catalog.policy(entry))));
+                            .put("policy", policy(catalog.policy(entry), catalog)));
             all.add(json);
         }
         return all;
@@ -94,7 +94,7 @@ final class RecoveryJson {
                 vm.detail());
     }
 
-    static JsonObject policy(VmPolicy policy) {
+    static JsonObject policy(VmPolicy policy, Catalog catalog) {
         return JsonObject.of(
                 "restart",
                 policy.restartOrDefault(),
@@ -107,6 +107,16 @@ final class RecoveryJson {
                 "maxRestarts",
                 policy.maxRestartsOrDefault(),
                 "acceptRisk",
-                policy.acceptRiskOrDefault());
+                policy.acceptRiskOrDefault(),
+                "after",
+                policy.afterOrDefault().stream()
+                        .map(catalog.dependencies()::shown)
+                        .toList(),
+                "afterTimeout",
+                policy.afterTimeoutOrDefault(),
+                "ready",
+                policy.readyOrDefault(),
+                "resetAfter",
+                policy.resetAfterOrDefault());
     }
 }

@@ -59,6 +59,28 @@ final class VmRecoveryCommands {
                 description = "whether the cell is healthy although this VM would not come back")
         private @Nullable Boolean acceptRisk;
 
+        @Option(
+                names = "--after",
+                split = ",",
+                paramLabel = "VM",
+                description = "restart once these are ready; '' for none")
+        private @Nullable List<String> after;
+
+        @Option(names = "--after-timeout", paramLabel = "TIME", description = "then restart without them, such as 5m")
+        private @Nullable String afterTimeout;
+
+        @Option(
+                names = "--ready",
+                paramLabel = "agent|TIME",
+                description = "it is ready when its guest agent answers, or this long after its start")
+        private @Nullable String ready;
+
+        @Option(
+                names = "--reset-after",
+                paramLabel = "TIME|off",
+                description = "reset it when its guest agent is silent and it does no I/O for this long")
+        private @Nullable String resetAfter;
+
         @Option(names = "--reset", description = "go back to the VM's libvirt metadata and the defaults")
         private @Nullable Boolean reset;
 
@@ -80,6 +102,10 @@ final class VmRecoveryCommands {
                     acceptRisk,
                     "reset",
                     reset);
+            body.put("after", words(after))
+                    .put("afterTimeout", afterTimeout)
+                    .put("ready", ready)
+                    .put("resetAfter", resetAfter);
             body.getMap().values().removeIf(Objects::isNull);
             JsonObject answer = body.isEmpty()
                     ? qf.client().get(vm.path("/policy"))

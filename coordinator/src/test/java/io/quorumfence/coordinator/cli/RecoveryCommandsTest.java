@@ -215,7 +215,30 @@ class RecoveryCommandsTest {
         assertThat(run("vm", "policy", "snap", "--priority", "3")).isZero();
         assertThat(cell.edits.get(0).body().encode())
                 .contains("priority")
-                .doesNotContain("acceptRisk", "force", "forget");
+                .doesNotContain("acceptRisk", "force", "forget", "after", "newerRevision");
+    }
+
+    @Test
+    void theStartOrderIsStoredByUuidAndRefusesCyclesAndUnknownVms() {
+        start("h1");
+        VmId db = running("db", List.of());
+        running("app", List.of());
+        awaitOutput("app", "recovery");
+
+        assertThat(run("vm", "policy", "app", "--after", "db", "--after-timeout", "90", "--reset-after", "2m"))
+                .as(qf.err)
+                .isZero();
+        assertThat(qf.out).containsPattern("after +.?db").containsPattern("afterTimeout +90s");
+        assertThat(cell.edits.get(0).body().encode()).contains(db.toString());
+        assertThat(run("vm", "policy", "db", "--after", "app")).isNotZero();
+        assertThat(qf.err).contains("would close a cycle: db after app after db");
+        assertThat(run("vm", "policy", "db", "--after", "nobody")).isNotZero();
+        assertThat(qf.err).contains("no such VM has run");
+        assertThat(run("vm", "policy", "db", "--ready", "soon")).isNotZero();
+        assertThat(qf.err).contains("ready must be agent or a time");
+        assertThat(run("vm", "policy", "app", "--reset")).isZero();
+        assertThat(qf.out).containsPattern("resetAfter +off");
+        assertThat(cell.edits).extracting(Sent::host).doesNotContain("h1");
     }
 
     @Test

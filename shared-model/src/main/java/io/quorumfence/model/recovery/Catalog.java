@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Catalog {
     private final Table<VmId, VmEntry> vms = new Table<>(VmEntry::vm, VmEntry.ORDER);
-    private final Table<VmId, Policy> policies = new Table<>(
-            Policy::vm,
-            // An older agent passes a policy on without the fields that it does not know.
-            Comparator.comparingLong(Policy::revision)
-                    .thenComparing(set -> set.policy().acceptRisk() != null));
+    private final Table<VmId, Policy> policies =
+            new Table<>(Policy::vm, (Policy one, Policy other) -> one.merged(other));
     private final Table<HostId, Drain> drains = new Table<>(Drain::host, Comparator.comparingLong(Drain::revision));
     private final Table<VmId, Change> announced =
             new Table<>(Change::vm, Comparator.comparingLong(Change::run).thenComparingLong(Change::edit));
@@ -31,9 +29,51 @@ public final class Catalog {
     private long sequence;
     private @Nullable DiskUsers diskUsers;
     private long diskUsersSequence;
+    private @Nullable Dependencies dependencies;
+    private long dependenciesSequence;
 
-    /** An operator's policy for a VM. */
-    public record Policy(VmId vm, long revision, VmPolicy policy) {}
+    /**
+     * An operator's policy for a VM. Older agents and coordinators pass it on, and edit it, without the fields that
+     * they do not know. Those fields therefore have a revision of their own.
+     *
+     * @param newerRevision null if no such field has been set, as far as the sender knows
+     */
+    public record Policy(
+            VmId vm,
+            long revision,
+            VmPolicy policy,
+            @Nullable Long newerRevision) {
+        private static final Comparator<Policy> OLDER = Comparator.comparingLong(Policy::revision)
+                .thenComparing(set -> set.policy.olderFields().toString());
+        private static final Comparator<Policy> NEWER = Comparator.comparing(
+                        Policy::newerRevision, Comparator.nullsFirst(Comparator.<Long>naturalOrder()))
+                .thenComparing(set -> set.policy.newerFields().toString());
+
+        public Policy {
+            if (newerRevision == null && !policy.newerFields().equals(VmPolicy.UNSET)) {
+                newerRevision = revision;
+            }
+        }
+
+        public Policy(VmId vm, long revision, VmPolicy policy) {
+            this(vm, revision, policy, null);
+        }
+
+        /** The edit that replaces this one. An older agent can take it unless it has a {@code newerRevision}. */
+        public Policy replacedBy(VmPolicy next, long nextRevision) {
+            return new Policy(vm, nextRevision, next, newerRevision == null ? null : nextRevision);
+        }
+
+        private Policy merged(Policy other) {
+            Policy older = OLDER.compare(this, other) >= 0 ? this : other;
+            Policy newer = NEWER.compare(this, other) >= 0 ? this : other;
+            return new Policy(
+                    vm,
+                    older.revision,
+                    older.policy.olderFields().over(newer.policy.newerFields()),
+                    newer.newerRevision);
+        }
+    }
 
     /** An operator's latest drain or resume of a host. */
     public record Drain(HostId host, long revision, boolean drained, String by, String why) {}
@@ -173,6 +213,14 @@ public final class Catalog {
         return diskUsers;
     }
 
+    public Dependencies dependencies() {
+        if (dependencies == null || dependenciesSequence != sequence) {
+            dependencies = new Dependencies(vms.since(0), this::policy);
+            dependenciesSequence = sequence;
+        }
+        return dependencies;
+    }
+
     public void merge(VmEntry entry) {
         vms.merge(entry);
     }
@@ -235,12 +283,16 @@ public final class Catalog {
         private final Map<K, V> index = new HashMap<>();
 
         private final Function<V, K> key;
-        private final Comparator<V> order;
+        private final BinaryOperator<V> join;
 
         Table(Function<V, K> key, Comparator<V> order) {
-            this.key = key;
             // Concurrent edits are ordered by their content, so that every replica keeps the same one.
-            this.order = order.thenComparing(Object::toString);
+            this(key, BinaryOperator.maxBy(order.thenComparing(Object::toString)));
+        }
+
+        Table(Function<V, K> key, BinaryOperator<V> join) {
+            this.key = key;
+            this.join = join;
         }
 
         Optional<V> find(K of) {
@@ -249,14 +301,14 @@ public final class Catalog {
 
         boolean lacks(V value) {
             return find(key.apply(value))
-                    .map(old -> !old.equals(value) && order.compare(value, old) > 0)
+                    .map(old -> !old.equals(value) && !join.apply(old, value).equals(old))
                     .orElse(true);
         }
 
         void merge(V value) {
             if (lacks(value)) {
-                rows.put(key.apply(value), new Row<>(value, ++sequence));
-                index.put(key.apply(value), value);
+                V joined = index.merge(key.apply(value), value, join);
+                rows.put(key.apply(value), new Row<>(joined, ++sequence));
             }
         }
 

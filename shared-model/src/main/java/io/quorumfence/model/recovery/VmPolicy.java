@@ -2,6 +2,10 @@ package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.HostId;
 import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param apart keep-apart groups: two VMs of one group are never placed on one host
  * @param maxRestarts how many crashes in a row are followed by a restart
  * @param acceptRisk raise no alert when the VM would not come back after the loss of its host
+ * @param after names or UUIDs of the VMs that must be ready before this one restarts
+ * @param afterTimeout how long it waits for them, such as {@code 5m}
+ * @param ready when the VM counts as ready: {@code agent} once its guest agent answers, or a time after its start
+ * @param resetAfter how long its guest must hang to be reset, or {@code off}
  */
 public record VmPolicy(
         @Nullable Boolean restart,
@@ -19,11 +27,21 @@ public record VmPolicy(
         @Nullable List<HostId> hosts,
         @Nullable List<String> apart,
         @Nullable Integer maxRestarts,
-        @Nullable Boolean acceptRisk) {
+        @Nullable Boolean acceptRisk,
+        @Nullable List<String> after,
+        @Nullable String afterTimeout,
+        @Nullable String ready,
+        @Nullable String resetAfter) {
     public static final VmPolicy UNSET = new VmPolicy(null, null, null, null, null);
 
     private static final int LIMIT = 1_000;
     private static final int DEFAULT_RESTARTS = 3;
+    private static final String AGENT = "agent";
+    private static final String OFF = "off";
+    private static final String DEFAULT_DELAY = "30s";
+    private static final int RESET_MIN_S = 15;
+    private static final int AFTER_MAX = 64;
+    private static final Pattern TIME = Pattern.compile("(\\d{1,6}) ?([smh]?)");
 
     public VmPolicy {
         if (priority != null && (priority < -LIMIT || priority > LIMIT)) {
@@ -37,6 +55,24 @@ public record VmPolicy(
         }
         hosts = hosts == null ? null : List.copyOf(hosts);
         apart = apart == null ? null : List.copyOf(apart);
+        if (after != null
+                && (after.size() > AFTER_MAX || !after.stream().allMatch(vm -> vm.matches("\\P{Cntrl}{1,255}")))) {
+            throw new IllegalArgumentException("after takes at most 64 names or UUIDs of VMs");
+        }
+        after = after == null ? null : List.copyOf(after);
+        afterTimeout = time("afterTimeout", afterTimeout, null, 1);
+        ready = time("ready", ready, AGENT, 0);
+        resetAfter = time("resetAfter", resetAfter, OFF, RESET_MIN_S);
+    }
+
+    public VmPolicy(
+            @Nullable Boolean restart,
+            @Nullable Integer priority,
+            @Nullable List<HostId> hosts,
+            @Nullable List<String> apart,
+            @Nullable Integer maxRestarts,
+            @Nullable Boolean acceptRisk) {
+        this(restart, priority, hosts, apart, maxRestarts, acceptRisk, null, null, null, null);
     }
 
     public VmPolicy(
@@ -48,6 +84,15 @@ public record VmPolicy(
         this(restart, priority, hosts, apart, maxRestarts, null);
     }
 
+    /** A policy that sets only the start order and the watching of the guest. */
+    public static VmPolicy ofGuest(
+            @Nullable List<String> after,
+            @Nullable String afterTimeout,
+            @Nullable String ready,
+            @Nullable String resetAfter) {
+        return new VmPolicy(null, null, null, null, null, null, after, afterTimeout, ready, resetAfter);
+    }
+
     /** This policy, with its unset fields taken from the other one. */
     public VmPolicy over(VmPolicy base) {
         return new VmPolicy(
@@ -56,7 +101,21 @@ public record VmPolicy(
                 hosts == null ? base.hosts : hosts,
                 apart == null ? base.apart : apart,
                 maxRestarts == null ? base.maxRestarts : maxRestarts,
-                acceptRisk == null ? base.acceptRisk : acceptRisk);
+                acceptRisk == null ? base.acceptRisk : acceptRisk,
+                after == null ? base.after : after,
+                afterTimeout == null ? base.afterTimeout : afterTimeout,
+                ready == null ? base.ready : ready,
+                resetAfter == null ? base.resetAfter : resetAfter);
+    }
+
+    /** The fields that the first release of recovery knows. */
+    VmPolicy olderFields() {
+        return new VmPolicy(restart, priority, hosts, apart, maxRestarts);
+    }
+
+    /** The other fields. */
+    VmPolicy newerFields() {
+        return new VmPolicy(null, null, null, null, null, acceptRisk, after, afterTimeout, ready, resetAfter);
     }
 
     public boolean restartOrDefault() {
@@ -81,5 +140,70 @@ public record VmPolicy(
 
     public int maxRestartsOrDefault() {
         return maxRestarts == null ? DEFAULT_RESTARTS : maxRestarts;
+    }
+
+    public List<String> afterOrDefault() {
+        return after == null ? List.of() : after;
+    }
+
+    public String afterTimeoutOrDefault() {
+        return afterTimeout == null ? "5m" : afterTimeout;
+    }
+
+    public String readyOrDefault() {
+        return ready == null ? DEFAULT_DELAY : ready;
+    }
+
+    public String resetAfterOrDefault() {
+        return resetAfter == null ? OFF : resetAfter;
+    }
+
+    public long afterTimeoutNs() {
+        return nanos(afterTimeoutOrDefault());
+    }
+
+    public boolean waitsForGuestAgent() {
+        return AGENT.equals(ready);
+    }
+
+    /** From the start to readiness. With {@code ready: agent} it applies where nobody can ask the guest agent. */
+    public long readyDelayNs() {
+        return nanos(waitsForGuestAgent() ? DEFAULT_DELAY : readyOrDefault());
+    }
+
+    public boolean resetsHungGuest() {
+        return !resetAfterOrDefault().equals(OFF);
+    }
+
+    public long resetAfterNs() {
+        return resetsHungGuest() ? nanos(resetAfterOrDefault()) : Long.MAX_VALUE;
+    }
+
+    /** The usual spelling of a time, or of the word that may stand in its place. A bare number means seconds. */
+    private static @Nullable String time(String field, @Nullable String given, @Nullable String word, int minS) {
+        String text = given == null ? null : given.strip().toLowerCase(Locale.ROOT);
+        if (text == null || text.equals(word)) {
+            return text;
+        }
+        long ns = nanos(text);
+        if (ns < TimeUnit.SECONDS.toNanos(minS) || ns > TimeUnit.DAYS.toNanos(1)) {
+            throw new IllegalArgumentException(field + " must be " + (word == null ? "" : word + " or ")
+                    + "a time from " + minS + "s to 24h, such as 90s or 5m");
+        }
+        return text.replace(" ", "") + (text.matches(".*[smh]") ? "" : "s");
+    }
+
+    /** Negative if the text is no time. */
+    private static long nanos(String text) {
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
+            return -1;
+        }
+        TimeUnit unit = switch (time.group(2)) {
+            case "h" -> TimeUnit.HOURS;
+            case "m" -> TimeUnit.MINUTES;
+            default -> TimeUnit.SECONDS;
+        };
+        return unit.toNanos(Long.parseLong(time.group(1)));
     }
 }

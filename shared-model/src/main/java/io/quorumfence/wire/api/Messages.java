@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.io.IOException;
@@ -27,6 +28,7 @@ public final class Messages {
             .addMixIn(RecoveryCalls.Start.class, WithoutNulls.class)
             .addMixIn(RecoveryCalls.Edit.class, WithoutNulls.class)
             .addMixIn(VmPolicy.class, WithoutNulls.class)
+            .addMixIn(Catalog.Policy.class, WithoutNulls.class)
             .build();
     private static final TypeReference<Map<String, @Nullable Object>> MAP = new TypeReference<>() {};
 

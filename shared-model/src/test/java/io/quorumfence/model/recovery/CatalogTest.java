@@ -64,4 +64,28 @@ class CatalogTest {
         catalog.merge(catalog.since(0));
         assertThat(catalog.since(seen).vms()).isEmpty();
     }
+
+    private static VmPolicy policyAfter(List<Catalog.Policy> rows) {
+        Catalog catalog = new Catalog();
+        catalog.merge(new Catalog.Changes(List.of(), rows, List.of()));
+        return catalog.policy(FIRST);
+    }
+
+    @Test
+    void anOlderReleaseLosesNoPolicyFieldInWhateverOrder() {
+        VmPolicy order = VmPolicy.ofGuest(List.of("db"), "1m", "agent", "2m");
+        VmPolicy priority = new VmPolicy(null, 5, null, null, null);
+        Catalog.Policy written = new Catalog.Policy(VM, 1, order);
+        Catalog.Policy passedOn = new Catalog.Policy(VM, 1, VmPolicy.UNSET);
+        Catalog.Policy editedByOlder = new Catalog.Policy(VM, 2, priority);
+        Catalog.Policy reset = written.replacedBy(VmPolicy.UNSET, 3);
+        List<Catalog.Policy> rows = new ArrayList<>(List.of(written, passedOn, editedByOlder));
+        List<Catalog.Policy> withReset = new ArrayList<>(List.of(written, passedOn, editedByOlder, reset));
+        for (int seed = 0; seed < 50; seed++) {
+            Collections.shuffle(rows, new Random(seed));
+            Collections.shuffle(withReset, new Random(seed));
+            assertThat(policyAfter(rows)).isEqualTo(priority.over(order));
+            assertThat(policyAfter(withReset)).isEqualTo(VmPolicy.UNSET);
+        }
+    }
 }

@@ -131,12 +131,11 @@ public final class Planner {
     }
 
     /**
-     * The agents that get an edit of policies, drains and retries. An older agent refuses {@code acceptRisk}, and its
+     * The agents that get an edit of policies, drains and retries. An older agent refuses newer fields, and its
      * retry drops what the entry says of the machine, a hold included.
      */
     public List<HostId> takers(RecoveryCalls.Edit edit) {
-        boolean needsCurrent = edit.policies().stream()
-                        .anyMatch(set -> set.policy().acceptRisk() != null)
+        boolean needsCurrent = edit.policies().stream().anyMatch(set -> set.newerRevision() != null)
                 || edit.retries().stream()
                         .anyMatch(vm -> catalog.vm(vm).flatMap(catalog::hold).isPresent());
         List<HostId> current = reportingCurrent();

@@ -48,9 +48,13 @@ final class PolicyMetadata {
             case "apart" -> new VmPolicy(null, null, null, words, null);
             case "maxRestarts", "max-restarts" -> new VmPolicy(null, null, null, null, Integer.valueOf(value));
             case "acceptRisk", "accept-risk" -> new VmPolicy(null, null, null, null, null, flag(value));
+            case "after" -> VmPolicy.ofGuest(words, null, null, null);
+            case "afterTimeout", "after-timeout" -> VmPolicy.ofGuest(null, value, null, null);
+            case "ready" -> VmPolicy.ofGuest(null, null, value, null);
+            case "resetAfter", "reset-after" -> VmPolicy.ofGuest(null, null, null, value);
             default ->
-                throw new IllegalArgumentException(
-                        "known are restart, priority, hosts, apart, maxRestarts and acceptRisk");
+                throw new IllegalArgumentException("known are restart, priority, hosts, apart, maxRestarts,"
+                        + " acceptRisk, after, afterTimeout, ready and resetAfter");
         };
     }
 
