@@ -71,6 +71,7 @@ class OperationFilesLawTest {
         assertThat(unit(unit))
                 .as("else the JVM maps a file in /tmp, and a disk that hangs stops all its threads")
                 .contains(" -XX:-UsePerfData ");
+        assertThat(unit(unit)).contains(" -XX:+ExitOnOutOfMemoryError ");
     }
 
     @Test
