@@ -117,7 +117,8 @@ bool mark_write(int fd, const char *xml, uint64_t reservation) {
         written = rest != NULL && write_head(fd, xml, rest, "\n  <metadata>", reservation, close_tag);
     } else if (is_empty(&tag)) {
         rest = tag.end;
-        written = write_head(fd, xml, rest - 2, ">", reservation, close_tag);
+        /* Without its last slash, a malformed tag with two would still be empty, and the mark would lie outside. */
+        written = rest[-3] != '/' && write_head(fd, xml, rest - 2, ">", reservation, close_tag);
     } else {
         rest = tag.end;
         written = write_head(fd, xml, rest, "", reservation, "");

@@ -22,6 +22,9 @@ public record Layout(int capacity, int ballotBlock, int beatBlock, int checkpoin
     /** Both copies of an header or of mail. */
     public static final int PAIR = COPIES * BLOCK;
 
+    /** Far behind the largest format 1 layout, and small enough that no offset overflows. */
+    private static final long ORIGIN_MAX = 1L << 40;
+
     public Layout {
         if (capacity < 1 || capacity > CAPACITY_MAX) {
             throw new IllegalArgumentException(
@@ -32,7 +35,7 @@ public record Layout(int capacity, int ballotBlock, int beatBlock, int checkpoin
         if (checkpoint != 0) {
             requireBlocks("record room", checkpoint, ballotBlock, BALLOT_BLOCK_MAX);
         }
-        if (origin < PAIR || origin % BLOCK != 0 || (checkpoint == 0 && origin != PAIR)) {
+        if (origin < PAIR || origin > ORIGIN_MAX || origin % BLOCK != 0 || (checkpoint == 0 && origin != PAIR)) {
             throw new IllegalArgumentException("blocks cannot begin at offset " + origin);
         }
     }
