@@ -228,7 +228,7 @@ ports:
   http: 7443
   # UDP heartbeats between hosts. Default: 7444.
   datagram: 7444
-  # Hazelcast, for membership hints and the fencing lock. Default: 5701.
+  # Hazelcast over mutual TLS, for membership hints and the fencing lock. Default: 5701.
   cluster: 5701
 
 security:

@@ -1,14 +1,11 @@
 package io.quorumfence.agent.cluster;
 
-import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import io.quorumfence.agent.shell.LoopOptions;
+import io.quorumfence.agent.api.MemberTls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
-import java.net.InetAddress;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * This host's part in the cell's cluster: a second, clustered Vert.x that is started in the background and again
  * whenever it failed, on a thread of its own. Nothing waits for it; until it has joined there are simply no locks. Its
- * event bus is not used.
+ * event bus is not used and has no port.
  *
  * <p>All methods may be called from any thread and never block.
  */
@@ -31,23 +28,27 @@ public final class CellCluster {
     private static final Logger LOG = LoggerFactory.getLogger(CellCluster.class);
     private static final long RETRY_MS = 2_000;
 
-    /** What was joined, as one value. */
-    private record Joined(Vertx vertx, HazelcastInstance hazelcast, ClusterLocks locks) {}
-
     private final ClusterSettings settings;
+    private final Optional<MemberTls> tls;
     private final Promise<Void> closed = Promise.promise();
-    /** Once it is shut down, what still comes from the cluster's threads is dropped. */
+    /** Once it is shut down, it drops further tasks. */
     private final ScheduledExecutorService starter =
             new ScheduledThreadPoolExecutor(1, CellCluster::threadOf, new ThreadPoolExecutor.DiscardPolicy());
 
-    private volatile @Nullable Joined joined;
+    private volatile @Nullable ClusterNode joined;
     private volatile boolean started;
     private volatile boolean closing;
-    /** Only on the starter's thread. */
-    private boolean joining;
 
+    /** A member without TLS, which anybody who reaches its port can join. The agent does not use it. */
     public CellCluster(ClusterSettings settings) {
         this.settings = settings;
+        tls = Optional.empty();
+    }
+
+    /** A member that talks only to holders of a host's certificate. */
+    public CellCluster(ClusterSettings settings, MemberTls tls) {
+        this.settings = settings;
+        this.tls = Optional.of(tls);
     }
 
     /** Begins to join; returns at once. */
@@ -58,11 +59,11 @@ public final class CellCluster {
 
     /** The addresses in the local copy of the member list; empty unless joined. */
     List<String> memberAddresses() {
-        Joined now = joined;
+        ClusterNode now = joined;
         try {
-            return now == null || !now.hazelcast.getLifecycleService().isRunning()
+            return now == null || !now.isRunning()
                     ? List.of()
-                    : now.hazelcast.getCluster().getMembers().stream()
+                    : now.hazelcast().getCluster().getMembers().stream()
                             .map(member -> member.getAddress().getHost())
                             .toList();
         } catch (HazelcastInstanceNotActiveException e) {
@@ -83,92 +84,70 @@ public final class CellCluster {
     public Future<Void> close() {
         closing = true;
         starter.execute(() -> {
-            Joined now = joined;
-            joined = null;
-            Future<Void> ended = now == null ? Future.succeededFuture() : now.vertx.close();
-            ended.onComplete(done -> {
+            try {
+                leave();
+            } finally {
                 starter.shutdown();
                 closed.tryComplete();
-            });
+            }
         });
         return closed.future();
     }
 
     Optional<ClusterLocks> locks() {
-        Joined now = joined;
-        return now != null && now.hazelcast.getLifecycleService().isRunning()
-                ? Optional.of(now.locks)
-                : Optional.empty();
+        ClusterNode now = joined;
+        return now != null && now.isRunning() ? Optional.of(now.locks()) : Optional.empty();
     }
 
     /** For tests: the cluster's part of this process dies without a word to the others. */
     void terminate() {
-        Joined now = joined;
+        ClusterNode now = joined;
         if (now != null) {
-            now.hazelcast.getLifecycleService().terminate();
+            now.hazelcast().getLifecycleService().terminate();
         }
     }
 
     /** The clustered Vert.x, for tests that measure what its own lock is worth. */
     Optional<Vertx> vertx() {
-        return Optional.ofNullable(joined).map(Joined::vertx);
+        return Optional.ofNullable(joined).map(ClusterNode::vertx);
     }
 
     /** Joins whenever nothing is joined: at the start, after a failure, after Hazelcast has given itself up. */
     private void tend() {
-        Joined now = joined;
-        if (now != null && !now.hazelcast.getLifecycleService().isRunning()) {
-            LOG.warn("cluster of cell {} ended here; it is joined again", settings.cell());
-            joined = null;
-            now.vertx.close();
-        }
-        if (joined == null && !joining && !closing) {
-            joining = true;
-            join();
-        }
-    }
-
-    private void join() {
         try {
-            HazelcastClusterManager cluster = new HazelcastClusterManager(HazelcastConfig.of(settings));
-            Vertx.builder()
-                    .with(options())
-                    .withClusterManager(cluster)
-                    .buildClustered()
-                    .onSuccess(vertx -> built(vertx, cluster.getHazelcastInstance()))
-                    .onFailure(e -> starter.execute(() -> failed(e)));
-        } catch (RuntimeException e) {
+            ClusterNode now = joined;
+            if (now != null && !now.isRunning()) {
+                LOG.warn("cluster of cell {} ended here; it is joined again", settings.cell());
+                leave();
+            }
+            if (joined == null && !closing) {
+                join();
+            }
+        } catch (Exception e) { // Future.await throws checked exceptions that it does not declare.
             failed(e);
         }
     }
 
-    private void built(Vertx vertx, HazelcastInstance hazelcast) {
-        if (closing) {
-            vertx.close();
-        } else {
-            // Back to the own thread: the map is made by asking the cluster, which may take its time.
-            starter.execute(() -> joined(vertx, hazelcast));
-        }
+    private void join() throws GeneralSecurityException {
+        ClusterNode node = ClusterNode.join(settings, tls);
+        joined = node;
+        LOG.info(
+                "cluster of cell {} joined on {}:{}, {} members",
+                settings.cell(),
+                settings.own(),
+                settings.port(),
+                node.hazelcast().getCluster().getMembers().size());
     }
 
-    private void joined(Vertx vertx, HazelcastInstance hazelcast) {
-        try {
-            joined = new Joined(vertx, hazelcast, HazelcastLocks.of(hazelcast));
-            joining = false;
-            LOG.info(
-                    "cluster of cell {} joined on {}:{}, {} members",
-                    settings.cell(),
-                    settings.own(),
-                    settings.port(),
-                    hazelcast.getCluster().getMembers().size());
-        } catch (RuntimeException e) {
-            vertx.close();
-            failed(e);
+    private void leave() {
+        ClusterNode now = joined;
+        joined = null;
+        if (now != null) {
+            now.leave();
         }
     }
 
     private void failed(Throwable cause) {
-        joining = false;
         LOG.warn(
                 "cluster of cell {} not joined on {}:{}: {}; tried again in {} ms",
                 settings.cell(),
@@ -182,12 +161,5 @@ public final class CellCluster {
         Thread made = new Thread(task, "qf-cluster");
         made.setDaemon(true);
         return made;
-    }
-
-    /** A clustered Vert.x always opens an event bus port, without authentication. Loopback keeps it off the network. */
-    private static VertxOptions options() {
-        VertxOptions options = LoopOptions.small();
-        options.getEventBusOptions().setHost(InetAddress.getLoopbackAddress().getHostAddress());
-        return options;
     }
 }

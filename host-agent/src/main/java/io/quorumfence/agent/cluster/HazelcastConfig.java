@@ -1,6 +1,7 @@
 package io.quorumfence.agent.cluster;
 
 import com.hazelcast.config.AdvancedNetworkConfig;
+import com.hazelcast.config.ClassFilter;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.config.JoinConfig;
@@ -52,6 +53,7 @@ final class HazelcastConfig {
         config.getMetricsConfig().setEnabled(false);
         network(config.getAdvancedNetworkConfig(), settings);
         config.getSerializationConfig().setJavaSerializationFilterConfig(classesOnTheWire());
+        config.getSerializationConfig().getCompactSerializationConfig().setZeroConfigFilter(noClasses());
         config.addMapConfig(new MapConfig(HazelcastLocks.MAP).setBackupCount(1).setStatisticsEnabled(false));
         // As the cluster manager's own file has them.
         config.addMapConfig(new MapConfig("__vertx.haInfo").setBackupCount(1));
@@ -81,11 +83,16 @@ final class HazelcastConfig {
                         join.getTcpIpConfig().addMember(NetUtil.toSocketAddressString(member, settings.port())));
     }
 
-    /** Whoever reaches the port can send objects; only classes of the cluster's own are made from them. */
+    /** Even from what a member sends, only the cluster's own classes are instantiated. */
     private static JavaSerializationFilterConfig classesOnTheWire() {
         JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig().setDefaultsDisabled(true);
         filter.getWhitelist().addPrefixes("com.hazelcast.", "io.vertx.", "java.lang.", "java.util.", "[");
         return filter;
+    }
+
+    /** Compact serialization would build any class by reflection. An empty allowlist counts only without defaults. */
+    private static JavaSerializationFilterConfig noClasses() {
+        return new JavaSerializationFilterConfig().setDefaultsDisabled(true).setWhitelist(new ClassFilter());
     }
 
     /** Exactly the configured address; Hazelcast's own search would take another one of the same interface. */

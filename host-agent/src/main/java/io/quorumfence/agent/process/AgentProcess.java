@@ -229,7 +229,7 @@ public final class AgentProcess {
         LastLines.halt(LastLines.EXIT_BUG);
     }
 
-    private static TlsFiles tls(AgentConfig.Security security) {
+    static TlsFiles tls(AgentConfig.Security security) {
         return new TlsFiles(security.tlsCa(), security.tlsCertificate(), security.tlsKey());
     }
 

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.process;
 
+import io.quorumfence.agent.api.MemberTls;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.cluster.CellCluster;
 import io.quorumfence.agent.cluster.ClusterReport;
@@ -81,8 +82,12 @@ public final class LocalEffects {
         stopper = new VmStopper(helper, life, clock, inbox);
         fencer = config.ssh().keyFile().map(key -> new SshFencer(sshSpec(config, key), clock, inbox));
         power = new PowerFencer(powerSpec(config, natives), clock, inbox);
-        cluster =
-                new CellCluster(ClusterSettings.of(config.cell(), config.ports().cluster()));
+        cluster = new CellCluster(
+                ClusterSettings.of(config.cell(), config.ports().cluster()),
+                new MemberTls(
+                        AgentProcess.tls(config.security()),
+                        Set.copyOf(config.cell().hosts()),
+                        vertx));
         lock = new CourtesyLock(cluster, vertx, inbox, clock::nowNs);
     }
 

@@ -15,17 +15,22 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -80,19 +85,37 @@ class CellClusterTest {
     }
 
     @Test
-    void theEventBusDoesNotListenOnTheHostsAddress() throws Exception {
+    void nothingListensButTheMembersPort() throws Exception {
         int port = ClusterBench.freePort();
         CellCluster host = bench.host(new CellId("quiet"), 0x4D, 1, port);
+        List<String> before = listening();
 
         host.start();
 
         ClusterBench.await(() -> host.status().members() == 1);
-        // Columns 1 and 3 are the local address in little-endian hex and the state, where 0A is LISTEN.
-        assertThat(Files.readAllLines(Path.of("/proc/self/net/tcp")).stream()
-                        .map(line -> line.trim().split(" +", -1))
-                        .filter(socket -> socket[1].startsWith("4D00007F:") && socket[3].equals("0A"))
-                        .map(socket -> socket[1]))
+        assertThat(listening())
+                .filteredOn(address -> !before.contains(address))
                 .containsExactly("4D00007F:%04X".formatted(port));
+    }
+
+    /** The IPv4 addresses on which this process listens, in little-endian hex. */
+    private static List<String> listening() throws IOException {
+        Set<String> own = new HashSet<>();
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors.toList()) {
+                try {
+                    own.add(Files.readSymbolicLink(descriptor).toString());
+                } catch (NoSuchFileException ignored) {
+                    // It was closed meanwhile.
+                }
+            }
+        }
+        // Columns 1, 3 and 9 are the local address, the state, where 0A is LISTEN, and the inode.
+        return Files.readAllLines(Path.of("/proc/self/net/tcp")).stream()
+                .map(line -> line.trim().split(" +", -1))
+                .filter(socket -> socket[3].equals("0A") && own.contains("socket:[" + socket[9] + "]"))
+                .map(socket -> socket[1])
+                .toList();
     }
 
     @Test

@@ -1,14 +1,25 @@
 package io.quorumfence.agent.cluster;
 
+import io.quorumfence.agent.api.MemberTls;
+import io.quorumfence.agent.api.TestAuthority;
+import io.quorumfence.agent.api.TlsFiles;
+import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.vertx.core.Vertx;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -16,7 +27,35 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class ClusterBench implements AfterEachCallback {
     private static final long WAIT_MS = 60_000;
 
+    private static final Set<HostId> HOSTS =
+            IntStream.rangeClosed(1, 99).mapToObj(i -> new HostId("h" + i)).collect(Collectors.toSet());
+
     private final List<CellCluster> opened = new ArrayList<>();
+    private final Vertx vertx = Vertx.vertx(LoopOptions.small());
+    private final Path directory;
+    private final TestAuthority authority;
+
+    ClusterBench() {
+        try {
+            directory = Files.createTempDirectory("qf-cluster");
+            authority = new TestAuthority(directory);
+        } catch (Exception e) {
+            throw new IllegalStateException("no authority for the test", e);
+        }
+    }
+
+    /** The cell's certificate with this common name. */
+    TlsFiles files(String name) {
+        try {
+            return authority.host(name);
+        } catch (Exception e) {
+            throw new IllegalStateException("no certificate for " + name, e);
+        }
+    }
+
+    MemberTls tls(TlsFiles files) {
+        return new MemberTls(files, HOSTS, vertx);
+    }
 
     /** Begins to join with hosts 1 to {@code n} and waits until they see each other. */
     List<CellCluster> joined(int n) throws Exception {
@@ -34,9 +73,14 @@ final class ClusterBench implements AfterEachCallback {
     CellCluster host(CellId cell, int position, int n, int port) {
         List<String> members =
                 IntStream.rangeClosed(1, n).mapToObj(i -> "127.0.0." + i).toList();
-        CellCluster made = new CellCluster(new ClusterSettings(cell, "127.0.0." + position, members, port));
-        opened.add(made);
-        return made;
+        CellCluster made = new CellCluster(
+                new ClusterSettings(cell, "127.0.0." + position, members, port), tls(files("h" + position)));
+        return closedAfterwards(made);
+    }
+
+    CellCluster closedAfterwards(CellCluster cluster) {
+        opened.add(cluster);
+        return cluster;
     }
 
     @Override
@@ -44,6 +88,13 @@ final class ClusterBench implements AfterEachCallback {
         for (CellCluster cluster : opened) {
             cluster.close().await(30, TimeUnit.SECONDS);
         }
+        vertx.close().await(30, TimeUnit.SECONDS);
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        Files.delete(directory);
     }
 
     /** Waits for a state that no future tells of: another process's view of the membership. */

@@ -3,7 +3,6 @@ package io.quorumfence.agent.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.config.Config;
-import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.spi.MemberAddressProvider;
@@ -13,6 +12,7 @@ import io.quorumfence.testkit.Nightly;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Two members under the production configuration, and a cable to each that is cut and healed. While it is whole one
@@ -33,6 +34,9 @@ class LockPartitionTest {
     private static final HostId SUSPECT = new HostId("h9");
     private static final long LONG_MS = 600_000;
     private static final int TURNS = 10;
+
+    @RegisterExtension
+    final ClusterBench bench = new ClusterBench();
 
     private final List<Cable> cables = new ArrayList<>();
     private final List<HazelcastInstance> members = new ArrayList<>();
@@ -80,7 +84,7 @@ class LockPartitionTest {
             // Only how often halves look for each other differs from production: a test does not wait for 10 s.
             config.setProperty("hazelcast.merge.first.run.delay.seconds", "1");
             config.setProperty("hazelcast.merge.next.run.delay.seconds", "1");
-            HazelcastInstance member = Hazelcast.newHazelcastInstance(config);
+            HazelcastInstance member = ClusterNode.member(config, Optional.of(bench.tls(bench.files("h" + (i + 1)))));
             members.add(member);
             locks.add(HazelcastLocks.of(member));
         }

@@ -1,0 +1,36 @@
+tier: nightly
+profile: normal
+version: latest-release
+vms: [{name: v1, on: h1}]
+steps:
+  - upgrade-agent: h1
+  - await: {sees: {host: all, of: all}, within: 60s}
+  - upgrade-agent: h3
+  - await: {sees: {host: all, of: all}, within: 60s}
+  - kill-agent: {host: h2}
+  - await: {sees: {host: all, of: all}, within: 60s}
+  - stop-coordinator: 1
+  - start-coordinator: 1
+  - qf: {say: status, mentions: "Hazelcast members: h1, h3 (as seen by h1, h3)", within: 90s}
+  - shell: {on: h2, run: "tac /var/log/qf/agent.log | sed '/agent of host/q'", mentions: "5701, 1 members", within: 60s}
+  - shell: {on: all, run: wc -l </var/log/qf/agent.log >/run/lines-before}
+  - wait: 45s
+  - shell:
+      on: all
+      run: |
+        tail -n +$(($(cat /run/lines-before) + 1)) /var/log/qf/agent.log | tee /run/lines
+        test "$(wc -l </run/lines)" -le 8
+      lacks: [ProtocolException, ERROR, alert]
+  - await: {armed: h1}
+  - power-off: h1
+  - ask: {vm: v1, lastHost: h1, destination: h3, wait: 40s}
+  - await: {writing: {vm: v1, on: h3}, within: 30s}
+expect:
+  decision: ALLOW
+  reason: time
+  within: {seconds: 30, of: power-off}
+  fenced: h1
+  self-fenced: none
+  tokens: 1
+  writers: {v1: [h1, h3]}
+  invariants: {I1: ok, I2: ok, I7: ok}
