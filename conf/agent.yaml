@@ -81,6 +81,9 @@ selfFence:
   # on or off. With off, this host never fences itself, so it is never proven stopped by time; peers still fence it by
   # other methods. `qf cell disarm` has the same effect at once and needs no quorum. Default: on.
   reaction: on
+  # While no agent runs, a small stand-in process renews the lease over the network, so the VMs run on. With off, the
+  # host loses its VMs once its agent has been away for deadlines.self. Default: on.
+  standIn: on
   # Failed lease renewals in a row before the action runs, 1 to 600. It never shortens the lease. A larger value raises
   # deadlines.self to (consecutiveFailures + 1) * beat, and is refused if you set a shorter deadlines.self yourself.
   # Too low: no effect. Too high: the VMs of a dead host restart later. Default: as many as fit into deadlines.self.

@@ -98,7 +98,7 @@ natives() { # DIRECTORY
   if [ -z "$sys" ]; then
     cp "$home/host-agent/target/native"/qf-* "$1"
   else
-    make -s -C "$home/host-agent/src/main/native" OUT="$1" \
+    make -s -C "$home/host-agent/src/main/native" OUT="$1" programs \
       CC="gcc --sysroot=$sys -B$sys/usr/lib64 -L$sys/lib64 -L$sys/usr/lib64"
   fi
 }
@@ -106,7 +106,7 @@ natives() { # DIRECTORY
 agent() {
   begin quorumfence-agent
   program host-agent
-  units agent keeper classes down
+  units agent keeper stand-in classes down
   mkdir -p "$root/usr/libexec/quorumfence" "$root/usr/bin" "$root/usr/sbin" \
     "$root/usr/share/doc/$package/examples" "$root/etc/libvirt/hooks/qemu.d"
   natives "$root/usr/libexec/quorumfence"

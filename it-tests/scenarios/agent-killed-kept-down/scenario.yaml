@@ -2,6 +2,7 @@ tier: nightly
 hosts: 3
 storages: 3
 watchdog-action: "off"
+settings: {selfFence: {standIn: "off"}}
 vms:
   - {name: v1, on: h1}
 steps:

@@ -4,6 +4,7 @@ storages: 3
 host-settings:
   h1:
     watchdog: {kind: none}
+    selfFence: {standIn: "off"}
 vms:
   - {name: v1, on: h1}
 steps:

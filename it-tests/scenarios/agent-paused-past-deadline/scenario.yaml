@@ -1,6 +1,7 @@
 tier: nightly
 hosts: 3
 storages: 3
+settings: {selfFence: {standIn: "off"}}
 vms:
   - {name: v1, on: h1}
 steps:

@@ -5,6 +5,7 @@ profile: normal
 vm-disks: rbd
 settings:
   watchdog: {kind: none}
+  selfFence: {standIn: "off"}
   cephBlocklist:
     cephConf: /etc/quorumfence/client.conf
     keyring: /etc/quorumfence/client.keyring

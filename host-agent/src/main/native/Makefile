@@ -27,13 +27,20 @@ HELPER = helper.c helper_line.c helper_incarnation.c helper_run.c helper_list.c 
 POWER = power.c descriptors.c words.c
 HOOK = hook.c hook_files.c hook_ask.c hook_mark.c helper_list.c helper_identity.c helper_proc.c pidfd.c \
 	descriptors.c words.c
+STAND_IN_CORE = stand_in_core.c stand_in_brief.c stand_in_wire.c payload.c hmac.c
+STAND_IN = stand_in.c stand_in_host.c stand_in_net.c $(STAND_IN_CORE) keeper_realtime.c pidfd.c helper_proc.c \
+	descriptors.c words.c
 FENCE_SHELL = fence_shell.c descriptors.c words.c
 HEADERS = $(wildcard *.h)
 
-PROGRAMS = $(OUT)/qf-lane $(OUT)/qf-keeper $(OUT)/qf-fence-helper $(OUT)/qf-fence-shell $(OUT)/qf-hook $(OUT)/qf-power
+PROGRAMS = $(OUT)/qf-lane $(OUT)/qf-keeper $(OUT)/qf-fence-helper $(OUT)/qf-fence-shell $(OUT)/qf-hook $(OUT)/qf-power \
+	$(OUT)/qf-stand-in
+# For the simulator; no package has it.
+CORE_LIBRARY = $(OUT)/libstand-in-core.so
 
-.PHONY: all clean
-all: $(PROGRAMS)
+.PHONY: all programs clean
+all: programs $(CORE_LIBRARY)
+programs: $(PROGRAMS)
 
 # Each program is one compiler call over its few files: nothing to go stale in between. The result is renamed
 # into place, so that a reader never meets a half-written program.
@@ -50,6 +57,13 @@ $(OUT)/qf-lane: $(LANE) $(HEADERS) Makefile
 $(OUT)/qf-keeper: $(KEEPER) $(HEADERS) Makefile
 	$(program)
 
+$(OUT)/qf-stand-in: $(STAND_IN) $(HEADERS) Makefile
+	$(program)
+
+$(CORE_LIBRARY): LINK_HARDENING = -shared -fPIC
+$(CORE_LIBRARY): $(STAND_IN_CORE) $(HEADERS) Makefile
+	$(program)
+
 $(OUT)/qf-fence-helper: $(HELPER) $(HEADERS) Makefile
 	$(program)
 
@@ -63,4 +77,4 @@ $(OUT)/qf-hook: $(HOOK) $(HEADERS) Makefile
 	$(program)
 
 clean:
-	rm -f $(PROGRAMS)
+	rm -f $(PROGRAMS) $(CORE_LIBRARY)

@@ -12,7 +12,7 @@ EXTENDS Naturals, Integers, FiniteSets
 CONSTANTS Others,   \* the siblings of S
           TSelf, TWd, TSuspect, Drift,
           Keeper,   \* FALSE: no keeper, S stops at the very end of its lease (TWd is 0 then); for cells of three hosts
-          Longer,   \* what a planned restart adds to the lease; 0: there is none
+          Longer,   \* what a planned restart of an earlier release adds to the lease; 0: there is none
           Removed   \* rules taken out
 
 VARIABLES
@@ -141,7 +141,7 @@ SuspectStarted ==
     /\ terms' = [terms EXCEPT !.told = terms.used /\ ~Off("KeeperBeforeBeat"), !.stored = FALSE, !.heard = FALSE]
     /\ UNCHANGED <<keeperVars, viewVars, claimVars, drift>>
 
-(* Rule 4. A planned restart tells of a longer lease, which is in force once both majorities have heard of it; the next
+(* Rule 4. In earlier releases a planned restart tells of a longer lease, which is in force once both majorities have heard of it; the next
    process takes it back from the keeper first, and from its beats then. *)
 Leaving == /\ Longer > 0 /\ Live /\ ~terms.told /\ terms' = [terms EXCEPT !.told = TRUE] /\ round' = None /\ acks' = {}
            /\ UNCHANGED <<lane, start, lease, latched, keeperVars, viewVars, claimVars, drift>>

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
                 "CPU share, memory and I/O of each agent's programs, three hosts at rest, beside a bare cluster node.",
         mixinStandardHelpOptions = true)
 final class RestBench implements Callable<Integer> {
-    private static final List<String> PROGRAMS = List.of("java", "qf-lane", "qf-keeper", BaselineNode.PROGRAM);
+    private static final List<String> PROGRAMS =
+            List.of("java", "qf-lane", "qf-keeper", "qf-stand-in", BaselineNode.PROGRAM);
 
     /** The just-in-time compiler is still at work in an agent's first minute. */
     @Option(names = "--settle", defaultValue = "60", description = "Seconds before; default ${DEFAULT-VALUE}")

@@ -70,7 +70,8 @@ class ConfFilesLawTest {
                             "systemd/quorumfence-classes.service",
                             "systemd/quorumfence-coordinator.service",
                             "systemd/quorumfence-down.service",
-                            "systemd/quorumfence-keeper.service");
+                            "systemd/quorumfence-keeper.service",
+                            "systemd/quorumfence-stand-in.service");
         }
     }
 

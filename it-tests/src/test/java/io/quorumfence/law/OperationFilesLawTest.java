@@ -89,7 +89,8 @@ class OperationFilesLawTest {
         assertThat(unit("agent"))
                 .contains("\nKillMode=process\n")
                 .doesNotContain("\nRuntimeDirectory=")
-                .contains("\nWants=quorumfence-keeper.service quorumfence-classes.service quorumfence-down.service\n");
+                .contains("\nWants=quorumfence-keeper.service quorumfence-classes.service quorumfence-down.service\n")
+                .contains("\nWants=quorumfence-stand-in.service\n");
         assertThat(unit("keeper"))
                 .contains("\nExecStart=/usr/libexec/quorumfence/qf-keeper --shm /run/quorumfence/keeper ");
         String agent = Files.readString(CONF.resolve("agent.yaml"));
@@ -102,7 +103,7 @@ class OperationFilesLawTest {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")), "skipped: no systemd-analyze here");
         Path programs = SourceTree.root().resolve("host-agent/target/native");
         List<Path> units = new ArrayList<>();
-        for (String name : List.of("agent", "classes", "coordinator", "down", "keeper")) {
+        for (String name : List.of("agent", "classes", "coordinator", "down", "keeper", "stand-in")) {
             // Of the package's directories there is none here; the programs are the ones that were just built.
             String text = unit(name)
                     .replace(

@@ -50,7 +50,8 @@ class ModelTest {
                 "PermitHook",
                 "PermitShutdown",
                 "CountsFourHosts",
-                "TermsThreeStorages"
+                "TermsThreeStorages",
+                "StandInOneHost"
             })
     @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
     void holdsInTheLargerConfiguration(String configuration) throws Exception {
@@ -72,6 +73,14 @@ class ModelTest {
                 arguments("PermitTwoHosts", Set.of("BootBarrier"), "NoStaleKill"),
                 arguments("RegisterOneStorage", Set.of("CarriesDecided"), "Agreement"),
                 arguments("RegisterOneStorage", Set.of("AdoptAccepted"), "Agreement"),
+                arguments("StandInOneHost", Set.of("LockBeforeUptime"), "PromiseIsKept"),
+                arguments("StandInOneHost", Set.of("BriefBeforePromise"), "PromiseIsKept"),
+                arguments("StandInOneHost", Set.of("LookAfterArrival"), "PromiseIsKept"),
+                arguments("StandInOneHost", Set.of("YieldsToLock"), "PromiseIsKept"),
+                arguments("StandInOneHost", Set.of("Tripwire"), "PromiseIsKept"),
+                arguments("StandInOneHost", Set.of("StaleBriefEmptied"), "PromiseIsKept"),
+                arguments("StandInOneHost", Set.of("BriefBeforeDisarm"), "ArmedIsHeld"),
+                arguments("StandInOneHost", Set.of("LatchSilences"), "LatchedIsSilent"),
                 arguments("CountsThreeHosts", Set.of("GoneUntilItJoins"), "RenewedBeforeLastSeen"));
     }
 

@@ -8,8 +8,14 @@ import java.time.Duration;
  * @param on the reaction's one switch
  * @param shadow everything is computed and published, nothing is done or promised
  * @param cooldown shortest time between two actions, over a reboot too; zero for none
+ * @param standIn whether a stand-in renews the lease while no agent runs
  */
-public record Reaction(boolean on, boolean shadow, Duration cooldown) {
+public record Reaction(boolean on, boolean shadow, Duration cooldown, boolean standIn) {
     /** In force, without a cooldown. */
     public static final Reaction PLAIN = new Reaction(true, false, Duration.ZERO);
+
+    /** With a stand-in. */
+    public Reaction(boolean on, boolean shadow, Duration cooldown) {
+        this(on, shadow, cooldown, true);
+    }
 }

@@ -6,6 +6,7 @@ package io.quorumfence.model;
  * @param sequence number of the round; the round's send time is the sender's own secret
  * @param echo the nonce of the newest acknowledgement the sender has from this peer, 0 if none: only an echo of a
  *     recent one makes the request count as seen (rule 19b)
+ * @param standIn the sender is the host's stand-in, so no agent runs there
  */
 public record AckRequest(
         HostId from,
@@ -17,4 +18,21 @@ public record AckRequest(
         long recordVersion,
         int membership,
         long epoch,
-        Terms terms) {}
+        Terms terms,
+        boolean standIn) {
+
+    /** From an agent. */
+    public AckRequest(
+            HostId from,
+            HostId to,
+            Incarnation incarnation,
+            HostPhase phase,
+            long sequence,
+            long echo,
+            long recordVersion,
+            int membership,
+            long epoch,
+            Terms terms) {
+        this(from, to, incarnation, phase, sequence, echo, recordVersion, membership, epoch, terms, false);
+    }
+}

@@ -12,7 +12,7 @@ import java.util.Arrays;
  * The two datagrams of the network plane; always shorter than {@link #MAX_BYTES}. Confined to one thread.
  *
  * <pre>
- * 0 u32 magic "QFDG"  4 u16 format  6 u8 kind  7 u8 zero  8 u64 cell  16 u32 key id  20 payload  .. 16 bytes MAC
+ * 0 u32 magic "QFDG"  4 u16 format  6 u8 kind  7 u8 flags  8 u64 cell  16 u32 key id  20 payload  .. 16 bytes MAC
  * </pre>
  */
 public final class DatagramCodec {
@@ -23,6 +23,8 @@ public final class DatagramCodec {
     private static final int HEAD = 20;
     private static final int REQUEST = 1;
     private static final int ANSWER = 2;
+    /** A flag of requests. Agents that do not know it ignore it. */
+    private static final int FROM_STAND_IN = 1;
 
     private final Seals seals;
     private final long cell;
@@ -62,7 +64,7 @@ public final class DatagramCodec {
         to.number(request.membership());
         to.number(request.epoch());
         TermsCodec.write(to, request.terms());
-        return seal(REQUEST, to.toBytes());
+        return seal(REQUEST, request.standIn() ? FROM_STAND_IN : 0, to.toBytes());
     }
 
     public byte[] encode(Ack ack) {
@@ -76,13 +78,13 @@ public final class DatagramCodec {
         to.number(ack.token());
         to.number(ack.recordVersion());
         to.number(ack.membership());
-        return seal(ANSWER, to.toBytes());
+        return seal(ANSWER, 0, to.toBytes());
     }
 
-    private byte[] seal(int kind, byte[] payload) {
+    private byte[] seal(int kind, int flags, byte[] payload) {
         byte[] bytes = new byte[HEAD + payload.length + MacKey.TAG_BYTES];
         ByteBuffer to = Payload.littleEndian(bytes);
-        to.putInt(MAGIC).putShort((short) FORMAT).put((byte) kind).put((byte) 0);
+        to.putInt(MAGIC).putShort((short) FORMAT).put((byte) kind).put((byte) flags);
         to.putLong(cell).putInt(seals.keyId()).put(payload);
         to.put(seals.tag(bytes, to.position()));
         return bytes;
@@ -112,14 +114,14 @@ public final class DatagramCodec {
         if (from.getLong(8) != cell) {
             return new Refused(Cause.CELL, "belongs to another cell");
         }
-        return decodeVerified(from.get(6), ByteBuffer.wrap(bytes, HEAD, end - HEAD));
+        return decodeVerified(from.get(6), from.get(7), ByteBuffer.wrap(bytes, HEAD, end - HEAD));
     }
 
-    private static Datagram decodeVerified(int kind, ByteBuffer payload) {
+    private static Datagram decodeVerified(int kind, int flags, ByteBuffer payload) {
         try {
             Payload.Reader from = new Payload.Reader(payload.order(ByteOrder.LITTLE_ENDIAN));
             Datagram datagram = switch (kind) {
-                case REQUEST -> new Request(readRequest(from));
+                case REQUEST -> new Request(readRequest(from, (flags & FROM_STAND_IN) != 0));
                 case ANSWER -> new Answer(readAck(from));
                 default -> throw new MalformedException("kind " + kind);
             };
@@ -130,7 +132,7 @@ public final class DatagramCodec {
         }
     }
 
-    private static AckRequest readRequest(Payload.Reader from) {
+    private static AckRequest readRequest(Payload.Reader from, boolean standIn) {
         return new AckRequest(
                 new HostId(from.text()),
                 new HostId(from.text()),
@@ -141,7 +143,8 @@ public final class DatagramCodec {
                 from.number(),
                 from.small(),
                 from.number(),
-                TermsCodec.read(from));
+                TermsCodec.read(from),
+                standIn);
     }
 
     private static Ack readAck(Payload.Reader from) {

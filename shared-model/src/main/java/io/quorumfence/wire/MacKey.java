@@ -49,6 +49,11 @@ public final class MacKey {
         return id;
     }
 
+    /** For the stand-in, which seals datagrams itself. */
+    byte[] secret() {
+        return key.getEncoded();
+    }
+
     /** A fresh instance; not thread safe, so each codec object has its own. */
     Mac newMac() {
         try {

@@ -25,7 +25,12 @@ import java.util.Optional;
  * @param failures rounds in a row that must have failed; 0 when nobody asked for any
  */
 record SelfFenceSection(
-        SelfFenceAction action, boolean on, Duration cooldown, int failures, AgentConfig.SelfFence deeds) {
+        SelfFenceAction action,
+        boolean on,
+        Duration cooldown,
+        int failures,
+        boolean standIn,
+        AgentConfig.SelfFence deeds) {
     static final Map<String, Boolean> SWITCH = new LinkedHashMap<>();
     private static final Map<String, SelfFenceAction> ACTIONS = new LinkedHashMap<>();
 
@@ -64,7 +69,12 @@ record SelfFenceSection(
                         s, "consecutiveFailures", counted ? Optional.of(own) : Optional.empty(), properties.failures())
                 .orElse(0);
         return new SelfFenceSection(
-                action, on, cooldown, failures, deeds(s, lostAfter(s, lostStorage, StorageCare.LOST_AFTER)));
+                action,
+                on,
+                cooldown,
+                failures,
+                s.choice("standIn", true, SWITCH),
+                deeds(s, lostAfter(s, lostStorage, StorageCare.LOST_AFTER)));
     }
 
     /** The file's own word first, then what agent.properties says, which is then noted with its line. */
@@ -122,7 +132,7 @@ record SelfFenceSection(
     }
 
     Reaction reaction(boolean shadow) {
-        return new Reaction(on, shadow, cooldown);
+        return new Reaction(on, shadow, cooldown, standIn);
     }
 
     /** The deadlines with a lease that is long enough for the failures that must come first. */

@@ -50,6 +50,7 @@ public final class AgentCore implements Core<AgentState> {
             s.alerting.update(Alerts.collect(s, nowNs), nowNs, out);
         }
         RecordDesk.settle(s, nowNs, out);
+        s.briefing.progress(nowNs, out);
         LaneScheduler.pump(s, nowNs, out);
     }
 

@@ -74,9 +74,11 @@ public final class AgentFacts {
         return state.lease.isArmed();
     }
 
-    /** Whether the siblings know all that an agent which ends in order has to tell them. */
+    /** @deprecated An agent may end at any time, because the stand-in keeps the lease. */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static boolean mayLeave(AgentState state) {
-        return state.lease.isReadyForRestart();
+        return true;
     }
 
     /** Whether the cell knows that this host is shut down. */

@@ -25,6 +25,7 @@ import io.quorumfence.agent.core.selffence.Pill;
 import io.quorumfence.agent.core.storage.StorageLanes;
 import io.quorumfence.agent.core.vmclass.VmClasses;
 import io.quorumfence.agent.core.witness.Acknowledging;
+import io.quorumfence.agent.core.witness.Briefing;
 import io.quorumfence.agent.core.witness.Witness;
 import io.quorumfence.config.CellConfig;
 
@@ -50,6 +51,7 @@ public final class AgentState {
     final Fitness fitness;
     final Witness witness;
     final Acknowledging acknowledging;
+    final Briefing briefing;
     final Fencing fencing;
     final VmDisks disks;
     final Permits permits;
@@ -78,6 +80,7 @@ public final class AgentState {
         fitness = new Fitness(context, peers, replica, local, lease, detector);
         witness = Witness.start(context, lanes, peers, replica, local, detector, fitness);
         acknowledging = new Acknowledging(context, peers, replica, local, lease, witness);
+        briefing = new Briefing(context, peers, replica, local, lease, witness);
         fencing = Fencing.start(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness);
         disks = VmDisks.start(context, lanes, replica, inventory, barriers, policy, lease);
         permits = Permits.start(
@@ -119,6 +122,7 @@ public final class AgentState {
         fitness = new Fitness(context, peers, replica, local, lease, detector);
         witness = from.witness.copy(context, lanes, peers, replica, local, detector, fitness);
         acknowledging = new Acknowledging(context, peers, replica, local, lease, witness);
+        briefing = from.briefing.copy(context, peers, replica, local, lease, witness);
         fencing = from.fencing.copy(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness);
         disks = from.disks.copy(context, lanes, replica, inventory, barriers, policy, lease);
         permits = from.permits.copy(

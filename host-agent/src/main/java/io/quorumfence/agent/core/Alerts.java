@@ -8,6 +8,7 @@ import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.VmTraits;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.quorum.Quorum;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,6 +77,12 @@ public final class Alerts {
         s.alerting.addHostKeyAlerts(alerts);
         for (HostId host : new TreeSet<>(s.detector.suspects())) {
             alerts.add(new StandingAlert("host-suspected", "host " + host + " is silent on both planes"));
+        }
+        s.detector.addAlerts(nowNs, alerts);
+        if (!s.briefing.trouble().isEmpty()) {
+            alerts.add(new StandingAlert(
+                    AlertCode.NO_STAND_IN.code(),
+                    s.context.self() + " has no stand-in, so its VMs stop if its agent does: " + s.briefing.trouble()));
         }
         s.fencing.addStormAlerts(alerts);
         return alerts;

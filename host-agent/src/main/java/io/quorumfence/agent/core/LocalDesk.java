@@ -32,8 +32,8 @@ final class LocalDesk {
             s.latch.keeperSeen(seen, nowNs, out);
         } else if (observation instanceof LocalObservation.WatchdogReported reported) {
             s.watchdog.report(reported, out);
-        } else if (observation instanceof LocalObservation.Leaving) {
-            s.lease.prepareRestart(s.armingDemand());
+        } else if (observation instanceof LocalObservation.StandInChecked checked) {
+            s.briefing.checked(checked.trouble());
         } else if (observation instanceof LocalObservation.GoingDown) {
             s.local.shutDown();
         } else if (observation instanceof LocalObservation.Ticked) {

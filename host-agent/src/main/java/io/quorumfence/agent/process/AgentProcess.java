@@ -2,6 +2,7 @@ package io.quorumfence.agent.process;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.netty.util.NetUtil;
 import io.quorumfence.agent.api.AgentApi;
 import io.quorumfence.agent.api.ApiSettings;
 import io.quorumfence.agent.api.ApiSources;
@@ -20,7 +21,9 @@ import io.quorumfence.agent.effect.local.HookServer;
 import io.quorumfence.agent.effect.local.HookWatch;
 import io.quorumfence.agent.effect.local.KeeperPort;
 import io.quorumfence.agent.effect.local.KeeperSpec;
+import io.quorumfence.agent.effect.local.KeeperWords;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
+import io.quorumfence.agent.effect.local.StandInPort;
 import io.quorumfence.agent.effect.local.Syslog;
 import io.quorumfence.agent.effect.local.TmpfsState;
 import io.quorumfence.agent.effect.peer.PeerCalls;
@@ -42,12 +45,14 @@ import io.quorumfence.agent.telemetry.ReasonLines;
 import io.quorumfence.agent.telemetry.WithheldActions;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.HookMode;
+import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.MacKeys;
+import io.quorumfence.wire.StandInCodec;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -92,6 +97,7 @@ public final class AgentProcess {
     private final Optional<DeliverAlert> configAlert;
     private @Nullable AgentLoop loop;
     private @Nullable StorageLanes storages;
+    private @Nullable StandInPort standIn;
     private volatile WatchdogReported told = WatchdogReported.NOTHING;
 
     /**
@@ -108,24 +114,13 @@ public final class AgentProcess {
     }
 
     public void start() throws IOException {
-        long processStartNs = clock.nowNs();
         KernelBoot boot = new KernelBoot();
         Latencies latencies = new Latencies(meters, cell, clock::nowNs);
         Consumer<Observation> inbox =
                 latencies.behind(observation -> requireLoop().offer(observation));
         TmpfsState tmpfs = TmpfsState.open(config.run(), boot.bootId(), inbox);
         KeeperPort keeper = KeeperPort.open(keeperSpec(), clock);
-        io.quorumfence.agent.effect.local.BootFacts stored = tmpfs.load(keeper.recovered());
-        stored.notes().forEach(LOG::warn);
-        CellConfig held = tmpfs.holdTerms(cell, keeper.recovered());
         SelfFenceFile memory = new SelfFenceFile(config.journal(), config.run(), inbox);
-        BootFacts facts = Facts.of(
-                stored,
-                processStartNs,
-                boot.age().toNanos(),
-                tmpfs.loadRecord(),
-                memory.load(boot.bootId(), MEMORY_PATIENCE));
-
         MacKeys keys = Secrets.macKeys(config.security());
         StorageLanes lanes = lanes(keys, inbox);
         PeerDatagrams datagrams = new PeerDatagrams(
@@ -137,17 +132,19 @@ public final class AgentProcess {
         lanes.exchangeMarks(callers.recovery()::marks, callers.recovery()::heard);
         JournalLog journal =
                 new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))), withheld);
-        journal.started(new JournalStart(held, facts), processStartNs);
-
+        StandInPort port = StandInPort.takeOver(config.run(), standInCodec(keys), clock);
+        standIn = port;
+        JournalStart start = resume(boot, tmpfs, keeper.words(), memory);
+        journal.started(start, start.facts().processStartNs());
         AgentLoop agent = new AgentLoop(
                 vertx,
                 clock::nowNs,
                 journal,
-                new AgentState(held, facts),
+                new AgentState(start.config(), start.facts()),
                 new Effectors(
                         lanes::execute,
                         latencies.before(command -> toPeers(command, datagrams, calls)),
-                        local::execute,
+                        command -> toHost(command, port, local),
                         callers.replies()),
                 () -> crash(journal));
         loop = agent;
@@ -164,7 +161,38 @@ public final class AgentProcess {
         callers.start();
         CertificateWatch.start(config.security(), cell.host(), inbox);
         LastLines.after(() -> OrderlyEnd.leave(config, agent));
+        if (cell.reaction().standIn()) {
+            port.watch(natives.resolve("qf-stand-in"), inbox);
+        }
         tellStart(local);
+    }
+
+    private StandInCodec standInCodec(MacKeys keys) {
+        return new StandInCodec(cell, keys, config.ports().datagram(), NetUtil::createByteArrayFromIpAddressString);
+    }
+
+    /** Begins this process's uptime and reads what it goes on with. The stand-in must be silent by now (rule 21). */
+    private JournalStart resume(KernelBoot boot, TmpfsState tmpfs, KeeperWords words, SelfFenceFile memory)
+            throws IOException {
+        long processStartNs = clock.nowNs();
+        io.quorumfence.agent.effect.local.BootFacts stored = tmpfs.load(words);
+        stored.notes().forEach(LOG::warn);
+        CellConfig held = tmpfs.holdTerms(cell, words);
+        BootFacts facts = Facts.of(
+                stored,
+                processStartNs,
+                boot.age().toNanos(),
+                tmpfs.loadRecord(),
+                memory.load(boot.bootId(), MEMORY_PATIENCE));
+        return new JournalStart(held, facts);
+    }
+
+    private static void toHost(LocalCommand command, StandInPort standIn, LocalEffects local) {
+        if (command instanceof LocalCommand.BriefStandIn brief) {
+            standIn.brief(brief);
+        } else {
+            local.execute(command);
+        }
     }
 
     /** Everything that puts requests to the core, behind the blocklist's guard. */
@@ -219,6 +247,8 @@ public final class AgentProcess {
         // Not as long as VMs live by its renewals: they may, by the hosts that are left of the old cell.
         vertx.setPeriodic(PULSE_MS, id -> {
             if (!AgentFacts.hasToLose(requireLoop().state())) {
+                Objects.requireNonNull(standIn, "taken over before the lanes start")
+                        .dismiss();
                 LastLines.halt(StartException.CONFIG);
             }
         });

@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * <ul>
  *   <li>the network, while storage faults hit one storage of the three; or
- *   <li>the storages, while network faults hit one plane and a majority of the agents runs throughout.
+ *   <li>the storages, while network faults hit one plane and a majority of the hosts runs throughout.
  * </ul>
  */
 final class CycleDraw {
@@ -62,7 +62,9 @@ final class CycleDraw {
         for (int n = dice.between(1, 2); n > 0; n--) {
             disturbProgram();
         }
-        if (anyNetworkFault || lost.size() < cell.minority()) {
+        if (!anyNetworkFault && dice.oneIn(2)) {
+            takeAgentsAway();
+        } else if (anyNetworkFault || lost.size() < cell.minority()) {
             interruptAgent();
         }
         if (anyNetworkFault && cell.restored().isEmpty() && dice.oneIn(5)) {
@@ -82,15 +84,7 @@ final class CycleDraw {
         int until = dice.between(from + 8, last);
         switch (cell.keepsItsAgent(host)
                 ? "isolate"
-                : dice.pick(
-                        "isolate",
-                        "power-off",
-                        "power-cycle",
-                        "shut-down",
-                        "freeze",
-                        "kill-agent",
-                        "pause-agent",
-                        "reinstall")) {
+                : dice.pick("isolate", "power-off", "power-cycle", "shut-down", "freeze", "reinstall")) {
             case "isolate" -> {
                 at(from, "cut: " + host, "hang: {host: " + host + ", storage: all}");
                 at(until, "heal: " + host, "mend: {host: " + host + ", storage: all}" + MAY_FAIL);
@@ -102,9 +96,6 @@ final class CycleDraw {
                 during(from, until, "freeze: " + host, "thaw: " + host);
                 frozen.add(host);
             }
-            case "kill-agent" ->
-                during(from, until, "kill-agent: {host: " + host + ", keep-down: true}", "start-agent: " + host);
-            case "pause-agent" -> during(from, until, "pause-agent: " + host, "continue-agent: " + host + MAY_FAIL);
             default -> {
                 during(from, until, "power-off: " + host, "reinstall: " + host);
                 withoutHook.add(host);
@@ -164,6 +155,18 @@ final class CycleDraw {
             case "journal" -> forAWhile(dice.pick("hang: ", "fill: ") + disk, "mend: " + disk);
             case "vm" -> forAWhile("hang: " + disk, "mend: " + disk);
             default -> forAWhile("stop-coordinator: 1", "start-coordinator: 1");
+        }
+    }
+
+    /** Hosts that must keep their VMs lose their agents for longer than a lease and a watchdog's timeout. */
+    private void takeAgentsAway() {
+        List<String> possible = dice.shuffled(except(lost)).stream()
+                .filter(host -> !cell.keepsItsAgent(host))
+                .toList();
+        for (String host : possible.subList(0, dice.between(Math.min(1, possible.size()), possible.size()))) {
+            int from = dice.between(FIRST, last - 20);
+            String begin = dice.pick("kill-agent", "pause-agent") + ": {host: " + host + ", keep-down: true}";
+            during(from, dice.between(from + 20, last), begin, "start-agent: " + host);
         }
     }
 

@@ -185,6 +185,12 @@ public final class Box implements Ground.Host {
         inside("kill", "-" + signal.toUpperCase(Locale.ROOT), pid).check(name + ": cannot signal the agent");
     }
 
+    /** Does nothing if the stand-in has killed the paused agent meanwhile. */
+    public void continueAgent() {
+        inside("sh", "-c", "kill -CONT \"$(cat /run/qf-lab/agent.pid)\" || true")
+                .check(name + ": cannot be reached");
+    }
+
     @Override
     public boolean agentRuns() {
         return Files.exists(control().resolve("agent.pid"));

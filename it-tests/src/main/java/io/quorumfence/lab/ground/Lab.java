@@ -104,6 +104,14 @@ public final class Lab implements Ground {
         }
     }
 
+    /** Returns when agent and keeper are of the release that the lab began with. */
+    public void downgradeAgent(String host) {
+        if (!plan.has(LabPlan.Option.RELEASED)) {
+            throw new LabException("downgrade-agent needs a scenario with a released version");
+        }
+        HostInstall.upgrade(box(host), checkout, firstBuild());
+    }
+
     public ManagementServer managementServer() {
         return new ManagementServer(this, checkout);
     }

@@ -16,8 +16,8 @@ final class ProgramVerbs {
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("kill-agent", ProgramVerbs::killAgent);
         verbs.put("start-agent", signal("start-agent", box -> box.keepAgentDown(false)));
-        verbs.put("pause-agent", signal("pause-agent", box -> box.signalAgent("STOP")));
-        verbs.put("continue-agent", signal("continue-agent", box -> box.signalAgent("CONT")));
+        verbs.put("pause-agent", ProgramVerbs::pauseAgent);
+        verbs.put("continue-agent", signal("continue-agent", Box::continueAgent));
         verbs.put("kill-libvirtd", signal("kill-libvirtd", box -> box.signalProgram("KILL", "libvirtd")));
         verbs.put("hang-libvirtd", signal("hang-libvirtd", box -> box.signalProgram("STOP", "libvirtd")));
         verbs.put("continue-libvirtd", signal("continue-libvirtd", box -> box.signalProgram("CONT", "libvirtd")));
@@ -48,6 +48,22 @@ final class ProgramVerbs {
                 box.keepAgentDown(keepDown);
                 box.delayNextAgent(after);
                 box.signalAgent("KILL");
+            }
+            return at;
+        };
+    }
+
+    private static Action pauseAgent(Yaml value, Cast cast) {
+        Keys keys = value.keys("pause-agent", "host");
+        List<String> hosts = cast.hosts(keys.need("host"));
+        boolean keepDown = keys.flag("keep-down", false);
+        keys.end();
+        return (stage, step) -> {
+            long at = System.nanoTime();
+            for (String host : hosts) {
+                Box box = stage.cell().lab().box(host);
+                box.keepAgentDown(keepDown);
+                box.signalAgent("STOP");
             }
             return at;
         };

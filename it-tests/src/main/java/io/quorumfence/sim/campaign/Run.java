@@ -7,6 +7,7 @@ import io.quorumfence.sim.schedule.DiskDraw;
 import io.quorumfence.sim.schedule.Injector;
 import io.quorumfence.sim.schedule.OwnerDraw;
 import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.schedule.StandInDraw;
 import io.quorumfence.sim.schedule.Story;
 import io.quorumfence.sim.world.Limit;
 import io.quorumfence.sim.world.Obstacles;
@@ -134,6 +135,7 @@ public final class Run {
         cutWays();
         BlocklistDraw.apply(schedule, cell);
         long untilNs = DiskDraw.apply(schedule, cell);
+        StandInDraw.apply(schedule, cell);
         cell.powerOnAll();
         openGates();
         if (recovery != null) {

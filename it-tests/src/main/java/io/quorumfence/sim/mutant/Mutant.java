@@ -30,6 +30,7 @@ public record Mutant(
 
     private static final String CORE = "host-agent/src/main/java/io/quorumfence/agent/core/";
     private static final String SHARED = "shared-model/src/main/java/io/quorumfence/";
+    static final String NATIVE = "host-agent/src/main/native/";
     private static final String MODEL = "it-tests/src/main/java/io/quorumfence/sim/";
 
     /** So many seeds die in the time an ordinary test run has for one mutant. */
@@ -64,6 +65,11 @@ public record Mutant(
 
     Mutant core(String file, String find, String replace) {
         return and(new Edit(CORE, file, find, replace));
+    }
+
+    /** For the stand-in's core, which the simulator loads as a library. */
+    Mutant inC(String file, String find, String replace) {
+        return and(new Edit(NATIVE, file, find, replace));
     }
 
     Mutant shared(String file, String find, String replace) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +43,13 @@ public final class MutantCore extends ClassLoader {
         Path classes = null;
         try {
             classes = Files.createTempDirectory("qf-mutant");
-            compile(sources(mutant, root, classes), classes);
+            List<Path> sources = sources(mutant, root, classes);
+            if (sources.stream().allMatch(file -> file.toString().endsWith(".c"))) {
+                MutantLibrary.build(
+                        root.resolve(Mutant.NATIVE), classes.resolve("src").resolve(Mutant.NATIVE), classes);
+            } else {
+                compile(sources, classes);
+            }
             return question.ask(new MutantCore(classes).loadClass(MutantProbe.class.getName()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -176,6 +183,17 @@ public final class MutantCore extends ClassLoader {
         synchronized (getClassLoadingLock(name)) {
             Class<?> loaded = findLoadedClass(name);
             return loaded != null ? loaded : define(name);
+        }
+    }
+
+    @Override
+    protected @org.jspecify.annotations.Nullable URL findResource(String name) {
+        try {
+            return Files.exists(changed.resolve(name))
+                    ? changed.resolve(name).toUri().toURL()
+                    : null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

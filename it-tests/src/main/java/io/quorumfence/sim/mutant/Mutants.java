@@ -14,6 +14,7 @@ public final class Mutants {
                         SurvivorMutants.all(),
                         LeaseMutants.all(),
                         RestartMutants.all(),
+                        StandInMutants.all(),
                         ClaimMutants.all(),
                         SiblingMutants.all(),
                         RecordMutants.all(),

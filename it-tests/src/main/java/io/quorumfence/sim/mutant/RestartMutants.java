@@ -2,7 +2,7 @@ package io.quorumfence.sim.mutant;
 
 import java.util.List;
 
-/** What an agent that ends in order tells its siblings, and what its successor may make of it. */
+/** What a restarted agent may make of what its predecessor left. */
 final class RestartMutants {
     private RestartMutants() {}
 
@@ -14,36 +14,10 @@ final class RestartMutants {
                 Mutant.of("a-late-first-step-revives", "I3")
                         .core("Expiry.java", "hasNotBegun(s)", "s.renewals.toldExpiryNs == Timing.NEVER")
                         .shownBy("FIRSTSTEP-ARMED"),
-                leavesUnannounced(),
-                usesMoreUnheard(),
-                usesMoreUntold(),
                 heirKeepsMore(),
-                keepsItsClaims(),
                 beginsItsClaimsAnew(),
                 unlistedIsEmpty(),
                 heirBeginsUnarmed());
-    }
-
-    private static Mutant leavesUnannounced() {
-        return Mutant.of("leaves-unannounced", "16")
-                .core("ArmingRules.java", "s.arming.leaving = true;", "")
-                .core("ArmingRules.java", "s.arming.longerTold = s.local.isJoined() && isNeeded(s, demand);", "")
-                .shownBy("UPGRADE");
-    }
-
-    private static Mutant usesMoreUnheard() {
-        return Mutant.of("longer-lease-unheard", "4")
-                .core("ArmingRules.java", "s.local.isJoined() && onStorages(s) && onNetwork(s);", "s.local.isJoined();")
-                .shownBy("UPGRADECUT");
-    }
-
-    private static Mutant usesMoreUntold() {
-        return Mutant.of("longer-lease-untold", "4")
-                .core(
-                        "PublishedTerms.java",
-                        "return s.arming.longerTold ? s.timing.restartNs() : s.timing.selfNs();",
-                        "return s.timing.selfNs();")
-                .shownBy("UPGRADEDIES");
     }
 
     private static Mutant heirKeepsMore() {
@@ -53,15 +27,6 @@ final class RestartMutants {
                         "Math.min(s.renewals.floorNs, s.facts.leaseEndNs() - s.selfNs());",
                         "s.facts.leaseEndNs() - s.selfNs();")
                 .shownBy("UPGRADEHEIR");
-    }
-
-    private static Mutant keepsItsClaims() {
-        return Mutant.of("patience-with-a-claimer", "16")
-                .core(
-                        "Declaration.java",
-                        "Math.min(s.detector.suspectNs(claim.claimer()), s.timing.selfNs());",
-                        "s.detector.suspectNs(claim.claimer());")
-                .shownBy("UPGRADECLAIMER");
     }
 
     private static Mutant beginsItsClaimsAnew() {

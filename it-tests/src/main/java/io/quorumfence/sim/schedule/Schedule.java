@@ -123,6 +123,7 @@ public record Schedule(
             faults = new ClassDraw(seed, wish.story(), simple).faults(hooks.faults(faults, hosts, until), hosts, until);
             faults = operators.faults(members.faults(faults, hosts, until), hosts, until);
         }
+        faults = ordinary ? faults : StandInDraw.faults(seed, wish.story(), faults, hosts, plan.takeoverNs(), until);
         faults = failover.faults(faults, cell);
         faults = failover.recovers ? OwnerDraw.faults(seed, faults, hosts, plan.takeoverNs()) : faults;
         until = any ? until : Math.max(until, endNs(faults.stream())); // a story is told to its end

@@ -41,6 +41,7 @@ public record Attack(String name, String what, Supplier<String> script) {
         return Stream.of(
                         LeaseAttacks.all(),
                         RestartAttacks.all(),
+                        StandInAttacks.all(),
                         LatchAttacks.all(),
                         ClaimAttacks.all(),
                         HeardAttacks.all(),

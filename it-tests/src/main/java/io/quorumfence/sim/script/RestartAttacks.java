@@ -8,6 +8,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.Fault;
+import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
 import java.util.List;
@@ -24,10 +25,11 @@ final class RestartAttacks {
                 new Attack("UPGRADE", "an agent is upgraded, and its successor is slow", RestartAttacks::upgrade),
                 new Attack("UPGRADESLOW", "the successor takes two leases", RestartAttacks::twoLeases),
                 new Attack("UPGRADEDIES", "no successor comes, and the host is cut off", RestartAttacks::dies),
-                new Attack("UPGRADECUT", "the host is cut off when its agent asks for more", RestartAttacks::unheard),
+                new Attack("UPGRADECUT", "the host is cut off when its agent ends", RestartAttacks::unheard),
                 new Attack("UPGRADECLAIMER", "a claimer is upgraded at its work", RestartAttacks::claimer),
                 new Attack("CLAIMERLOOPS", "a claimer's agent crashes again and again", RestartAttacks::loops),
-                new Attack("UPGRADEHEIR", "the successor says a word, and ends", RestartAttacks::heir),
+                new Attack(
+                        "UPGRADEHEIR", "the successor of an older release beats once, and ends", RestartAttacks::heir),
                 new Attack("FIRSTSTEP", "an agent stands still before its first step", RestartAttacks::firstStep),
                 new Attack("FIRSTSTEP-ARMED", "the same, and an end was promised", RestartAttacks::firstStepArmed),
                 new Attack("UNKEPTLIFE", "tmpfs is full while a host joins anew", RestartAttacks::unkeptLife),
@@ -35,10 +37,10 @@ final class RestartAttacks {
     }
 
     private static Stage stage() {
-        return Stage.of(3, 1, STOP_VMS, Profile.FAST.deadlines(), true).vmOn(3);
+        return new Stage(Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 3, true), 42, true).vmOn(3);
     }
 
-    /** Rule 16: whoever ends in order asks for patience first, and no sibling's shell goes to its VMs. */
+    /** The stand-in takes over at once, so no peer fences the host over SSH. */
     private static String upgrade() {
         return outlives(4_000);
     }
@@ -57,7 +59,7 @@ final class RestartAttacks {
         return stage.verdict();
     }
 
-    /** Siblings wait for the longer lease that they were told of, and then prove it all the same. */
+    /** The stand-in renews until the host is cut off. */
     private static String dies() {
         Stage stage = stage();
         stage.h(3).sshOpen = false;
@@ -69,25 +71,23 @@ final class RestartAttacks {
         return stage.verdict();
     }
 
-    /** Rule 4: longer terms are used once both majorities have them, and here nobody has. */
     private static String unheard() {
         Stage stage = stage();
         stage.h(3).sshOpen = false;
         stage.isolate(3, 1);
         stage.h(3).upgrade(Fault.FOR_GOOD);
-        stage.run(60_000); // the beat that hangs may land when the power goes, and asks for more then
+        stage.run(40_000);
         stage.must(stage.isProven(3), "I7", "h3 had promised its end, and is not proven");
         return stage.verdict();
     }
 
-    /** The successor tells of the ordinary lease, so that is what it has. */
+    /** An older release leaves a tripled lease. The successor tells of the ordinary one, so that is what it has. */
     private static String heir() {
         Stage stage = stage();
         stage.h(3).sshOpen = false;
-        stage.h(3).upgrade(100 * SimCell.MILLI);
-        stage.run(1_500);
-        int process = stage.h(3).agent.process();
-        stage.await(3_000, () -> stage.h(3).agent.process() != process);
+        stage.h(3).agent.stop();
+        stage.h(3).keeper.postpone(12_000 * SimCell.MILLI);
+        stage.h(3).agent.start();
         stage.run(300);
         stage.isolate(3, 1);
         stage.h(3).agent.stop();
@@ -109,7 +109,8 @@ final class RestartAttacks {
     }
 
     private static Stage claimed() {
-        Stage stage = Stage.of(4, 1, STOP_VMS).vmOn(4);
+        Stage stage =
+                new Stage(Schedule.configs(4, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 4, false), 42, true).vmOn(4);
         for (int number = 1; number <= 3; number++) {
             stage.h(number).adopt(new VmId(new UUID(7, 7 + number)));
         }
@@ -119,7 +120,7 @@ final class RestartAttacks {
         return stage;
     }
 
-    /** What it asks for is patience with its own VM: a sibling goes on with its claim. */
+    /** Its stand-in is heard, and a peer goes on with its claim all the same. */
     private static String claimer() {
         Stage stage = claimed();
         HostId claimer = stage.claimOn(4).map(Claim::claimer).orElseThrow();

@@ -41,8 +41,14 @@ public final class Stage {
 
     public final SimCell cell;
 
+    /** Without stand-ins, so that a script can silence a host by ending its agent. */
     public Stage(List<CellConfig> configs, long seed) {
+        this(configs, seed, false);
+    }
+
+    Stage(List<CellConfig> configs, long seed, boolean standIns) {
         cell = new SimCell(configs, seed + ROLL.get(), PRINTS.get());
+        cell.standIns = standIns;
         cell.tickNs = 25 * SimCell.MILLI;
         cell.ssh.lost = 0;
         cell.failedStarts = 0;
@@ -70,8 +76,12 @@ public final class Stage {
 
     /** Every host asks its hook. */
     static Stage enforcing(List<CellConfig> plain) {
+        return enforcing(plain, false);
+    }
+
+    static Stage enforcing(List<CellConfig> plain, boolean standIns) {
         Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(2));
-        return new Stage(plain.stream().map(one -> one.hooked(hook)).toList(), 42);
+        return new Stage(plain.stream().map(one -> one.hooked(hook)).toList(), 42, standIns);
     }
 
     SimHost h(int number) {

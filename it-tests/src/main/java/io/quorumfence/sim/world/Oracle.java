@@ -238,6 +238,13 @@ public final class Oracle {
         }
     }
 
+    /** Rule 4 holds for a stand-in's requests too. */
+    void standInAsks(SimHost host, AckRequest request) {
+        if (request.terms().isEndEnforced() && !host.keeper.isBounded() && !host.resetting) {
+            broken("RULE4", "the stand-in of " + host.id + " promises an end that its keeper does not have");
+        }
+    }
+
     /** What echoes nothing is a sign of life to those that acknowledge it: not to who is bound by a claim (rule 18). */
     void answered(SimHost by, Ack ack) {
         if (ack.kind() == Ack.Kind.ACKNOWLEDGED) {

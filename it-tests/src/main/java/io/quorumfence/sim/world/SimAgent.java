@@ -31,6 +31,8 @@ public final class SimAgent {
     private int process;
     private boolean paused;
     private long awakeNs;
+    private long movedNs;
+    private long pausedNs;
     private int ticks;
     private boolean toldFeeding;
     private long toldLatched;
@@ -71,6 +73,16 @@ public final class SimAgent {
         return awakeNs;
     }
 
+    /** When its core last took a step, on its host's clock. */
+    long movedNs() {
+        return movedNs;
+    }
+
+    /** For how long it has been paused on a host that runs. */
+    long stalledNs() {
+        return paused ? host.nowNs() - Math.max(pausedNs, awakeNs) : 0;
+    }
+
     /** It was started, or it or its host went on after a pause. */
     void wakes() {
         awakeNs = host.nowNs();
@@ -83,6 +95,7 @@ public final class SimAgent {
         if (!host.up || state != null) {
             return;
         }
+        host.standIn.agentStarts();
         SimTmpfs left = host.tmpfs;
         left.find(host.bootId, host.keeper.counter());
         host.readConfig();
@@ -136,6 +149,7 @@ public final class SimAgent {
         backlog.clear();
         host.lanes.forEach(SimLane::agentDied);
         host.cell.lock.died(host);
+        host.standIn.wake();
         host.cell.disturb();
     }
 
@@ -181,6 +195,8 @@ public final class SimAgent {
             armed = new Interruption(afterCommands, false, durationNs);
         } else if (state != null && !paused) {
             paused = true;
+            pausedNs = host.nowNs();
+            host.standIn.wake();
             host.cell.disturb();
             host.note("agent pauses for " + durationNs / SimCell.MILLI + " ms");
             int mine = process;
@@ -265,6 +281,7 @@ public final class SimAgent {
             tap.stepped(host, observation, now, step);
         }
         state = step.next();
+        movedNs = now;
         host.cell.steps++;
         if (!step.events().isEmpty()) {
             step.events().forEach(this::told);

@@ -64,6 +64,9 @@ public final class SimCell {
     /** How often qemu comes to nothing where a hook is asked. */
     public double failedStarts = 0.03;
 
+    /** Without them, every agent is like one of a release that has none. */
+    public boolean standIns = true;
+
     public boolean gatesOpen = true;
     /** From the outage of a VM to the permit for it, in nanoseconds. */
     public final List<Long> permitNs = new ArrayList<>();

@@ -162,7 +162,9 @@ public final class SimEffects {
     /** Files on tmpfs: written at once, confirmed a little later. */
     private void keep(SimHost host, LocalCommand command) {
         SimTmpfs files = host.tmpfs;
-        if (command instanceof LocalCommand.StoreLatch c) {
+        if (command instanceof LocalCommand.BriefStandIn c) {
+            host.standIn.briefed(c.brief());
+        } else if (command instanceof LocalCommand.StoreLatch c) {
             files.latched = Math.max(files.latched, c.counter());
         } else if (command instanceof LocalCommand.StoreCleared c) {
             files.cleared = c.counter();

@@ -35,6 +35,7 @@ public final class SimHost {
     public final int index;
     public final SimClock clock;
     public final SimAgent agent = new SimAgent(this);
+    public final SimStandIn standIn = new SimStandIn(this);
     public final SimVms vms = new SimVms(this);
     public final SimDisks disks = new SimDisks(this);
     public final List<SimLane> lanes = new ArrayList<>();
@@ -127,6 +128,7 @@ public final class SimHost {
         resetting = false;
         thaw.clear();
         agent.stop();
+        standIn.powerLost();
         keeper.end();
         lanes.forEach(SimLane::powerLost);
         vms.lose();
@@ -291,18 +293,9 @@ public final class SimHost {
         after(afterNs, agent::start);
     }
 
-    /** An upgrade: the agent says that it leaves, does so after a beat or more, and its successor comes later. */
+    /** An upgrade: the agent ends, and its successor comes later. */
     public void upgrade(long afterNs) {
-        note("agent is told to end");
-        agent.offer(new LocalObservation.Leaving());
-        int leaving = agent.process();
-        long beat = config.deadlines().beat().toNanos();
-        after(beat + cell.upTo(beat), () -> {
-            if (agent.process() == leaving) {
-                agent.stop();
-                after(afterNs, agent::start);
-            }
-        });
+        restartWith(configured, afterNs);
     }
 
     /** Its agent is told that the host is shut down. */

@@ -94,6 +94,12 @@ public final class SimKeeper {
         }
     }
 
+    /** Moves the expiry and the end of the lease, as an agent of an older release does before a restart. */
+    public void postpone(long byNs) {
+        set(counter, expiryNs + byNs);
+        host.tmpfs.leaseEndNs += byNs;
+    }
+
     /** What is due by the clock is due at another true time now. */
     void clockChanged() {
         if (!over && !stopped && feeding) {

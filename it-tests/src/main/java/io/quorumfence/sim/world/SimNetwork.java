@@ -40,8 +40,11 @@ final class SimNetwork {
     }
 
     private void arrive(SimHost from, SimHost to, Observation what, long sentNs) {
-        if (what instanceof PeerObservation.AckRequestArrived request && to.agent.state() != null) {
+        if (what instanceof PeerObservation.AckRequestArrived request && (to.agent.isUp() || to.standIn.speaks())) {
             cell.oracle.heard(to, from, request.request(), sentNs);
+        }
+        if (to.standIn.speaks()) {
+            to.standIn.take(from, what);
         }
         to.agent.offer(what);
     }

@@ -119,7 +119,7 @@ public final class StopWatch {
     private void observe(SimHost host, Chances c, CellRecord record) {
         long nowNs = cell.time.nowNs();
         boolean awake = host.agent.isResponsive();
-        boolean network = awake && reachesPeers(host, record);
+        boolean network = (awake || host.standIn.isDue()) && reachesPeers(host, record);
         boolean storage = awake && reachesStorages(host);
         c.networkSinceNs = network ? Math.min(c.networkSinceNs, nowNs) : DOWN;
         c.storageSinceNs = storage ? Math.min(c.storageSinceNs, nowNs) : DOWN;
@@ -138,8 +138,8 @@ public final class StopWatch {
         for (SimHost peer : cell.hosts()) {
             CellRecord its = peer.tmpfs.applied;
             Incarnation life = peer.tmpfs.life;
-            boolean acknowledges = peer.holdsLease()
-                    && peer.agent.isResponsive()
+            boolean acknowledges = peer.holdsLeaseAt(peer.nowNs())
+                    && (peer.agent.isResponsive() || peer.standIn.isDueToAcknowledge(host))
                     && its != null
                     && life != null
                     && its.isJoined(peer.id, life) // rule 3: a crash may have kept the join's record off tmpfs

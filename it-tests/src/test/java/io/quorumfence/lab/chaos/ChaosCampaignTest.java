@@ -22,17 +22,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChaosCampaignTest {
     private static final Set<String> NETWORK = Set.of("cut", "lose-packets", "delay-packets");
     private static final Set<String> STORAGE = Set.of("hang", "fail", "fill", "slow", "unmount");
-    private static final Map<String, List<String>> ENDED_BY = Map.of(
-            "power-on", List.of("power-off", "shut-down"),
-            "reinstall", List.of("power-off"),
-            "thaw", List.of("freeze"),
-            "continue-agent", List.of("pause-agent"),
-            "start-libvirtd", List.of("kill-libvirtd"),
-            "continue-libvirtd", List.of("hang-libvirtd"),
-            "continue-sshd", List.of("hang-sshd"),
-            "start-coordinator", List.of("stop-coordinator"),
-            "heal", List.copyOf(NETWORK),
-            "mend", List.copyOf(STORAGE));
+    private static final Map<String, List<String>> ENDED_BY = Map.ofEntries(
+            Map.entry("power-on", List.of("power-off", "shut-down")),
+            Map.entry("reinstall", List.of("power-off")),
+            Map.entry("thaw", List.of("freeze")),
+            Map.entry("continue-agent", List.of("pause-agent")),
+            Map.entry("start-agent", List.of("pause-agent")),
+            Map.entry("start-libvirtd", List.of("kill-libvirtd")),
+            Map.entry("continue-libvirtd", List.of("hang-libvirtd")),
+            Map.entry("continue-sshd", List.of("hang-sshd")),
+            Map.entry("start-coordinator", List.of("stop-coordinator")),
+            Map.entry("heal", List.copyOf(NETWORK)),
+            Map.entry("mend", List.copyOf(STORAGE)));
 
     @Test
     void theSeedDecidesTheScenario() {
@@ -92,6 +93,8 @@ class ChaosCampaignTest {
                 JsonNode value = step.get(verb);
                 if (verb.equals("restore-storage")) {
                     restored.add(value.asText());
+                } else if (value.has("keep-down")) {
+                    storages.add("none for " + host(value)); // a stand-in renews only over the network
                 } else if (Set.of("freeze", "pause-agent", "kill-agent").contains(verb)) {
                     away.add(host(value));
                 } else if (NETWORK.contains(verb) && !lost.contains(host(value))) {

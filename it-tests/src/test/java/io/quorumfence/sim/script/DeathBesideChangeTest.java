@@ -93,8 +93,7 @@ class DeathBesideChangeTest {
         all.put("h2 boots", new Change(one, dead, stage -> stage.h(2).powerOn()));
         all.put("the agent of h1 crashes", new Change(one, NOTHING, fault(AGENT_CRASH, 1, 0, 300)));
         all.put("the agent of h2 crashes", new Change(one, NOTHING, fault(AGENT_CRASH, 2, 0, 300)));
-        // Who dies while his agent is being upgraded had two leases more (decision 0180).
-        all.put("the agent of h1 is upgraded", new Change(12_000, NOTHING, fault(UPGRADE, 1, 0, 300)));
+        all.put("the agent of h1 is upgraded", new Change(one, NOTHING, fault(UPGRADE, 1, 0, 300)));
         for (ConfigChange next : List.of(ConfigChange.LONGER, ConfigChange.SHORTER, ConfigChange.REBOOT)) {
             all.put("one after the other gets " + next, new Change(hosts * GAP_MS, NOTHING, rolling(hosts, next)));
         }

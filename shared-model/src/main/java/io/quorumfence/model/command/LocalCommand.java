@@ -7,10 +7,12 @@ import io.quorumfence.model.PowerAction;
 import io.quorumfence.model.Promise;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.SelfFenceMemory;
+import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Effects on this host or from it. */
@@ -29,6 +31,9 @@ public sealed interface LocalCommand extends Command {
      * @param leaseEndNs kept beside it, so that a restarted agent knows its lease
      */
     record SetExpiry(long counter, long expiryNs, long leaseEndNs) implements LocalCommand {}
+
+    /** Replace the stand-in's brief; a plain store to shared memory. Without a brief the stand-in stays silent. */
+    record BriefStandIn(Optional<StandInBrief> brief) implements LocalCommand {}
 
     /** Keep the latch of this life on tmpfs. */
     record StoreLatch(long counter) implements LocalCommand {}

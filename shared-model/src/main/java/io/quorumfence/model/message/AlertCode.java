@@ -5,6 +5,10 @@ import java.util.stream.Stream;
 
 /** Every alert of agents and coordinators. Each has a runbook, whose heading is its code. */
 public enum AlertCode implements Message {
+    AGENT_AWAY(
+            "agent-away",
+            "The host has no running agent. Its stand-in keeps its VMs running, but it cannot vote or start a VM.",
+            "Run systemctl start quorumfence-agent on the host. If it fails, read journalctl -u quorumfence-agent."),
     ALERT_UNDELIVERED(
             "alert-undelivered",
             "No receiver accepted an alert.",
@@ -80,6 +84,10 @@ public enum AlertCode implements Message {
             "no-lease",
             "The host has no lease, so it starts no VM and fences no peer.",
             "Restore its path to a majority of the quorum storages or of the hosts."),
+    NO_STAND_IN(
+            "no-stand-in",
+            "The host has no stand-in, so it loses its VMs if its agent stops.",
+            "Check systemctl status quorumfence-stand-in and the free space in /run. Then restart the agent."),
     NO_TIME_PROOF(
             "no-time-proof",
             "The host cannot fence itself. If it fails, its VMs need SSH or power fencing, or confirm-dead.",

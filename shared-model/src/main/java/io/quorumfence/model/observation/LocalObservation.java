@@ -13,7 +13,7 @@ public sealed interface LocalObservation extends Observation {
     /** Time has passed; carries nothing. */
     record Ticked() implements LocalObservation {}
 
-    /** This process was told to end, and has a moment left; its successor goes on with the same life. */
+    /** In journals of agents that lengthened their lease for a restart. The core ignores it. */
     record Leaving() implements LocalObservation {}
 
     /** The host is being shut down: this life has no successor in this boot, unless somebody begins one. */
@@ -72,6 +72,13 @@ public sealed interface LocalObservation extends Observation {
      * @param trouble why it does not, in one line; empty when it does
      */
     record HookChecked(String trouble) implements LocalObservation {}
+
+    /**
+     * Whether a stand-in is ready; told when it changes.
+     *
+     * @param trouble why none is, in one line; empty when one is
+     */
+    record StandInChecked(String trouble) implements LocalObservation {}
 
     /**
      * Root let a VM start past the hook's refusal.

@@ -4,7 +4,11 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.model.SelfFenceAction;
 
-/** The configured spans in nanoseconds, converted once. */
+/**
+ * The configured spans in nanoseconds, converted once.
+ *
+ * @param restartNs the same as {@code selfNs}
+ */
 public record Timing(
         long beatNs,
         long scanNs,
@@ -21,8 +25,6 @@ public record Timing(
     public static final long MILLI = 1_000_000L;
     /** "Long before anything": far enough back that ages against it are huge, near enough that they do not overflow. */
     public static final long NEVER = Long.MIN_VALUE / 4;
-    /** What the next agent of a planned restart may take, in leases: a busy host's JVM needed nine tenths of one. */
-    private static final int RESTART_LEASES = 3;
 
     static Timing of(CellConfig config) {
         Deadlines d = config.deadlines();
@@ -32,7 +34,7 @@ public record Timing(
                 beat / 2,
                 d.suspect().toNanos(),
                 d.self().toNanos(),
-                RESTART_LEASES * d.self().toNanos(),
+                d.self().toNanos(),
                 config.action() == SelfFenceAction.REBOOT ? 0 : d.act().toNanos(),
                 d.watchdog().toNanos(),
                 d.margin().toNanos(),

@@ -38,4 +38,7 @@ public interface DetectorView {
 
     /** What this host was shown of the terms of this life; empty when nobody ever saw them. */
     Optional<ShownTerms> terms(HostId host, Incarnation life);
+
+    /** Whether the host was last heard through its stand-in, which uses no storage and gives no opinion. */
+    boolean hasNoAgent(HostId host);
 }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.core.detection;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.network.PeerView;
@@ -25,6 +26,7 @@ import io.quorumfence.record.CellRecord;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -256,6 +258,7 @@ public final class FailureDetector implements DetectorView {
         for (HostId other : peers.hosts()) {
             if (!other.equals(suspect)
                     && isOtherLive(other, windowNs, nowNs)
+                    && !hasNoAgent(other)
                     && !storageless.isWithout(other, lane.id(), windowNs, nowNs)) {
                 return false;
             }
@@ -331,6 +334,27 @@ public final class FailureDetector implements DetectorView {
     @Override
     public @Nullable Long suspectedSinceNs(HostId host) {
         return suspectedNs.get(host);
+    }
+
+    @Override
+    public boolean hasNoAgent(HostId host) {
+        PeerView peer = peers.get(host);
+        AckRequest request = peer == null ? null : peer.request();
+        // An agent that has returned may be cut off from this host, but not from the storages.
+        return peer != null
+                && request != null
+                && request.standIn()
+                && storageAge(host, request.incarnation(), peer.lastSignNs() + timing.suspectNs()) >= 0;
+    }
+
+    /** Alerts about each host whose stand-in is heard, and whose agent has been away for longer than a restart. */
+    public void addAlerts(long nowNs, List<StandingAlert> alerts) {
+        List<HostId> away = peers.all().stream()
+                .filter(peer -> peer.isStandIn() && isHeard(peer, nowNs))
+                .filter(peer -> nowNs - peer.agentHeardNs() > timing.selfNs())
+                .map(PeerView::host)
+                .toList();
+        replica.known().ifPresent(record -> away.forEach(host -> alerts.add(AbsentAgents.alert(host, record, away))));
     }
 
     public void storageSaid(PeerObservation.StorageSaid said) {

@@ -81,8 +81,8 @@ public final class Fitness {
                 : Optional.of("reaches " + reached + " of " + others + " other hosts");
     }
 
-    /** Whether another host need not agree about a suspect that was confirmed dead: it is silent on both planes too. */
+    /** Whether another host need not agree about a suspect that was confirmed dead: it is silent, or has no agent. */
     public boolean isExcused(HostId suspect, HostId other) {
-        return !other.equals(suspect) && detector.isSuspected(other);
+        return !other.equals(suspect) && (detector.isSuspected(other) || detector.hasNoAgent(other));
     }
 }

@@ -108,10 +108,8 @@ final class Declaration {
         if (claim.stage() != ClaimStage.CLAIMED) {
             return false;
         }
-        // A claimer that lost its storages can end nothing, though its peers hear it. One that restarts asks for more
-        // than a lease of patience with its VMs, not with its claims.
-        long patienceNs = Math.min(s.detector.suspectNs(claim.claimer()), s.timing.selfNs());
-        patienceNs += s.lanes.sightingDelayNs();
+        // A claimer that has lost its storages or its agent can end nothing, though its peers hear it.
+        long patienceNs = s.detector.suspectNs(claim.claimer()) + s.lanes.sightingDelayNs();
         boolean silent = s.detector.isSuspected(claim.claimer())
                 || s.detector.storageAge(claim.claimer(), claim.claimerIncarnation(), nowNs) >= patienceNs;
         boolean mine = claim.claimer().equals(s.self());

@@ -126,7 +126,7 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
 
     /**
      * Whether another host need not agree that the suspect is silent: an operator confirmed the suspect dead, and the
-     * other host is silent on both planes too. So the last host of a cell needs only a storage majority.
+     * other host is silent too or has no agent. So the last agent of a cell needs only a storage majority.
      */
     static boolean waives(FencingState s, HostId suspect, HostId other) {
         return s.words.containsKey(suspect) && s.fitness.isExcused(suspect, other);

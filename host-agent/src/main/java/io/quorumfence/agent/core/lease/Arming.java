@@ -17,13 +17,6 @@ final class Arming {
     /** Grows with every change of the published terms; lanes and rounds remember which one they carried. */
     long termsVersion = 1;
 
-    /** A planned restart: a longer T_self is published, and is the lease's length once both majorities have it. */
-    boolean longerTold;
-
-    boolean longerHeld;
-    /** Whether this process is about to end for its successor: siblings are asked to wait for that one (rule 16). */
-    boolean leaving;
-
     boolean published() {
         return state == State.ARMING || state == State.ARMED;
     }
@@ -36,9 +29,6 @@ final class Arming {
         Arming twin = new Arming();
         twin.state = state;
         twin.termsVersion = termsVersion;
-        twin.longerTold = longerTold;
-        twin.longerHeld = longerHeld;
-        twin.leaving = leaving;
         return twin;
     }
 }

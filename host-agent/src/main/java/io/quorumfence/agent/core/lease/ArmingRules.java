@@ -11,7 +11,6 @@ final class ArmingRules {
     private ArmingRules() {}
 
     static void progress(LeaseState s, ArmingDemand demand, long nowNs, Out out) {
-        s.arming.longerHeld |= s.arming.longerTold && s.local.isJoined() && onStorages(s) && onNetwork(s);
         if (!s.local.isJoined() || !(s.policy.canArm() || s.arming.bounded())) {
             return;
         }
@@ -63,16 +62,6 @@ final class ArmingRules {
         s.arming.termsVersion++;
         s.lanes.beatNow();
         s.renewals.nextRoundNs = Timing.NEVER;
-    }
-
-    /**
-     * This process is about to end for its successor. Siblings shall wait for that one (rule 16), and where there is a
-     * VM to lose it gets a longer lease to begin in (decision 0180).
-     */
-    static void leave(LeaseState s, ArmingDemand demand) {
-        s.arming.leaving = true;
-        s.arming.longerTold = s.local.isJoined() && isNeeded(s, demand);
-        tell(s);
     }
 
     /** An incomplete list stands for any VM: it never disarms. */

@@ -65,8 +65,14 @@ public final class Lease implements LeaseView {
         return s.leaseEndNs();
     }
 
+    @Override
     public long lengthNs() {
         return s.selfNs();
+    }
+
+    @Override
+    public boolean hadHostMajority(long nowNs) {
+        return nowNs - Math.max(s.renewals.networkNs, s.renewals.floorNs) < s.selfNs();
     }
 
     /** Warns of the end of the lease and notices it; true when that ends this incarnation. */
@@ -93,8 +99,6 @@ public final class Lease implements LeaseView {
     /** A new incarnation asks to join. It has promised nothing yet. */
     public void reset() {
         s.arming.state = Arming.State.UNARMED;
-        s.arming.longerTold = false;
-        s.arming.longerHeld = false;
     }
 
     /** The join is decided: the lease begins now. */
@@ -184,18 +188,20 @@ public final class Lease implements LeaseView {
         return s.arming.state == Arming.State.ARMING || s.arming.state == Arming.State.DISARMING;
     }
 
-    /** This process is about to end for a successor: publishes the terms of a planned restart. */
-    public void prepareRestart(ArmingDemand demand) {
-        ArmingRules.leave(s, demand);
-    }
+    /** @deprecated A restart needs no preparation, because the stand-in keeps the lease. */
+    @Deprecated
+    public void prepareRestart(ArmingDemand demand) {}
 
-    /** Whether both majorities have those terms. */
+    /** @deprecated See {@link #prepareRestart}. */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public boolean isReadyForRestart() {
-        return !s.arming.longerTold || s.arming.longerHeld;
+        return true;
     }
 
     // --- reports
 
+    @Override
     public Terms terms() {
         return PublishedTerms.of(s);
     }

@@ -93,7 +93,7 @@ final class LeaseState {
 
     /** The lease's length in force. */
     long selfNs() {
-        return arming.longerHeld ? timing.restartNs() : idle.limit(timing.selfNs());
+        return idle.limit(timing.selfNs());
     }
 
     long leaseEndNs() {

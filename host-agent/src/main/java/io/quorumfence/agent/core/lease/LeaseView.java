@@ -1,5 +1,7 @@
 package io.quorumfence.agent.core.lease;
 
+import io.quorumfence.model.Terms;
+
 /** Read access to this host's lease and to what it has promised about its end. */
 public interface LeaseView {
     /** Whether this host has joined and its lease is not over. */
@@ -7,6 +9,15 @@ public interface LeaseView {
 
     /** When the lease ends unless it is renewed. */
     long endNs();
+
+    /** How long a renewal lasts. */
+    long lengthNs();
+
+    /** Whether a host majority renewed the lease within its length, or this process has not tried for so long. */
+    boolean hadHostMajority(long nowNs);
+
+    /** What beats and rounds promise now. */
+    Terms terms();
 
     /** Whether a mailbox holds a claim on this incarnation that is not spent. */
     boolean isHeld();

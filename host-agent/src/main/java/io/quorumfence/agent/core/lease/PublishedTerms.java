@@ -18,7 +18,7 @@ final class PublishedTerms {
         boolean promised = s.arming.published() || (s.local.phase() == HostPhase.LATCHED && s.policy.isEndOwed());
         Terms terms = new Terms(
                 promised ? s.config.action() : s.policy.inForce(),
-                selfNs(s),
+                s.timing.selfNs(),
                 s.timing.actNs(),
                 counted ? Math.max(s.watchdog.timeoutNs(), s.timing.watchdogNs()) : 0,
                 counted ? s.config.watchdog() : WatchdogKind.NONE,
@@ -26,11 +26,6 @@ final class PublishedTerms {
                 suspectNs(s),
                 s.timing.marginNs());
         return terms.withIdlePromise(!promised && IdlePromise.isPublished(s));
-    }
-
-    /** A longer lease is told before it is used. */
-    private static long selfNs(LeaseState s) {
-        return s.arming.longerTold ? s.timing.restartNs() : s.timing.selfNs();
     }
 
     /** Rule 16: at least twice the recent round time, so that a slow lane alone never makes this host a suspect. */
@@ -44,7 +39,7 @@ final class PublishedTerms {
         }
         Arrays.sort(latencies, 0, open);
         int counted = Math.min(open, Quorum.majority(s.lanes.size()));
-        long slowest = s.arming.leaving ? selfNs(s) : counted == 0 ? 0 : latencies[counted - 1];
-        return Math.min(selfNs(s), Math.max(s.timing.suspectNs(), 2 * (slowest + s.timing.beatNs())));
+        long slowest = counted == 0 ? 0 : latencies[counted - 1];
+        return Math.min(s.timing.selfNs(), Math.max(s.timing.suspectNs(), 2 * (slowest + s.timing.beatNs())));
     }
 }

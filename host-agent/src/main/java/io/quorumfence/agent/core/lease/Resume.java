@@ -17,7 +17,7 @@ final class Resume {
         }
         s.renewals.floorNs = s.facts.processStartNs();
         if (s.facts.endPromised() || s.idle.binds()) {
-            // A process that left for this one may have had a longer lease. What is left of it is cut to the ordinary
+            // An agent of an earlier release triples its lease for a restart. What is left of it is cut to the ordinary
             // length here: the shorter term reaches the keeper before anybody hears of it (rule 4).
             s.renewals.floorNs = Math.min(s.renewals.floorNs, s.facts.leaseEndNs() - s.selfNs());
         }

@@ -24,6 +24,9 @@ public final class PeerView {
     /** Nonce of the newest acknowledgement from the peer, echoed back to it. */
     long nonce;
 
+    /** When its agent last sent a request; before the first, when its stand-in first did. */
+    long agentHeardNs = Timing.NEVER;
+
     PeerView(HostId host) {
         this.host = host;
     }
@@ -36,6 +39,7 @@ public final class PeerView {
         twin.lastAcked = lastAcked;
         twin.ackFromNs.copy(ackFromNs);
         twin.nonce = nonce;
+        twin.agentHeardNs = agentHeardNs;
         return twin;
     }
 
@@ -50,6 +54,15 @@ public final class PeerView {
 
     public long lastAckFromNs() {
         return ackFromNs.newest();
+    }
+
+    /** Whether its newest request came from its stand-in. */
+    public boolean isStandIn() {
+        return request != null && request.standIn();
+    }
+
+    public long agentHeardNs() {
+        return agentHeardNs;
     }
 
     public HostId host() {

@@ -75,6 +75,7 @@ public final class Peers implements NetworkView {
             peer.ackSentNs = Timing.NEVER;
             peer.lastAcked = null;
         }
+        peer.agentHeardNs = request.standIn() && peer.request != null ? peer.agentHeardNs : nowNs;
         peer.request = request;
         // Rule 19b: only a request that echoes a recent acknowledgement of ours shows that both ways work.
         boolean echoes = request.echo() > 0

@@ -365,12 +365,28 @@ public final class Witness {
             return 0;
         }
         for (Claim claim : replica.known().get().claims()) {
-            long token = claim.token().value();
-            boolean mayBePromised = claim.isOpen() && token < strangeBelow;
-            if ((claim.isProven() || mayBePromised) && claim.binds(request.from(), request.incarnation())) {
-                return token;
+            if (bindsUnasked(claim) && claim.binds(request.from(), request.incarnation())) {
+                return claim.token().value();
             }
         }
         return 0;
+    }
+
+    private boolean bindsUnasked(Claim claim) {
+        long token = claim.token().value();
+        boolean mayBePromised = claim.isOpen() && token < strangeBelow;
+        return claim.isProven() || mayBePromised;
+    }
+
+    /** Everything for which {@link #bindingToken} finds a token. */
+    List<Promise> binding() {
+        List<Promise> all = new ArrayList<>(bound.values());
+        for (Claim claim : replica.known().orElseThrow().claims()) {
+            if (bindsUnasked(claim)) {
+                all.add(new Promise(
+                        claim.token(), claim.suspect(), claim.incarnation().counter(), 0));
+            }
+        }
+        return all;
     }
 }

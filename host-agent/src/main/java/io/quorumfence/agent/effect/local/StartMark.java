@@ -18,15 +18,15 @@ public final class StartMark {
     /**
      * Does nothing on the first start of a boot, when there is no run directory yet and nothing to be fenced.
      *
-     * @return one line when the directory is there and cannot be written to; no reason not to start, for a host whose
-     *     agent stays away is reset
+     * @return one line when the directory is there and cannot be written to; no reason not to start
      */
     public static Optional<String> leave(Path run) {
         if (!Files.isDirectory(run)) {
             return Optional.empty();
         }
         try {
-            Path fresh = run.resolve(NAME + ".new");
+            // Not "agent.new": that is the stand-in's tripwire for agents that take no lock.
+            Path fresh = run.resolve(NAME + ".next");
             Files.writeString(fresh, "pid=" + ProcessHandle.current().pid() + "\n");
             Files.move(fresh, run.resolve(NAME), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             return Optional.empty();

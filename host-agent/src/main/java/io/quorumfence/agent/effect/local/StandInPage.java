@@ -1,0 +1,88 @@
+package io.quorumfence.agent.effect.local;
+
+import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The file that the agent shares with its stand-in, and the lock that silences the stand-in (docs/native.md). */
+final class StandInPage {
+    static final int PID = 16;
+    static final int TICK_NS = 24;
+    static final int RENEWED_NS = 32;
+    static final int KILLED_NS = 40;
+
+    private static final int MAGIC = 0;
+    private static final int GENERATION = 8;
+    private static final int SLOTS = 64;
+    private static final int SLOT_BYTES = 64 * 1024;
+    private static final int SIZE = SLOTS + 2 * SLOT_BYTES;
+    private static final long MAGIC_VALUE = 0x3130495346514B51L;
+    private static final VarHandle WORD = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /** The lock ends when this process closes any descriptor of the file, so this is the only one and stays open. */
+    private final FileLock lock;
+
+    private @Nullable MappedByteBuffer bytes;
+
+    private StandInPage(FileLock lock) {
+        this.lock = lock;
+    }
+
+    /** Takes the agent's lock. Returns null while another process has it. */
+    static @Nullable StandInPage tryLock(Path file) throws IOException {
+        FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        FileLock lock = channel.tryLock(0, 1, false);
+        if (lock == null) {
+            channel.close();
+            return null;
+        }
+        return new StandInPage(lock);
+    }
+
+    /** Writes every byte of a new page, so that no later store needs room on a full tmpfs. */
+    void map() throws IOException {
+        FileChannel channel = lock.channel();
+        for (long size = channel.size(); size < SIZE; size = channel.size()) {
+            channel.write(ByteBuffer.allocate(SIZE - (int) size), size);
+        }
+        MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, SIZE);
+        WORD.setVolatile(mapped, MAGIC, MAGIC_VALUE);
+        bytes = mapped;
+    }
+
+    /** Whether a stand-in may have found a brief in this file. */
+    boolean isWhole() throws IOException {
+        return lock.channel().size() >= SIZE;
+    }
+
+    /** 0 while the page is not mapped. */
+    long load(int offset) {
+        return bytes == null ? 0 : (long) WORD.getVolatile(bytes, offset);
+    }
+
+    /** Fills the other slot, then counts: an agent that dies in between leaves the last brief whole. */
+    void store(byte[] brief) {
+        if (bytes == null) {
+            return;
+        }
+        long next = load(GENERATION) + 1;
+        int slot = SLOTS + (int) (next % 2) * SLOT_BYTES;
+        int length = brief.length <= SLOT_BYTES - Long.BYTES ? brief.length : 0;
+        WORD.setVolatile(bytes, slot, (long) length);
+        bytes.put(slot + Long.BYTES, brief, 0, length);
+        WORD.setVolatile(bytes, GENERATION, next);
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorumfence.agent.effect.local;
+
+import io.quorumfence.agent.probe.clock.NanoClock;
+import io.quorumfence.model.command.LocalCommand.BriefStandIn;
+import io.quorumfence.model.observation.LocalObservation.StandInChecked;
+import io.quorumfence.model.observation.Observation;
+import io.quorumfence.wire.StandInCodec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The agent's side of the stand-in: takes over from it, briefs it and keeps it running (docs/native.md). */
+public final class StandInPort {
+    private static final Logger LOG = LoggerFactory.getLogger(StandInPort.class);
+
+    /** Where agents without a stand-in prepare their pid file. They overwrite it even on a full tmpfs. */
+    private static final String TRIPWIRE = "agent.new";
+
+    private static final int TRIPWIRE_BYTES = 64;
+    private static final byte[] NO_BRIEF = {};
+
+    /** A killed agent holds its lock until the kernel has ended its last thread. */
+    private static final long LOCK_WAIT_NS = Duration.ofSeconds(3).toNanos();
+
+    private static final long LOCK_RETRY_NS = Duration.ofMillis(20).toNanos();
+    private static final long CHECK_NS = Duration.ofSeconds(1).toNanos();
+    private static final long STALE_NS = Duration.ofSeconds(3).toNanos();
+
+    private final Path run;
+    private final StandInCodec codec;
+    private final NanoClock clock;
+    private final StandInPage page;
+
+    private boolean dismissed;
+    private String trouble = "";
+
+    private StandInPort(Path run, StandInCodec codec, NanoClock clock, StandInPage page) {
+        this.run = run;
+        this.codec = codec;
+        this.clock = clock;
+        this.page = page;
+    }
+
+    /**
+     * Silences the stand-in for as long as this process lives. Call it before the agent reads its lease or begins its
+     * uptime, and as late as that allows: nothing renews the lease from here until the agent's first round.
+     *
+     * @throws IOException if a stand-in or another agent may still speak for this host
+     */
+    public static StandInPort takeOver(Path run, StandInCodec codec, NanoClock clock) throws IOException {
+        Path file = run.resolve("stand-in");
+        long untilNs = clock.nowNs() + LOCK_WAIT_NS;
+        StandInPage page;
+        while ((page = StandInPage.tryLock(file)) == null) {
+            if (clock.nowNs() > untilNs) {
+                throw new IOException("another agent is running on this host: it holds the lock on " + file);
+            }
+            LockSupport.parkNanos(LOCK_RETRY_NS);
+        }
+        StandInPort port = new StandInPort(run, codec, clock, page);
+        port.prepare();
+        port.logAbsence();
+        return port;
+    }
+
+    private void prepare() throws IOException {
+        try {
+            page.map();
+        } catch (IOException e) {
+            if (page.isWhole()) {
+                throw e;
+            }
+            trouble = "its file in " + run + " cannot be written: " + e.getMessage();
+            return;
+        }
+        Path tripwire = run.resolve(TRIPWIRE);
+        if (tripwire.toFile().length() != TRIPWIRE_BYTES) {
+            page.store(NO_BRIEF); // an agent without a stand-in has run, and may have made promises
+            try {
+                Files.write(tripwire, new byte[TRIPWIRE_BYTES]);
+            } catch (IOException e) {
+                trouble = tripwire + " cannot be written: " + e.getMessage();
+            }
+        }
+    }
+
+    private void logAbsence() {
+        long renewedNs = page.load(StandInPage.RENEWED_NS);
+        long killedNs = page.load(StandInPage.KILLED_NS);
+        if (killedNs > 0) {
+            LOG.warn("The stand-in killed a stalled agent of this host {} s ago.", secondsSince(killedNs));
+        }
+        if (renewedNs > 0 && clock.nowNs() - renewedNs < STALE_NS) {
+            LOG.info("Taking over from the stand-in, which has kept this host's lease.");
+        }
+    }
+
+    private long secondsSince(long thenNs) {
+        return Duration.ofNanos(clock.nowNs() - thenNs).toSeconds();
+    }
+
+    /** Stores to shared memory; never blocks. */
+    public synchronized void brief(BriefStandIn command) {
+        page.store(command.brief().filter(any -> !dismissed).map(codec::encode).orElse(NO_BRIEF));
+    }
+
+    /** The stand-in shall not speak after this process. */
+    public synchronized void dismiss() {
+        dismissed = true;
+        page.store(NO_BRIEF);
+    }
+
+    /** On a thread of its own, starts a stand-in whenever none runs, and once in place of another release's. */
+    public void watch(Path program, Consumer<Observation> inbox) {
+        if (!trouble.isEmpty()) {
+            inbox.accept(new StandInChecked(trouble));
+            return;
+        }
+        Thread thread = new Thread(() -> keepRunning(program, inbox), "stand-in-watch");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void keepRunning(Path program, Consumer<Observation> inbox) {
+        String told = "";
+        String failure = isAlive() && runs(program) ? "" : start(program);
+        while (!Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(isAlive() ? CHECK_NS : STALE_NS);
+            String found = isAlive() ? "" : failure;
+            failure = isAlive() ? "" : start(program);
+            if (!found.equals(told)) {
+                told = found;
+                inbox.accept(new StandInChecked(found));
+            }
+        }
+    }
+
+    private boolean isAlive() {
+        long tickNs = page.load(StandInPage.TICK_NS);
+        return tickNs > 0 && clock.nowNs() - tickNs < STALE_NS;
+    }
+
+    private boolean runs(Path program) {
+        try {
+            return Files.isSameFile(Path.of("/proc/" + page.load(StandInPage.PID) + "/exe"), program);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** The new one ends its predecessor when it is ready. Returns what to report if none runs afterwards. */
+    private String start(Path program) {
+        ProcessBuilder builder = new ProcessBuilder(program.toString(), "--run", run.toString())
+                .directory(Path.of("/").toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().clear();
+        try {
+            builder.start();
+            return program + " does not stay running";
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,114 @@
+/* qf-stand-in: renews this host's lease over the network while no agent runs (docs/native.md). */
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "descriptors.h"
+#include "exits.h"
+#include "keeper_realtime.h"
+#include "rawclock.h"
+#include "stand_in_host.h"
+#include "stand_in_net.h"
+#include "words.h"
+
+#define TICKS_PER_SECOND (1000 / STAND_IN_TICK_MS)
+
+static struct stand_in core;
+static struct stand_in_host host;
+static struct stand_in_net net;
+static bool speaking;
+
+/* Under systemd, standard error is the journal's socket. A journal that hangs loses the line. */
+static void tell(const char *line) { (void)send(STDERR_FILENO, line, strlen(line), MSG_DONTWAIT | MSG_NOSIGNAL); }
+
+static void speak(bool now, const struct stand_in_view *view) {
+    if (now && !speaking)
+        tell("<4>No agent is running. The stand-in renews this host's lease over the network.\n");
+    else if (speaking && !now && (view->agent != 0 || !view->tripwire_intact))
+        tell("<6>An agent has taken over.\n");
+    else if (speaking && !now)
+        tell("<2>This host's lease has ended without an agent. The watchdog will reset the host.\n");
+    speaking = now;
+    if (!now)
+        net_close(&net);
+}
+
+static void send_round(void) {
+    uint8_t request[DATAGRAM_BYTES_MAX];
+    net_bind(&net, &core.brief);
+    for (size_t peer = 0; peer < core.brief.peer_count; peer++) {
+        struct span bytes = {request, stand_in_request(&core, peer, request)};
+        for (size_t plane = 0; plane < core.brief.plane_count; plane++)
+            net_send(&net, &core.brief, plane, peer, bytes);
+    }
+}
+
+/* The datagram has arrived before the look, so no answer is to a round that an agent's promise has to cover. */
+static void step(size_t plane, size_t peer, struct span datagram) {
+    struct stand_in_view view;
+    struct stand_in_orders orders;
+    uint8_t answer[DATAGRAM_BYTES_MAX];
+    uint64_t generation = host.generation;
+    host_look(&host, &core, &view);
+    if (host.generation != generation) {
+        /* Addresses and peers may be others now. The next look shows whether the agent overwrote this brief. */
+        net_close(&net);
+        return;
+    }
+    stand_in_step(&core, &view, peer, datagram.at, datagram.length, &orders, answer);
+    if (orders.lease_end_ns != 0)
+        host_renew(&host, &view, &orders);
+    speak(orders.speak, &view);
+    if (orders.round)
+        send_round();
+    if (orders.answer_bytes != 0)
+        net_send(&net, &core.brief, plane, peer, (struct span){answer, (size_t)orders.answer_bytes});
+    if (orders.kill && host_kill_agent(&host, &view))
+        tell("<3>The agent has stalled. The stand-in killed it, to keep this host's lease.\n");
+}
+
+static void listen_for_a_tick(void) {
+    int64_t until_ns = raw_now() + STAND_IN_TICK_MS * QF_NS_PER_MS;
+    for (int64_t left_ms = STAND_IN_TICK_MS; left_ms > 0; left_ms = (until_ns - raw_now()) / QF_NS_PER_MS) {
+        if (poll(net.planes, BRIEF_PLANES_MAX, (int)left_ms) <= 0)
+            return;
+        for (size_t plane = 0; plane < BRIEF_PLANES_MAX; plane++) {
+            uint8_t bytes[DATAGRAM_BYTES_MAX];
+            size_t peer = 0;
+            size_t length = net.planes[plane].revents == 0 ? 0 : net_receive(&net, &core.brief, plane, &peer, bytes);
+            if (length > 0)
+                step(plane, peer, (struct span){bytes, length});
+        }
+    }
+}
+
+int main(int argc, char **argv) {
+    if (!descriptors_clean())
+        return EXIT_UNAVAILABLE;
+    if (argc != 3 || strcmp(argv[1], "--run") != 0 || !word_is_absolute_path(argv[2])) {
+        (void)fputs("usage: qf-stand-in --run /RUN/DIRECTORY\n", stderr);
+        return EXIT_BAD_INPUT;
+    }
+    /* One that an agent started must not end with that agent's terminal. */
+    (void)setsid();
+    (void)signal(SIGHUP, SIG_IGN);
+    /* Without the privilege for these it works all the same, only less surely on an overloaded host. */
+    (void)keeper_lock_memory();
+    (void)keeper_real_time();
+    (void)keeper_spare_from_oom();
+
+    net_init(&net);
+    while (!host_open(&host, argv[2]))
+        listen_for_a_tick();
+    while (!host_take_over(&host))
+        listen_for_a_tick();
+    while (!host_is_removed(&host)) {
+        for (int tick = 0; tick < TICKS_PER_SECOND; tick++) {
+            step(0, 0, (struct span){NULL, 0});
+            listen_for_a_tick();
+        }
+    }
+    return EXIT_OK;
+}

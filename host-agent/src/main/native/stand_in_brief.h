@@ -1,0 +1,49 @@
+/* What the agent leaves for its stand-in, as StandInCodec.java writes it. Spans point into its text. */
+#ifndef QF_STAND_IN_BRIEF_H
+#define QF_STAND_IN_BRIEF_H
+
+#include "payload.h"
+
+#define BRIEF_BYTES_MAX 65528
+#define BRIEF_PEERS_MAX 256
+#define BRIEF_PLANES_MAX 8
+#define BRIEF_KEYS_MAX 5
+
+struct brief_host {
+    struct span name;
+    struct span addresses[BRIEF_PLANES_MAX]; /* 4 or 16 bytes; none where the host is not on that plane */
+};
+
+struct brief_peer {
+    struct brief_host host;
+    bool counted;
+    uint64_t barred; /* its incarnations up to this one get no acknowledgement; 0 for none */
+    uint64_t token;  /* the claim that says so */
+};
+
+struct brief {
+    uint64_t counter;
+    uint64_t membership;
+    int64_t lease_ns;
+    int64_t act_ns;
+    int64_t beat_ns;
+    int64_t patience_ns; /* how long a stalled agent is left alive; 0 for ever */
+    size_t needed;       /* acknowledgements of counted peers that renew the lease */
+    bool acknowledges;
+    struct span before_sequence; /* the fields of a request that do not change */
+    struct span behind_echo;
+    struct span cell;
+    size_t key_count;
+    struct span key_ids[BRIEF_KEYS_MAX]; /* the first is the one to write with */
+    struct span keys[BRIEF_KEYS_MAX];
+    uint16_t port;
+    size_t plane_count;
+    struct brief_host self;
+    size_t peer_count;
+    struct brief_peer peers[BRIEF_PEERS_MAX];
+};
+
+/* False for an empty or malformed text. */
+bool brief_read(struct brief *brief, struct span text);
+
+#endif

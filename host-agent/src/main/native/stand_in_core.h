@@ -1,0 +1,65 @@
+/* Every decision of the stand-in (docs/safety.md). Pure: no clock, file or socket. The simulator runs this code, and
+ * passes the two structures of 64-bit words as arrays. */
+#ifndef QF_STAND_IN_CORE_H
+#define QF_STAND_IN_CORE_H
+
+#include "stand_in_wire.h"
+
+#define STAND_IN_TICK_MS 100
+#define STAND_IN_ROUNDS 32
+
+/* What the caller saw after the datagram had arrived: first the clock, then the lock, then the rest. */
+struct stand_in_view {
+    int64_t now_ns;
+    int64_t agent; /* who holds the agent's lock; 0 for nobody */
+    int64_t tripwire_intact;
+    int64_t counter; /* this and the following are words of the keeper's page */
+    int64_t latched;
+    int64_t expiry_ns;
+    int64_t lease_end_ns;
+    int64_t moved_ns;
+};
+
+struct stand_in_orders {
+    int64_t speak;        /* hold the agent's UDP port; otherwise let it go */
+    int64_t kill;         /* kill the agent of the view */
+    int64_t round;        /* send stand_in_request to every peer */
+    int64_t answer_bytes; /* send the answer back; 0 for none */
+    int64_t lease_end_ns; /* with the expiry, replaces the word of the view if that is unchanged; 0 for no renewal */
+    int64_t expiry_ns;
+};
+
+struct stand_in_round {
+    int64_t sent_ns; /* also its sequence number */
+    size_t count;
+    bool acknowledged[BRIEF_PEERS_MAX];
+};
+
+/* Begins as zeros. */
+struct stand_in {
+    bool briefed;
+    int64_t step_ns;
+    int64_t agent; /* with the next, as last seen */
+    int64_t moved_ns;
+    int64_t stalled_ns; /* for how long both were seen unchanged */
+    int64_t started_ns; /* when that agent was first seen to take the lock */
+    size_t rounds_sent;
+    uint64_t nonces[BRIEF_PEERS_MAX];
+    struct stand_in_round rounds[STAND_IN_ROUNDS];
+    struct brief brief;
+    uint8_t text[BRIEF_BYTES_MAX];
+};
+
+size_t stand_in_size(void);
+
+/* Replaces the brief. An empty or malformed one silences the stand-in. */
+void stand_in_brief(struct stand_in *s, const uint8_t *text, size_t length);
+
+/* A tick if `length` is 0, otherwise a datagram from the address of that peer. `answer` has DATAGRAM_BYTES_MAX. */
+void stand_in_step(struct stand_in *s, const struct stand_in_view *view, size_t peer, const uint8_t *datagram,
+                   size_t length, struct stand_in_orders *orders, uint8_t *answer);
+
+/* The newest round's request to one peer. */
+size_t stand_in_request(const struct stand_in *s, size_t peer, uint8_t *to);
+
+#endif

@@ -1,0 +1,121 @@
+#include "stand_in_host.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "pidfd.h"
+#include "rawclock.h"
+
+#define PAGE_MAGIC UINT64_C(0x3130495346514B51)
+#define AGENT_BYTE 0
+#define STAND_IN_BYTE 1
+#define HOLDER_UNKNOWN (-1)
+
+/* An agent that knows no stand-in overwrites this file and renames it, before its uptime begins. */
+#define TRIPWIRE "agent.new"
+#define TRIPWIRE_BYTES 64
+
+static void *map_page(int fd, size_t size, uint64_t magic) {
+    struct stat file;
+    uint64_t found = 0;
+    if (fstat(fd, &file) != 0 || (size_t)file.st_size < size || pread(fd, &found, sizeof found, 0) != sizeof found ||
+        found != magic)
+        return NULL;
+    void *page = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+    return page == MAP_FAILED ? NULL : page;
+}
+
+bool host_open(struct stand_in_host *host, const char *run) {
+    host->run = open(run, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    if (host->keeper == NULL) {
+        int keeper = openat(host->run, "keeper", O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+        host->keeper = map_page(keeper, KEEPER_SHM_SIZE, KEEPER_MAGIC);
+        (void)close(keeper);
+    }
+    host->file = openat(host->run, "stand-in", O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+    host->page = host->keeper == NULL ? NULL : map_page(host->file, sizeof *host->page, PAGE_MAGIC);
+    if (host->page != NULL)
+        return true;
+    (void)close(host->file);
+    (void)close(host->run);
+    return false;
+}
+
+static struct flock lock_of(off_t byte) {
+    return (struct flock){.l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = byte, .l_len = 1};
+}
+
+/* 0 for nobody. */
+static pid_t holder(const struct stand_in_host *host, off_t byte) {
+    struct flock lock = lock_of(byte);
+    if (fcntl(host->file, F_GETLK, &lock) != 0)
+        return HOLDER_UNKNOWN;
+    return lock.l_type == F_UNLCK ? 0 : lock.l_pid > 0 ? lock.l_pid : HOLDER_UNKNOWN;
+}
+
+/* Looks again once it has the process by descriptor, because a pid may be given to another process. */
+static bool kill_holder(const struct stand_in_host *host, off_t byte, pid_t pid) {
+    int process = pid > 0 ? pidfd_of(pid) : -1;
+    bool killed = process >= 0 && holder(host, byte) == pid && pidfd_kill(process, SIGKILL);
+    if (process >= 0)
+        (void)close(process);
+    return killed;
+}
+
+bool host_take_over(struct stand_in_host *host) {
+    struct flock lock = lock_of(STAND_IN_BYTE);
+    if (fcntl(host->file, F_SETLK, &lock) != 0) {
+        (void)kill_holder(host, STAND_IN_BYTE, holder(host, STAND_IN_BYTE));
+        return false;
+    }
+    atomic_store(&host->page->pid, getpid());
+    return true;
+}
+
+bool host_is_removed(const struct stand_in_host *host) {
+    struct stat file;
+    return fstat(host->file, &file) == 0 && file.st_nlink == 0;
+}
+
+void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_in_view *view) {
+    struct stat wire;
+    struct keeper_shm *keeper = host->keeper;
+    view->now_ns = raw_now();
+    view->agent = holder(host, AGENT_BYTE);
+    view->tripwire_intact = fstatat(host->run, TRIPWIRE, &wire, 0) == 0 && wire.st_size == TRIPWIRE_BYTES;
+    view->counter = (int64_t)atomic_load(&keeper->incarnation);
+    uint64_t by_keeper = atomic_load(&keeper->latched);
+    uint64_t by_agent = atomic_load(&keeper->agent_latched);
+    view->latched = (int64_t)(by_keeper > by_agent ? by_keeper : by_agent);
+    view->expiry_ns = atomic_load(&keeper->expiry_ns);
+    view->lease_end_ns = atomic_load(&keeper->lease_end_ns);
+    view->moved_ns = atomic_load(&keeper->moved_ns);
+    atomic_store(&host->page->tick_ns, view->now_ns);
+
+    uint64_t generation = atomic_load(&host->page->generation);
+    if (generation != host->generation) {
+        const struct stand_in_slot *slot = &host->page->slots[generation % 2];
+        stand_in_brief(core, slot->text, slot->length);
+        atomic_thread_fence(memory_order_seq_cst);
+        host->generation = generation;
+    }
+}
+
+/* An agent may have started since the look. What it has stored stays, such as a lifted expiry. */
+void host_renew(struct stand_in_host *host, const struct stand_in_view *view, const struct stand_in_orders *orders) {
+    int64_t expiry_ns = view->expiry_ns;
+    int64_t lease_end_ns = view->lease_end_ns;
+    if (atomic_compare_exchange_strong(&host->keeper->expiry_ns, &expiry_ns, orders->expiry_ns) &&
+        atomic_compare_exchange_strong(&host->keeper->lease_end_ns, &lease_end_ns, orders->lease_end_ns))
+        atomic_store(&host->page->renewed_ns, view->now_ns);
+}
+
+bool host_kill_agent(struct stand_in_host *host, const struct stand_in_view *view) {
+    bool killed = kill_holder(host, AGENT_BYTE, (pid_t)view->agent);
+    if (killed)
+        atomic_store(&host->page->killed_ns, view->now_ns);
+    return killed;
+}

@@ -1,0 +1,110 @@
+#include "stand_in_wire.h"
+
+#include "hmac.h"
+
+#define TAG_BYTES 16
+#define FROM_STAND_IN 1
+#define PHASE_JOINED 2
+#define PHASES 3
+#define ACTIONS 9
+#define WATCHDOGS 4
+
+static const struct span magic_and_format = {(const uint8_t *)"QFDG\x01\x00", 6};
+
+static bool is_sealed(const struct brief *brief, struct span key_id, struct span sealed) {
+    for (size_t key = 0; key < brief->key_count; key++) {
+        if (!span_equals(key_id, brief->key_ids[key]))
+            continue;
+        uint8_t digest[HMAC_BYTES];
+        hmac_sha256(brief->keys[key].at, sealed.at, sealed.length, digest);
+        volatile uint8_t difference = 0; /* takes the same time wherever they differ */
+        for (size_t i = 0; i < TAG_BYTES; i++)
+            difference |= digest[i] ^ sealed.at[sealed.length + i];
+        return difference == 0;
+    }
+    return false;
+}
+
+static uint64_t take_any(struct reader *from) { return take_number(from, 0, UINT64_MAX); }
+
+/* The stand-in fences nobody, so it needs nothing of a peer's terms but their form. */
+static void skip_terms(struct reader *from) {
+    (void)take_octet(from, 1, ACTIONS);    /* action */
+    (void)take_number(from, 1, INT64_MAX); /* lease */
+    (void)take_number(from, 0, INT64_MAX); /* time to act */
+    (void)take_number(from, 0, INT64_MAX); /* watchdog timeout */
+    (void)take_octet(from, 1, WATCHDOGS);  /* kind of watchdog */
+    (void)take_octet(from, 0, 1);          /* armed */
+    (void)take_number(from, 1, INT64_MAX); /* suspicion time */
+    (void)take_number(from, 0, INT64_MAX); /* margin */
+}
+
+static void read_request(struct reader *from, struct datagram *found) {
+    found->counter = take_number(from, 1, INT64_MAX);
+    (void)take_fixed(from, 16); /* boot id */
+    found->joined = take_octet(from, 1, PHASES) == PHASE_JOINED;
+    found->sequence = take_any(from);
+    (void)take_any(from); /* echo */
+    (void)take_any(from); /* record version */
+    found->membership = take_number(from, 0, INT32_MAX);
+    (void)take_any(from); /* epoch */
+    skip_terms(from);
+}
+
+static void read_answer(struct reader *from, struct datagram *found) {
+    found->counter = take_any(from);
+    found->sequence = take_any(from);
+    found->answer = take_octet(from, ANSWER_ACKNOWLEDGED, ANSWER_ABSTAINED);
+    found->nonce = take_any(from);
+    found->token = take_any(from);
+    (void)take_any(from); /* record version */
+    found->membership = take_number(from, 0, INT32_MAX);
+}
+
+bool datagram_read(const struct brief *brief, size_t peer, struct span bytes, struct datagram *found) {
+    if (peer >= brief->peer_count || bytes.length < TAG_BYTES || bytes.length > DATAGRAM_BYTES_MAX)
+        return false;
+    const struct span sealed = {bytes.at, bytes.length - TAG_BYTES};
+    struct reader from = {sealed, false};
+    bool ours = span_equals(take_fixed(&from, magic_and_format.length), magic_and_format);
+    *found = (struct datagram){.kind = take_octet(&from, DATAGRAM_REQUEST, DATAGRAM_ANSWER)};
+    (void)take_fixed(&from, 1); /* flags */
+    ours &= span_equals(take_fixed(&from, brief->cell.length), brief->cell);
+    if (!ours || !is_sealed(brief, take_fixed(&from, 4), sealed))
+        return false;
+    ours &= span_equals(take_bytes(&from, 1, DATAGRAM_BYTES_MAX), brief->peers[peer].host.name);
+    ours &= span_equals(take_bytes(&from, 1, DATAGRAM_BYTES_MAX), brief->self.name);
+    if (found->kind == DATAGRAM_REQUEST)
+        read_request(&from, found);
+    else
+        read_answer(&from, found);
+    return ours && is_read_whole(&from);
+}
+
+static uint8_t *begin(const struct brief *brief, size_t peer, enum datagram_kind kind, uint8_t *at) {
+    at = put_fixed(at, magic_and_format);
+    *at++ = (uint8_t)kind;
+    *at++ = kind == DATAGRAM_REQUEST ? FROM_STAND_IN : 0;
+    at = put_fixed(put_fixed(at, brief->cell), brief->key_ids[0]);
+    return put_bytes(put_bytes(at, brief->self.name), brief->peers[peer].host.name);
+}
+
+static size_t seal(const struct brief *brief, const uint8_t *start, uint8_t *end) {
+    uint8_t digest[HMAC_BYTES];
+    hmac_sha256(brief->keys[0].at, start, (size_t)(end - start), digest);
+    return (size_t)(put_fixed(end, (struct span){digest, TAG_BYTES}) - start);
+}
+
+size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequence, uint64_t echo, uint8_t *to) {
+    uint8_t *at = put_fixed(begin(brief, peer, DATAGRAM_REQUEST, to), brief->before_sequence);
+    at = put_number(put_number(at, sequence), echo);
+    return seal(brief, to, put_fixed(at, brief->behind_echo));
+}
+
+size_t datagram_answer(const struct brief *brief, size_t peer, const struct datagram *answer, uint8_t *to) {
+    uint8_t *at = put_number(put_number(begin(brief, peer, DATAGRAM_ANSWER, to), answer->counter), answer->sequence);
+    *at++ = (uint8_t)answer->answer;
+    at = put_number(put_number(at, answer->nonce), answer->token);
+    at = put_number(at, 0); /* it knows no record */
+    return seal(brief, to, put_number(at, answer->membership));
+}

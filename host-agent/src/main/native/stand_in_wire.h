@@ -1,0 +1,31 @@
+/* The two datagrams, as DatagramCodec.java has them (docs/storage-format.md). */
+#ifndef QF_STAND_IN_WIRE_H
+#define QF_STAND_IN_WIRE_H
+
+#include "stand_in_brief.h"
+
+#define DATAGRAM_BYTES_MAX 1200
+
+enum datagram_kind { DATAGRAM_REQUEST = 1, DATAGRAM_ANSWER = 2 };
+enum answer_kind { ANSWER_ACKNOWLEDGED = 1, ANSWER_FENCED = 2, ANSWER_ABSTAINED = 3 };
+
+/* The fields that the stand-in uses. */
+struct datagram {
+    enum datagram_kind kind;
+    uint64_t counter; /* of the host that asks */
+    uint64_t sequence;
+    uint64_t membership;
+    bool joined;             /* of a request */
+    enum answer_kind answer; /* of an answer, like the two that follow */
+    uint64_t nonce;
+    uint64_t token;
+};
+
+/* False unless it is sealed with a key of the cell, well formed, from that peer and for this host. */
+bool datagram_read(const struct brief *brief, size_t peer, struct span bytes, struct datagram *found);
+
+/* Each fills `to`, which has room for DATAGRAM_BYTES_MAX, and returns the length. */
+size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequence, uint64_t echo, uint8_t *to);
+size_t datagram_answer(const struct brief *brief, size_t peer, const struct datagram *answer, uint8_t *to);
+
+#endif

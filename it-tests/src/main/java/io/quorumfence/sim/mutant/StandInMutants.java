@@ -1,0 +1,93 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The guards of the stand-in's core in C, and of the agent that briefs it and counts on it. */
+final class StandInMutants {
+    private static final String CORE = "stand_in_core.c";
+
+    private StandInMutants() {}
+
+    static List<Mutant> all() {
+        return Stream.of(handover(), lease(), agent()).flatMap(List::stream).toList();
+    }
+
+    private static List<Mutant> handover() {
+        return List.of(
+                Mutant.of("stand-in-speaks-beside-a-paused-agent", "21")
+                        .inC(CORE, "if (view->agent != 0) {", "if (view->agent != 0 && s->stalled_ns < 5 * TICK_NS) {")
+                        .shownBy("AWAYALL"),
+                Mutant.of("stalled-agent-is-spared", "21")
+                        .inC(CORE, "s->stalled_ns >= s->brief.patience_ns;", "false;")
+                        .shownBy("AWAYALL"),
+                Mutant.of("frozen-host-has-a-stalled-agent", "21")
+                        .inC(CORE, "(passed_ns < 2 * TICK_NS ? passed_ns : 2 * TICK_NS)", "passed_ns")
+                        .shownBy("AWAYFROZEN"),
+                Mutant.of("starting-agent-is-killed", "21")
+                        .inC(CORE, " && !spared", "")
+                        .shownBy("AWAYSLOW"),
+                Mutant.of("kills-in-an-empty-cell", "21")
+                        .core("Briefing.java", " && mayAnyHostHaveVms(record)", "")
+                        .shownBy("AWAYEMPTY"),
+                Mutant.of("empty-host-spares-its-agent", "21")
+                        .core("Briefing.java", ": mayHaveVms(heard.terms());", ": false;")
+                        .shownBy("AWAYEMPTY"),
+                Mutant.of("kills-without-a-majority", "21")
+                        .core("Briefing.java", "lease.hadHostMajority(nowNs)", "nowNs > 0")
+                        .shownBy("AWAYALONE"),
+                Mutant.of("tripwire-ignored", "21")
+                        .inC(CORE, " || !view->tripwire_intact", "")
+                        .shownBy("AWAYOLDER"),
+                Mutant.of("stale-brief-kept", "21")
+                        .model("SimStandIn.java", "if (!agentIsOlder && !tripwireIntact) {", "if (kills < 0) {")
+                        .shownBy("AWAYSTALE"),
+                Mutant.of("stand-in-forgets-promises", "21")
+                        .inC(CORE, "request->counter <= brief->peers[peer].barred;", "false;")
+                        .shownBy("AWAYPROMISE"),
+                Mutant.of("brief-omits-promises", "21")
+                        .core("Briefing.java", "witness.binding()", "java.util.List.of()")
+                        .shownBy("AWAYPROMISE"),
+                Mutant.of("stand-in-speaks-for-a-latched-host", "18")
+                        .inC(CORE, "view->latched >= view->counter;", "false;")
+                        .shownBy("AWAYLATCHED"));
+    }
+
+    private static List<Mutant> lease() {
+        return List.of(
+                Mutant.of("stand-in-revives-a-lease", "18")
+                        .inC(CORE, "return same && !latched && !expired;", "return same && !latched;")
+                        .shownBy("AWAYLATE"),
+                Mutant.of("stand-in-needs-no-majority", "I3")
+                        .inC(CORE, "round->count < brief->needed || ", "")
+                        .shownBy("AWAYCUT"),
+                Mutant.of("stand-in-counts-each-plane", "I3")
+                        .inC(CORE, " && !round->acknowledged[peer]", "")
+                        .shownBy("AWAYCUT"),
+                Mutant.of("stand-in-counts-every-peer", "15")
+                        .inC(CORE, " || !brief->peers[peer].counted", "")
+                        .shownBy("AWAYGONE"),
+                Mutant.of("stand-in-acknowledges-without-a-lease", "1")
+                        .inC(CORE, "bool fit = lives && ", "bool fit = ")
+                        .shownBy("AWAYLAPSED"),
+                Mutant.of("stand-in-arms-its-host", "4")
+                        .inC(CORE, "view->expiry_ns == NO_EXPIRY ? NO_EXPIRY : ", "")
+                        .shownBy("AWAYDISARMED"));
+    }
+
+    private static List<Mutant> agent() {
+        return List.of(
+                Mutant.of("stand-in-is-never-briefed", "21")
+                        .core("AgentCore.java", "s.briefing.progress(nowNs, out);", "")
+                        .shownBy("AWAY"),
+                Mutant.of("brief-stays-armed", "4")
+                        .core("Briefing.java", "!next.equals(told)", "lease.isEndEnforced() && !next.equals(told)")
+                        .shownBy("AWAYDISARMED"),
+                Mutant.of("stand-in-must-beat", "21")
+                        .core("FailureDetector.java", "&& !hasNoAgent(other)", "")
+                        .shownBy("AWAYCONFIRM"),
+                Mutant.of("stand-in-must-agree", "21")
+                        .core("Fitness.java", " || detector.hasNoAgent(other)", "")
+                        .shownBy("AWAYCONFIRM"));
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PlaneId;
+import io.quorumfence.model.StandInBrief;
+import io.quorumfence.model.command.PeerCommand;
+import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.PeerObservation;
+import io.quorumfence.wire.DatagramCodec;
+import io.quorumfence.wire.MacKeys;
+import io.quorumfence.wire.StandInCodec;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** One host's stand-in: the production core in C, the production codecs, and the files and ticks around them. */
+public final class SimStandIn {
+    private static final MacKeys KEYS = MacKeys.ofHex("5a".repeat(32));
+    private static final long TICK_NS = StandInCore.TICK_MS * SimCell.MILLI;
+    private static final byte[] NOTHING = {};
+
+    /** From a killed agent's end to its successor's first step. */
+    private static final long RESTART_NS = 2_000 * SimCell.MILLI;
+
+    private static final long STARTING_NS = 60_000 * SimCell.MILLI;
+
+    private final SimHost host;
+
+    /** The next agent is of a release without a stand-in: it takes no lock and writes no brief. */
+    public boolean nextAgentIsOlder;
+
+    /** Agents that it has killed. */
+    public int kills;
+
+    private boolean agentIsOlder;
+    private boolean tripwireIntact;
+    private @Nullable StandInBrief brief;
+    private @Nullable StandInCodec briefs;
+    private @Nullable StandInCore core;
+    private @Nullable DatagramCodec datagrams;
+    private boolean isBriefNew;
+    private List<HostId> peers = List.of();
+    private boolean ticking;
+    private boolean speaking;
+    private long startedNs;
+
+    SimStandIn(SimHost host) {
+        this.host = host;
+    }
+
+    void powerLost() {
+        leave(null);
+        tripwireIntact = false;
+        ticking = false;
+        speaking = false;
+    }
+
+    /** What an agent does before its uptime begins. */
+    public void agentStarts() {
+        agentIsOlder = nextAgentIsOlder || !host.cell.standIns;
+        if (!agentIsOlder && !tripwireIntact) {
+            leave(null);
+        }
+        tripwireIntact = !agentIsOlder;
+        startedNs = host.nowNs();
+        wake();
+    }
+
+    void briefed(Optional<StandInBrief> next) {
+        if (!agentIsOlder) {
+            leave(next.orElse(null));
+        }
+    }
+
+    private void leave(@Nullable StandInBrief next) {
+        brief = next;
+        briefs = next == null ? null : new StandInCodec(host.config, KEYS, 1, address -> NOTHING);
+        isBriefNew = true;
+    }
+
+    /** Its agent has ended or paused. While an agent steps, the real one's ticks change nothing. */
+    void wake() {
+        if (!ticking && host.powered && tripwireIntact) {
+            ticking = true;
+            host.after(host.cell.upTo(TICK_NS), this::tick);
+        }
+    }
+
+    private void tick() {
+        step(0, NOTHING, host.cell.plane(0));
+        ticking = speaking || !host.agent.isResponsive();
+        if (ticking) {
+            host.after(TICK_NS, this::tick);
+        }
+    }
+
+    /** Whether it holds the host's UDP port. */
+    public boolean speaks() {
+        return speaking;
+    }
+
+    void take(SimHost from, Observation datagram) {
+        host.after(0, () -> {
+            int peer = peers.indexOf(from.id);
+            if (peer >= 0 && datagram instanceof PeerObservation.AckRequestArrived arrived) {
+                step(peer, datagrams().encode(arrived.request()), arrived.plane());
+            } else if (peer >= 0 && datagram instanceof PeerObservation.AckArrived arrived) {
+                step(peer, datagrams().encode(arrived.ack()), arrived.plane());
+            }
+        });
+    }
+
+    private void step(int peer, byte[] datagram, PlaneId plane) {
+        StandInCore rule = follow();
+        StandInCore.Orders orders = rule.step(view(), peer, datagram);
+        speaking = orders.speak();
+        if (speaking && (host.agent.isUp() || host.tmpfs.latched >= host.keeper.counter())) {
+            host.cell.oracle.broken(
+                    "RULE21", "the stand-in of " + host.id + " speaks beside an agent, or after a latch");
+        }
+        if (orders.leaseEndNs() != 0) {
+            host.keeper.set(host.keeper.counter(), orders.expiryNs());
+            host.tmpfs.leaseEndNs = orders.leaseEndNs();
+        }
+        for (int to = 0; orders.round() && to < peers.size(); to++) {
+            DatagramCodec.Request sent = (DatagramCodec.Request) datagrams().decode(rule.request(to));
+            host.cell.oracle.standInAsks(host, sent.request());
+            host.cell.network.send(host, new PeerCommand.SendAckRequest(sent.request()));
+        }
+        if (orders.answer().length > 0) {
+            DatagramCodec.Answer sent = (DatagramCodec.Answer) datagrams().decode(orders.answer());
+            host.cell.oracle.answered(host, sent.ack());
+            host.cell.network.send(host, new PeerCommand.SendAck(plane, sent.ack()));
+        }
+        if (orders.kill()) {
+            host.note("stand-in kills the stalled agent");
+            kills++;
+            host.agent.stop();
+            host.after(host.cell.upTo(RESTART_NS), host.agent::start);
+        }
+    }
+
+    private StandInCore.View view() {
+        return new StandInCore.View(
+                host.nowNs(),
+                host.agent.isUp() && !agentIsOlder ? host.agent.process() : 0,
+                tripwireIntact,
+                host.keeper.counter(),
+                Math.max(host.keeper.latched(), host.tmpfs.latched),
+                host.keeper.expiryNs(),
+                host.tmpfs.leaseEndNs,
+                host.agent.movedNs());
+    }
+
+    private StandInCore follow() {
+        core = core == null ? new StandInCore() : core;
+        if (isBriefNew) {
+            isBriefNew = false;
+            core.brief(brief == null || briefs == null ? NOTHING : briefs.encode(brief));
+            peers = briefs == null
+                    ? List.of()
+                    : briefs.peers().stream().map(member -> member.host()).toList();
+        }
+        return core;
+    }
+
+    private DatagramCodec datagrams() {
+        datagrams = Objects.requireNonNullElseGet(datagrams, () -> new DatagramCodec(KEYS, host.first.cell()));
+        return datagrams;
+    }
+
+    /** By the manual, not by what it does: whether it ought to speak for its host now. */
+    boolean isDue() {
+        if (brief == null
+                || !tripwireIntact
+                || !host.responds()
+                || !brief.life().equals(host.tmpfs.life)) {
+            return false;
+        }
+        boolean starting = host.nowNs() - startedNs < STARTING_NS + 3 * TICK_NS;
+        long spareNs =
+                starting ? brief.leaseNs() - 3 * host.config.deadlines().beat().toNanos() : 0;
+        boolean stalled =
+                brief.patienceNs() > 0 && host.agent.stalledNs() > Math.max(brief.patienceNs(), spareNs) + 3 * TICK_NS;
+        return !host.agent.isUp() || stalled;
+    }
+
+    /** Whether it ought to acknowledge that host. It reads no record, so it keeps its agent's promises. */
+    boolean isDueToAcknowledge(SimHost peer) {
+        Incarnation life = peer.tmpfs.life;
+        return isDue()
+                && brief != null
+                && brief.acknowledges()
+                && life != null
+                && brief.barred().stream().noneMatch(bar -> bar.binds(peer.id, life.counter()));
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorumfence.sim.world;
+
+import com.sun.jna.Memory;
+import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
+import com.sun.jna.Pointer;
+import java.io.File;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/** The production core of the stand-in, {@code stand_in_core.c}, called as a library. */
+public final class StandInCore {
+    /** A mutant's class loader offers its own build under this name. */
+    public static final String LIBRARY = "libstand-in-core.so";
+
+    static final int TICK_MS = 100;
+    private static final int DATAGRAM_BYTES = 1200;
+
+    static {
+        Native.register(StandInCore.class, NativeLibrary.getInstance(library().toString()));
+    }
+
+    private final Memory state = new Memory(stand_in_size());
+    private final byte[] out = new byte[DATAGRAM_BYTES];
+
+    /** As {@code struct stand_in_view}. */
+    record View(
+            long nowNs,
+            long agent,
+            boolean tripwireIntact,
+            long counter,
+            long latched,
+            long expiryNs,
+            long leaseEndNs,
+            long movedNs) {}
+
+    /** As {@code struct stand_in_orders}; the answer is empty if there is none. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Orders(boolean speak, boolean kill, boolean round, byte[] answer, long leaseEndNs, long expiryNs) {}
+
+    StandInCore() {
+        state.clear();
+    }
+
+    void brief(byte[] text) {
+        stand_in_brief(state, text, text.length);
+    }
+
+    /** A tick if the datagram is empty. */
+    Orders step(View view, int peer, byte[] datagram) {
+        long[] seen = {
+            view.nowNs,
+            view.agent,
+            view.tripwireIntact ? 1 : 0,
+            view.counter,
+            view.latched,
+            view.expiryNs,
+            view.leaseEndNs,
+            view.movedNs
+        };
+        long[] told = new long[6];
+        stand_in_step(state, seen, peer, datagram, datagram.length, told, out);
+        return new Orders(
+                told[0] != 0, told[1] != 0, told[2] != 0, Arrays.copyOf(out, (int) told[3]), told[4], told[5]);
+    }
+
+    byte[] request(int peer) {
+        return Arrays.copyOf(out, (int) stand_in_request(state, peer, out));
+    }
+
+    private static Path library() {
+        URL mutated = StandInCore.class.getClassLoader().getResource(LIBRARY);
+        if (mutated != null) {
+            return Path.of(mutated.getPath());
+        }
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            for (Path above = Path.of(entry).toAbsolutePath(); above != null; above = above.getParent()) {
+                Path built = above.resolve("host-agent/target/native").resolve(LIBRARY);
+                if (Files.exists(built)) {
+                    return built;
+                }
+            }
+        }
+        throw new IllegalStateException(LIBRARY + " is missing: build host-agent first");
+    }
+
+    private static native long stand_in_size();
+
+    private static native void stand_in_brief(Pointer state, byte[] text, long length);
+
+    private static native void stand_in_step(
+            Pointer state, long[] view, long peer, byte[] datagram, long length, long[] orders, byte[] answer);
+
+    private static native long stand_in_request(Pointer state, long peer, byte[] to);
+}
