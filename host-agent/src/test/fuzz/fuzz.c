@@ -21,6 +21,7 @@ static struct parser parsers[] = {
     {'x', "domain-xml", fuzz_domain_xml, 0},
     {'a', "hook-answer", fuzz_hook_answer, 0},
     {'l', "lane-frames", fuzz_lane_frames, 0},
+    {'s', "stand-in", fuzz_stand_in, 0},
 };
 
 #define PARSERS (sizeof parsers / sizeof *parsers)

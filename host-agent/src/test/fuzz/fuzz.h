@@ -13,6 +13,7 @@ void fuzz_process_stat(const uint8_t *data, size_t size);
 void fuzz_domain_xml(const uint8_t *data, size_t size);
 void fuzz_hook_answer(const uint8_t *data, size_t size);
 void fuzz_lane_frames(const uint8_t *data, size_t size);
+void fuzz_stand_in(const uint8_t *data, size_t size);
 
 /* Ends the run as a finding unless the condition holds. */
 #define REQUIRE(condition) ((condition) ? (void)0 : fuzz_fail(#condition, __FILE__, __LINE__))

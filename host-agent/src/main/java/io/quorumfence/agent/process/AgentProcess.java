@@ -14,14 +14,12 @@ import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
-import io.quorumfence.agent.core.BootFacts;
 import io.quorumfence.agent.core.StatusReport;
 import io.quorumfence.agent.effect.local.HookPlace;
 import io.quorumfence.agent.effect.local.HookServer;
 import io.quorumfence.agent.effect.local.HookWatch;
 import io.quorumfence.agent.effect.local.KeeperPort;
 import io.quorumfence.agent.effect.local.KeeperSpec;
-import io.quorumfence.agent.effect.local.KeeperWords;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
 import io.quorumfence.agent.effect.local.StandInPort;
 import io.quorumfence.agent.effect.local.Syslog;
@@ -58,7 +56,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,9 +74,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AgentProcess {
     private static final Logger LOG = LoggerFactory.getLogger(AgentProcess.class);
-    /** Only the first process of a boot waits for the disk, and it has nothing to renew yet. */
-    private static final Duration MEMORY_PATIENCE = Duration.ofSeconds(2);
-
     /** A fraction of the second after which the fence helper takes an agent for paused. */
     private static final long PULSE_MS = 200;
 
@@ -134,7 +128,7 @@ public final class AgentProcess {
                 new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))), withheld);
         StandInPort port = StandInPort.takeOver(config.run(), standInCodec(keys), clock);
         standIn = port;
-        JournalStart start = resume(boot, tmpfs, keeper.words(), memory);
+        JournalStart start = Facts.read(cell, clock.nowNs(), boot, tmpfs, keeper.words(), memory);
         journal.started(start, start.facts().processStartNs());
         AgentLoop agent = new AgentLoop(
                 vertx,
@@ -169,22 +163,6 @@ public final class AgentProcess {
 
     private StandInCodec standInCodec(MacKeys keys) {
         return new StandInCodec(cell, keys, config.ports().datagram(), NetUtil::createByteArrayFromIpAddressString);
-    }
-
-    /** Begins this process's uptime and reads what it goes on with. The stand-in must be silent by now (rule 21). */
-    private JournalStart resume(KernelBoot boot, TmpfsState tmpfs, KeeperWords words, SelfFenceFile memory)
-            throws IOException {
-        long processStartNs = clock.nowNs();
-        io.quorumfence.agent.effect.local.BootFacts stored = tmpfs.load(words);
-        stored.notes().forEach(LOG::warn);
-        CellConfig held = tmpfs.holdTerms(cell, words);
-        BootFacts facts = Facts.of(
-                stored,
-                processStartNs,
-                boot.age().toNanos(),
-                tmpfs.loadRecord(),
-                memory.load(boot.bootId(), MEMORY_PATIENCE));
-        return new JournalStart(held, facts);
     }
 
     private static void toHost(LocalCommand command, StandInPort standIn, LocalEffects local) {
