@@ -121,6 +121,14 @@ alerts:
   # How long to retry an alert, 0s to 1h. The pauses double from 1s to 30s. Default: 2m.
   retryFor: 2m
 
+# Your own check of this host, such as of its fans or memory errors: docs/vm-health.md.
+health:
+  # Runs a program every 5s. It prints ok, avoid or drain, then an optional reason, and exits with 0. Default: none.
+  # command: [/usr/local/sbin/check-hardware]
+  # Limit for one run, 1s to 1m; the program is then killed, which only raises an alert. Too low: a slow check never
+  # counts. Too high: a check that hangs is noticed later. Default: 10s.
+  timeout: 10s
+
 # How this host rejoins after it was fenced or fenced itself.
 #   automatic  as soon as all its earlier VMs are stopped (default)
 #   operator   it joins and votes, but starts no VM until you run `qf host release HOST --why TEXT`. The cell lacks its

@@ -867,7 +867,7 @@ components:
         resetAfter:
           type: string
           examples: ["off", 2m]
-          description: Reset the guest when its guest agent is silent and it does no I/O for this long; at least 15s
+          description: Reset the guest when its guest agent is silent and it does no I/O for this long; at least 30s
         reset: {type: boolean, writeOnly: true, description: First drop what operators have set}
     VmWithPolicy:
       type: object

@@ -14,11 +14,13 @@ die() { echo "guest image: $*" >&2; exit 1; }
 . "$(dirname "$0")/kernel.sh"
 
 mkdir -p "$OUT"
-kernel=$(debian_kernel guest linux-image-cloud-amd64 '*/modules/*/kernel/drivers/virtio/*' '*/virtio_blk.ko*')
+kernel=$(debian_kernel guest-with-serial linux-image-cloud-amd64 '*/modules/*/kernel/drivers/virtio/*' \
+    '*/virtio_blk.ko*' '*/virtio_console.ko*')
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 mkdir "$tree/modules" "$tree/dev" "$tree/proc"
 cp "$GUEST" "$tree/init"
+cp "$kernel/virtio_console.ko" "$tree/modules/serial.ko"
 number=0
 # shellcheck disable=SC2086
 for module in $(in_order "$kernel" $MODULES | awk '!seen[$0]++'); do

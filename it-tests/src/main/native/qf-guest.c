@@ -6,6 +6,10 @@
  * run the same VM write side by side, and whoever samples the disk from outside sees both counters move.
  * Block: "QFGUEST1 host=h1 nonce=0123456789abcdef counter=17 uptime=1.234 vm=UUID\n", zero padded. The UUID is the
  * machine's own, from SMBIOS: it tells which VM wrote a disk.
+ *
+ * With qf.agent=SECONDS it also plays a qemu guest agent on the first virtio serial port, from that long after its boot.
+ * Beside what libvirt and the host agent ask, it takes the commands qf-mute (the guest agent hangs), qf-hang (the writer
+ * stops too) and qf-quit (the writer stops, and the guest agent closes its port).
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -14,6 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/random.h>
 #include <sys/reboot.h>
@@ -23,6 +28,8 @@
 #include <unistd.h>
 
 static char command_line[4096];
+/* Shared with the guest agent's process. */
+static volatile int *is_idle;
 
 static void say(const char *text) {
     int error = errno, fd = open("/dev/console", O_WRONLY);
@@ -76,6 +83,7 @@ static void write_for_ever(int disk, int slot, const char *host, const char *vm)
     }
     if (posix_memalign(&block, 4096, 4096)) return;
     for (unsigned long counter = 1;; counter++) {
+        while (is_idle && *is_idle) usleep(200000);
         memset(block, 0, 4096);
         snprintf(block, 4096, "QFGUEST1 host=%s nonce=%02x%02x%02x%02x%02x%02x%02x%02x counter=%lu uptime=%.3f vm=%s\n",
                  host, seed[0], seed[1], seed[2], seed[3], seed[4], seed[5], seed[6], seed[7], counter, uptime(), vm);
@@ -93,6 +101,43 @@ static const char *host_on_disk(void) {
     return name;
 }
 
+static void answer(int port, const char *request) {
+    static int is_frozen;
+    const char *id = strstr(request, "\"id\":");
+    if (strstr(request, "guest-sync") && id) {
+        dprintf(port, "{\"return\":%llu}\n", strtoull(id + 5, NULL, 10));
+    } else if (strstr(request, "guest-fsfreeze-status")) {
+        dprintf(port, "{\"return\":\"%s\"}\n", is_frozen ? "frozen" : "thawed");
+    } else if (strstr(request, "guest-fsfreeze-")) {
+        *is_idle = is_frozen = strstr(request, "thaw") == NULL;
+        dprintf(port, "{\"return\":1}\n");
+    } else {
+        dprintf(port, "{\"return\":{}}\n");
+    }
+    if (strstr(request, "qf-hang") || strstr(request, "qf-quit")) *is_idle = 1;
+    if (strstr(request, "qf-quit")) sleep(1), _exit(0);
+    while (strstr(request, "qf-")) pause();
+}
+
+static void start_guest_agent(unsigned delay_s) {
+    is_idle = mmap(NULL, sizeof *is_idle, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (fork() != 0) return;
+    if (syscall(SYS_finit_module, open("/modules/serial.ko", O_RDONLY), "", 0)) say("no virtio serial module");
+    sleep(delay_s);
+    int port = -1;
+    for (int tries = 0; port < 0 && tries < 1000; tries++, usleep(5000)) {
+        char path[32];
+        snprintf(path, sizeof path, "/dev/vport%dp1", tries % 8);
+        port = open(path, O_RDWR);
+    }
+    if (port < 0) say("no virtio serial port"), _exit(1);
+    for (;;) {
+        char request[1024] = {0};
+        if (read(port, request, sizeof request - 1) > 0) answer(port, request);
+        else usleep(100000); /* libvirt is not connected */
+    }
+}
+
 int main(void) {
     mkdir("/proc", 0755), mkdir("/dev", 0755), mkdir("/sys", 0755);
     mount("sys", "/sys", "sysfs", 0, NULL);
@@ -101,6 +146,7 @@ int main(void) {
     int fd = open("/proc/cmdline", O_RDONLY);
     if (fd >= 0 && read(fd, command_line, sizeof command_line - 1) < 0) say("no command line");
     load_modules();
+    if (*parameter("qf.agent=", "")) start_guest_agent((unsigned)atoi(parameter("qf.agent=", "")));
     const char *host = parameter("qf.host=", "?");
     int slot = atoi(parameter("qf.slot=", "0")), disk = -1;
     if (slot == 0) {

@@ -251,6 +251,9 @@ public final class RecoveryLoop implements GateListener {
         if (command instanceof RecoveryCommand.MigrateVm migrate) {
             return call(migrate.agent(), RecoveryCalls.MIGRATE, migrate.order(), Receipt.class);
         }
+        if (command instanceof RecoveryCommand.ResetGuest reset) {
+            return call(reset.agent(), RecoveryCalls.RESET, reset.run(), Receipt.class);
+        }
         if (command instanceof RecoveryCommand.DropPermit drop) {
             return gate.endPermit(cell, drop.agent(), drop.permit(), "recovery did not use it", false);
         }

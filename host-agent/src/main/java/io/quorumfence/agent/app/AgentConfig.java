@@ -34,9 +34,44 @@ public record AgentConfig(
         Power power,
         Optional<Blocklisting> blocklisting,
         Path hookFile,
-        List<String> notices) {
+        List<String> notices,
+        Health health) {
     public AgentConfig {
         notices = List.copyOf(notices);
+    }
+
+    /** Without a health command. */
+    public AgentConfig(
+            CellConfig cell,
+            Path run,
+            Path journal,
+            Optional<Path> watchdogPath,
+            Ports ports,
+            Security security,
+            Ssh ssh,
+            Vms vms,
+            SelfFence selfFence,
+            Alerting alerting,
+            Power power,
+            Optional<Blocklisting> blocklisting,
+            Path hookFile,
+            List<String> notices) {
+        this(
+                cell,
+                run,
+                journal,
+                watchdogPath,
+                ports,
+                security,
+                ssh,
+                vms,
+                selfFence,
+                alerting,
+                power,
+                blocklisting,
+                hookFile,
+                notices,
+                Health.NONE);
     }
 
     /** Listening ports, the same on every plane. */
@@ -53,6 +88,19 @@ public record AgentConfig(
         /** From a decision to the end of all that it may have begun. */
         public Duration attempt() {
             return connectTimeout.multipliedBy(2).plus(SPREAD).plus(commandTimeout);
+        }
+    }
+
+    /**
+     * The site's own check of this host.
+     *
+     * @param command empty for none
+     */
+    public record Health(List<String> command, Duration timeout) {
+        public static final Health NONE = new Health(List.of(), Duration.ofSeconds(10));
+
+        public Health {
+            command = List.copyOf(command);
         }
     }
 

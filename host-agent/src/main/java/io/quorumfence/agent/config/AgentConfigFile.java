@@ -162,7 +162,8 @@ public final class AgentConfigFile {
                 Stream.concat(
                                 Notices.of(cell, budget, profile, loopback).stream(),
                                 properties.warnings(top.ledger().isExplicit("selfFence.reaction")).stream())
-                        .toList());
+                        .toList(),
+                top.in("health", AgentConfigFile::health));
         return new Explained(config, profile, budget, top.ledger().settings(), text, properties);
     }
 
@@ -268,6 +269,12 @@ public final class AgentConfigFile {
                         lost,
                         s.choice("maintenance", false, SelfFenceSection.SWITCH),
                         s.absolutes("vmDisks").stream().map(Path::toString).toList()));
+    }
+
+    private static AgentConfig.Health health(YamlSection s) {
+        return new AgentConfig.Health(
+                s.command("command", List.of()),
+                s.duration("timeout", AgentConfig.Health.NONE.timeout(), SECOND, MINUTE));
     }
 
     private static AgentConfig.Ports ports(YamlSection s) {

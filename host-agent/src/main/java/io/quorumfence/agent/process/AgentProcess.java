@@ -31,6 +31,7 @@ import io.quorumfence.agent.journal.JournalStart;
 import io.quorumfence.agent.probe.clock.KernelBoot;
 import io.quorumfence.agent.probe.clock.RawClock;
 import io.quorumfence.agent.probe.net.PeerDatagrams;
+import io.quorumfence.agent.recovery.HealthSpec;
 import io.quorumfence.agent.recovery.RecoveryAgent;
 import io.quorumfence.agent.shell.AgentLoop;
 import io.quorumfence.agent.shell.Effectors;
@@ -41,6 +42,7 @@ import io.quorumfence.agent.telemetry.JournalLog;
 import io.quorumfence.agent.telemetry.Latencies;
 import io.quorumfence.agent.telemetry.ReasonLines;
 import io.quorumfence.agent.telemetry.WithheldActions;
+import io.quorumfence.agent.vmdisk.DiskTrouble;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.command.LocalCommand;
@@ -153,6 +155,7 @@ public final class AgentProcess {
         vertx.deployVerticle(callers.api());
         local.start();
         callers.start();
+        watchHealth(callers);
         CertificateWatch.start(config.security(), cell.host(), inbox);
         LastLines.after(() -> OrderlyEnd.leave(config, agent));
         if (cell.reaction().standIn()) {
@@ -198,6 +201,11 @@ public final class AgentProcess {
         ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local, guard)));
         return new Callers(
                 new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard, disks);
+    }
+
+    private void watchHealth(Callers callers) {
+        DiskTrouble disks = callers.disks().agent().trouble();
+        callers.recovery().watchHealth(new HealthSpec(config.health().command(), config.health().timeout(), disks::affects, disks::affectsHost));
     }
 
     private void observe(KeeperPort keeper, AgentLoop agent) {

@@ -76,7 +76,7 @@ final class HostSurvey {
                     memory.availableMiB(),
                     missing,
                     core.mover().underWay(),
-                    core.survey(host.resources()::sight));
+                    core.survey(host.resources()::sight, System.nanoTime()));
         });
     }
 

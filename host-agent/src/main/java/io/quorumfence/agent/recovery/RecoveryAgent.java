@@ -40,8 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assembles recovery on one host and serves its calls. It does nothing until a coordinator has polled it. From then on
- * the catalog's directory exists, and the agent keeps the catalog current with or without a coordinator.
+ * Assembles recovery on one host and serves its calls. Until a coordinator has polled it, it only raises alerts about
+ * the host's health. From then on the catalog's directory exists, and the agent keeps the catalog current with or
+ * without a coordinator.
  */
 public final class RecoveryAgent {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryAgent.class);
@@ -65,6 +66,8 @@ public final class RecoveryAgent {
     private final HostSurvey survey;
     private final VmMigrator migrator;
     private final HostWatch watch;
+    private final RelayedAlerts ownAlerts;
+    private final HealthWatch health;
 
     /**
      * The host as recovery needs it.
@@ -104,6 +107,8 @@ public final class RecoveryAgent {
                 cell,
                 threads);
         alerts = new RelayedAlerts(deliverAlert);
+        ownAlerts = new RelayedAlerts(deliverAlert);
+        health = new HealthWatch(replica, threads, host.hypervisor().guests(), ownAlerts);
         starter = new StartRunner(host);
         guard = new StartGuard(host, known, synced);
         survey = new HostSurvey(host);
@@ -121,6 +126,11 @@ public final class RecoveryAgent {
                 known.complete(false);
             }
         });
+    }
+
+    /** Begins to watch the host's uplinks and guests, also where recovery is off. Returns at once. */
+    public void watchHealth(HealthSpec what) {
+        health.start(what);
     }
 
     /** What this host's beats shall say about its catalog. Does not block. */
@@ -152,7 +162,7 @@ public final class RecoveryAgent {
     public ApiSources extend(ApiSources api) {
         return new ApiSources(
                 api.health(),
-                () -> alerts.addTo(api.status().get(), System.nanoTime()),
+                () -> ownAlerts.addTo(alerts.addTo(api.status().get(), System.nanoTime()), System.nanoTime()),
                 api.scrape(),
                 api.pages(),
                 calls());
@@ -164,7 +174,8 @@ public final class RecoveryAgent {
                 new ApiCall<>(RecoveryCalls.POLL, false, RecoveryCalls.Poll.class, calls, this::poll),
                 immediate(RecoveryCalls.START, false, RecoveryCalls.Start.class, starter::start),
                 immediate(RecoveryCalls.MIGRATE, false, RecoveryCalls.Migrate.class, migrator::migrate),
-                immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
+                immediate(RecoveryCalls.RESET, false, RecoveryCalls.Run.class, health::reset),
+ immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
                 new ApiCall<>(
                         PeerFeed.CHANGES,
                         true,

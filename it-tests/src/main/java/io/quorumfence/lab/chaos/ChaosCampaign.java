@@ -43,7 +43,9 @@ public record ChaosCampaign(long seed, int hosts, int minutes) {
                 profile: normal
                 coordinators: 2
                 recovery: restart
-                settings: {hook: {mode: enforce}}
+                settings:
+                  hook: {mode: enforce}
+                  health: {command: [/bin/sh, -c, "test -e /run/check && . /run/check || echo ok"]}
                 vms: [%s]
                 steps:
                 """.formatted(

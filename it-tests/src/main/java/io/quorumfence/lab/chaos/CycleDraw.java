@@ -73,6 +73,9 @@ final class CycleDraw {
             cell.restore(weakStorage);
         }
         dice.shuffled(cell.vms()).stream().limit(dice.between(2, 3)).forEach(this::operate);
+        if (dice.oneIn(3)) {
+            degrade();
+        }
         String summary =
                 anyNetworkFault ? "any network, and storage " + weakStorage : "any storage, and plane " + weakPlane;
         return new Cycle(summary, lost, steps);
@@ -170,6 +173,14 @@ final class CycleDraw {
         }
     }
 
+    /** The health command of one host or of all that stay speaks up. A drain that lasts long enough moves VMs. */
+    private void degrade() {
+        List<String> hosts = dice.oneIn(3) ? except(lost) : List.of(dice.pick(except(lost)));
+        String script = dice.pick("echo drain", "echo drain", "echo avoid", "sleep 60", "echo nonsense");
+        String shell = "shell: {on: " + hosts + ", run: \"%s\"}";
+        during(0, last, shell.formatted("echo " + script + " >/run/check"), shell.formatted("rm /run/check"));
+    }
+
     /** One host that must keep its VMs loses both witnesses for much less than its lease. */
     private void interruptAgent() {
         String host = dice.pick(except(lost));
@@ -193,7 +204,7 @@ final class CycleDraw {
         } else if (kind <= 4) {
             at(second, start);
         } else if (kind == 5 && cell.takeCrash(vm)) {
-            at(second, "stop-vm: {vm: " + vm + ", how: kill}" + BESIDE);
+            at(second, "stop-vm: {vm: " + vm + ", how: " + dice.pick("kill", "panic") + "}" + BESIDE);
         } else {
             at(second, "migrate-vm: {vm: " + vm + ", to: " + host + "}" + BESIDE);
         }

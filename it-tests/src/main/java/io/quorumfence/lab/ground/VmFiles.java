@@ -45,6 +45,7 @@ public final class VmFiles {
                       <shareable/>
                     </disk>
                     <serial type='file'><source path='/var/log/qf/console-%1$s.log'/></serial>
+                    <panic model='isa'/>
                     <memballoon model='none'/>
                   </devices>
                 </domain>

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /** Hands on VMs that ask nobody. */
 final class VmVerbs {
-    private static final List<String> HOW = List.of("destroy", "kill");
+    private static final List<String> HOW = List.of("destroy", "kill", "panic");
 
     private static final List<String> STARTS = List.of("create", "start", "restore");
 
@@ -145,6 +145,11 @@ final class VmVerbs {
                     new VmStops.Order(vm, how.equals("destroy") ? Kind.STOP : Kind.CRASH, host, System.nanoTime()));
             if (how.equals("destroy")) {
                 lab.destroyVm(vm, host);
+            } else if (how.equals("panic")) {
+                // What a guest's kernel writes to its panic device.
+                lab.box(host)
+                        .inside("virsh", "-c", "qemu:///system", "qemu-monitor-command", vm, "--hmp", "o /b 0x505 1")
+                        .check("cannot make " + vm + " panic on " + host);
             } else {
                 // By its UUID, which only this VM's qemu has among its arguments.
                 lab.box(host)

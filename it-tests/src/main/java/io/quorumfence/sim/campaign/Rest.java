@@ -8,6 +8,7 @@ import io.quorumfence.sim.world.Limit;
 import io.quorumfence.sim.world.Obstacles;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimCoordinator;
+import io.quorumfence.sim.world.SimGuests;
 import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimRecovery;
 import io.quorumfence.sim.world.SimRestarter;
@@ -203,13 +204,14 @@ final class Rest {
         }
         return new Debt(
                 vm + " does not run",
-                2 * budgetNs + RECOVERY_WAITS_NS,
+                2 * budgetNs + RECOVERY_WAITS_NS + automatic.guests.orderWaitNs(vm),
                 () -> obstacles.ofVm(vm, last).or(() -> automatic.obstacle(vm, obstacles.destinations())),
                 () -> ": " + automatic.outlook(vm));
     }
 
     private boolean runs(VmId vm) {
-        return cell.hosts().stream().anyMatch(host -> host.vms.isRunning(vm));
+        return cell.hosts().stream().anyMatch(host -> host.vms.isRunning(vm))
+                && (recovery == null || !recovery.guests.is(vm, SimGuests.Condition.PANICKED));
     }
 
     /** A permit is of use only once, and only while the incarnation that it names is up. */

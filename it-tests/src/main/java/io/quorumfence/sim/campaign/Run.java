@@ -4,6 +4,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.BlocklistDraw;
 import io.quorumfence.sim.schedule.DiskDraw;
+import io.quorumfence.sim.schedule.HealthDraw;
 import io.quorumfence.sim.schedule.Injector;
 import io.quorumfence.sim.schedule.OwnerDraw;
 import io.quorumfence.sim.schedule.Schedule;
@@ -106,6 +107,8 @@ public final class Run {
         checks.put("comebacks", rest.comebacks());
         checks.put("seedsWithRecovery", recovery == null ? 0 : 1);
         checks.put("recoveryStarts", recovery == null ? 0 : recovery.starts);
+        checks.put("guestResets", recovery == null ? 0 : recovery.guests.resets);
+        checks.put("healthMoves", recovery == null ? 0 : recovery.hardware.moves);
         checks.put("seedsWithBlocklist", cell.ceph.isOn() ? 1 : 0);
         checks.put("blocklistEntries", cell.ceph.added);
         checks.put("seedsWithDiskFaults", cell.disks.isOn() ? 1 : 0);
@@ -140,6 +143,7 @@ public final class Run {
         openGates();
         if (recovery != null) {
             recovery.owners.setups = vm -> OwnerDraw.setup(schedule.seed(), vm);
+            HealthDraw.setPolicies(schedule.seed(), recovery.guests);
             startCoordinators(recovery);
         }
         Injector injector = new Injector(cell);

@@ -36,6 +36,7 @@ public final class Mutants {
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
                         DefinitionMutants.all(),
+                        HealthMutants.all(),
                         BlocklistMutants.all(),
                         FailoverMutants.ofIdleHosts())
                 .flatMap(List::stream)

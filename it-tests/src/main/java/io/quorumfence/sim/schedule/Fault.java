@@ -1,6 +1,8 @@
 package io.quorumfence.sim.schedule;
 
 import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimGuests;
+import io.quorumfence.sim.world.SimHardware;
 import java.util.Optional;
 
 /**
@@ -102,6 +104,13 @@ public record Fault(Kind kind, long atNs, long forNs, int host, int other, Optio
         /** An owner undefines a VM, and a new one takes its disk. */
         VM_DELETED,
         VM_CRASHES,
+        /** The guest of a VM of the host gets into the {@link SimGuests.Condition} with the number {@code other}. */
+        GUEST_AILS,
+        /** The host has the {@link SimHardware.Defect} with the number {@code other}. */
+        HOST_DEGRADED,
+        ALL_HOSTS_DEGRADED,
+        /** Its carrier comes and goes every {@code other} seconds. */
+        UPLINK_FLAPS,
         /** Somebody starts every definition that the host has stored; only where a hook asks. */
         STORED_START
     }

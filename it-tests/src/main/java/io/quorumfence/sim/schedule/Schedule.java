@@ -127,6 +127,11 @@ public record Schedule(
         faults = failover.faults(faults, cell);
         faults = failover.recovers ? OwnerDraw.faults(seed, faults, hosts, plan.takeoverNs()) : faults;
         until = any ? until : Math.max(until, endNs(faults.stream())); // a story is told to its end
+        if (failover.recovers) {
+            List<Fault> ailments = HealthDraw.faults(seed, configs, until);
+            faults = Stream.concat(faults.stream(), ailments.stream()).toList();
+            until = Math.max(until, HealthDraw.endNs(ailments));
+        }
         long tail = simple ? Math.max(0, pausesEndNs(faults) - until) : 0;
         return new Schedule(
                 seed,

@@ -131,6 +131,7 @@ public final class SimDomains implements VmEvents {
         if (spec == null) {
             spec = stored(vm).orElseGet(() -> recovery.owners.create(host, vm));
         }
+        recovery.guests.booted(vm);
         runs(spec);
     }
 

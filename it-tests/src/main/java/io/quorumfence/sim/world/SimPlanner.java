@@ -82,6 +82,7 @@ public final class SimPlanner {
             cell.trace.note(cell.time.nowNs(), "planner: " + command);
         }
         if (command instanceof RecoveryCommand.AskGate ask) {
+            recovery.guests.checkOrder(ask.question().vm(), planner.catalog());
             gate.ask(
                     ask.id(),
                     ask.question(),
@@ -95,7 +96,15 @@ public final class SimPlanner {
                 }
             });
         } else if (command instanceof RecoveryCommand.MigrateVm move) {
+            if (!planner.catalog().isDrained(move.agent())) {
+                recovery.hardware.checkMove(
+                        cell.host(move.agent()),
+                        cell.host(move.order().destination()),
+                        move.order().vm());
+            }
             call(move.agent(), agent -> agent.jobs.migrate(move.order()), accepted -> {});
+        } else if (command instanceof RecoveryCommand.ResetGuest reset) {
+            call(reset.agent(), agent -> agent.health.reset(reset.run()), accepted -> {});
         } else if (command instanceof RecoveryCommand.DropPermit drop) {
             end(drop.agent(), drop.permit(), false);
         } else if (command instanceof RecoveryCommand.EndReservation failed) {

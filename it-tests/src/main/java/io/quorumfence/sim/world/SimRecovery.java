@@ -14,6 +14,8 @@ public final class SimRecovery {
     private static final long BATCH_NS = 100 * SimCell.MILLI;
 
     public final SimOwners owners;
+    public final SimGuests guests;
+    public final SimHardware hardware;
 
     /** Starts that recovery handed to libvirt. */
     public int starts;
@@ -37,6 +39,8 @@ public final class SimRecovery {
         this.cell = cell;
         history = new VmHistory(cell, host -> agent(host).areFeedsStalled);
         owners = new SimOwners(cell, this);
+        guests = new SimGuests(cell);
+        hardware = new SimHardware(cell);
         watch = new DefinitionWatch(cell, this);
         for (SimHost host : cell.hosts()) {
             domains.add(new SimDomains(host, this));
@@ -105,6 +109,7 @@ public final class SimRecovery {
 
     private void tick() {
         domains.forEach(SimDomains::look);
+        guests.look();
         agents.forEach(agent -> agent.now(SimRecoveryProcess::tick));
         history.look(host -> !host.vms.libvirtHangs
                 && agent(host).awake().filter(SimRecoveryProcess::isWatching).isPresent());

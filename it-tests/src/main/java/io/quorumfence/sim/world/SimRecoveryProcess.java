@@ -27,6 +27,7 @@ final class SimRecoveryProcess {
     final RecoveryCore core;
     final SimScans scans;
     final SimJobs jobs;
+    final SimHealthWatch health;
     BeatMarks marks = BeatMarks.NONE;
 
     private final SimRecovery recovery;
@@ -47,6 +48,7 @@ final class SimRecoveryProcess {
         core = new RecoveryCore(host.id, host.bootId, peers);
         scans = new SimScans(host, recovery);
         jobs = new SimJobs(this, recovery);
+        health = new SimHealthWatch(this, recovery);
         feeds = peers.stream()
                 .map(peer -> new SimFeed(this, recovery.agent(host.cell.host(peer))))
                 .toList();
@@ -93,6 +95,7 @@ final class SimRecoveryProcess {
 
     void tick() {
         follow();
+        health.tick();
         isWatching = isWatching || hasNews() || host.cell.time.nowNs() - begunNs >= NEWS_WAIT_NS;
         if (host.cell.time.nowNs() >= scanNs) {
             scan();
@@ -170,6 +173,6 @@ final class SimRecoveryProcess {
                         HOST_MIB,
                         List.of(),
                         core.mover().underWay(),
-                        core.survey(part -> SimImages.sight(part, hasOtherExport))));
+                        core.survey(part -> SimImages.sight(part, hasOtherExport), host.nowNs())));
     }
 }

@@ -23,6 +23,7 @@ final class SimScans {
     private final SimHost host;
     private final SimDomains domains;
     private final SimImages images;
+    private final SimGuests guests;
 
     /** The images that this process has seen in the chain of each active VM. */
     private final Map<VmId, Set<SimImages.Image>> seen = new HashMap<>();
@@ -31,6 +32,7 @@ final class SimScans {
         this.host = host;
         domains = recovery.domains(host);
         images = recovery.images;
+        guests = recovery.guests;
     }
 
     Scan take(RecoveryCore core, Scan.Cell cell) {
@@ -74,7 +76,15 @@ final class SimScans {
         return new Scan.Described(
                 new Hypervisor.Description(
                         new Definition(spec.text(), stored, false, extras),
-                        VmProfile.plain(spec.name(), VM_MIB),
+                        new VmProfile(
+                                spec.name(),
+                                VM_MIB,
+                                List.of(SimHardware.BRIDGE),
+                                guests.policy(vm),
+                                false,
+                                "",
+                                false,
+                                List.of()),
                         parts,
                         stored,
                         domains.hasJob(vm) ? "a block job" : ""),

@@ -56,7 +56,7 @@ class ChaosCampaignTest {
                 .containsAll(NETWORK)
                 .containsAll(STORAGE)
                 .containsAll(ENDED_BY.keySet())
-                .contains("restore-storage", "power-cycle", "kill-agent", "start-vm", "stop-vm", "migrate-vm");
+                .contains("shell", "restore-storage", "power-cycle", "kill-agent", "start-vm", "stop-vm", "migrate-vm");
     }
 
     @ParameterizedTest

@@ -25,10 +25,30 @@ public enum AlertCode implements Message {
             "config-rejected",
             "The agent's configuration is invalid, so it runs on the last good one.",
             "Correct the file, run qf-agent --check and reload the agent before the next reboot."),
+    GUEST_AGENT_MISSING(
+            "guest-agent-missing",
+            "A VM has the policy resetAfter, but no guest agent is connected.",
+            "Install and start qemu-guest-agent in the guest, or run qf vm policy VM --reset-after off."),
+    GUEST_HUNG(
+            "guest-hung",
+            "A guest does not answer and does no I/O.",
+            "Read the guest's log. If it stays hung, qf recovery shows why it is not reset."),
+    GUEST_PANICKED(
+            "guest-panicked",
+            "A guest's kernel has panicked.",
+            "Read the guest's console log. If it stays down, qf recovery shows why."),
+    HEALTH_COMMAND_FAILED(
+            "health-command-failed",
+            "The health command hung, failed or printed no verdict.",
+            "Run health.command on the host. It must print ok, avoid or drain, and exit with 0."),
     HOOK_NOT_IN_FORCE(
             "hook-not-in-force",
             "hook.mode is enforce, but libvirt may start VMs without asking the agent.",
             "Keep exactly one hook in /etc/libvirt/hooks, of the agent's release, and restart libvirtd."),
+    HOST_DEGRADED(
+            "host-degraded",
+            "The health command says avoid or drain.",
+            "Repair what it names. The host gets VMs again once it says ok."),
     HOST_FULL(
             "host-full",
             "The host runs more VMs than its heartbeat can list.",
@@ -134,6 +154,10 @@ public enum AlertCode implements Message {
             "start-forced",
             "A VM was started through break-glass, past a refusal.",
             "Make sure that the VM does not also run on another host."),
+    START_ORDER_TIMEOUT(
+            "start-order-timeout",
+            "A VM has stopped waiting for a VM that it starts after.",
+            "Check the VM that is not ready and its guest agent, then the service in the later VM."),
     STORAGE_LOST(
             "storage-lost",
             "A quorum storage does not answer. The cell still works.",
@@ -146,6 +170,10 @@ public enum AlertCode implements Message {
             "storm-guard",
             "Too many hosts failed within storm.window, so fencing is held back.",
             "Look for a common cause. For a dead host, run qf host confirm-dead HOST --override-storm."),
+    UPLINK_DOWN(
+            "uplink-down",
+            "The uplink of a VM network has no carrier.",
+            "Check the cable, the switch port and the card of the named device."),
     VM_CLAIMED_ELSEWHERE(
             "vm-claimed-elsewhere",
             "A VM runs on a host while the cell record names another owner.",

@@ -47,6 +47,15 @@ public enum RecoveryRefusal implements RefusalCode {
             "host-booting",
             "The VM's own host has rebooted and is not ready yet.",
             "No action is needed. It gets 10 s."),
+    START_ORDER(
+            "start-order",
+            "The VM waits for the VMs that it starts after.",
+            "No action is needed. To start it now, run qf vm policy VM --after ''."),
+    GUEST_PANICKED(
+            "guest-panicked", "The VM's guest has panicked.", "Wait for its reset, or remove what the detail names."),
+    GUEST_HUNG("guest-hung", "The VM's guest hangs.", "Wait for its reset, or reset it with virsh reset."),
+    HOST_DEGRADED(
+            "host-degraded", "The VM runs on a degraded host.", "Repair the host, or make room on one that is sound."),
     JUST_EDITED(
             "just-edited",
             "The VM's definition has just changed.",

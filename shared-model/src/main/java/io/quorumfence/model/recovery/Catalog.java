@@ -59,7 +59,7 @@ public final class Catalog {
             this(vm, revision, policy, null);
         }
 
-        /** The edit that replaces this one. An older agent can take it unless it has a {@code newerRevision}. */
+        /** The edit that replaces this one. An older agent can take it unless a newer field was ever set. */
         public Policy replacedBy(VmPolicy next, long nextRevision) {
             return new Policy(vm, nextRevision, next, newerRevision == null ? null : nextRevision);
         }

@@ -12,6 +12,9 @@ public final class RecoveryCalls {
     public static final String MIGRATE = "/v1/recovery/migrate";
     public static final String EDIT = "/v1/recovery/edit";
 
+    /** Takes a {@link Run} that {@link Vitals#ailing} lists. The agent checks the guest again. May be repeated. */
+    public static final String RESET = "/v1/recovery/reset";
+
     /** Begins the request id of a permit that its destination's agent redeems, uses and ends by itself. */
     public static final String REQUEST_PREFIX = "qf-recovery:";
 
@@ -60,8 +63,16 @@ public final class RecoveryCalls {
      *
      * @param findings the parts that have a flaw here
      * @param shutOff names of the VMs that are defined here and do not run; listed only while the host is drained
+     * @param vitals null if the agent does not watch them
      */
-    public record Survey(List<Finding> findings, List<String> shutOff) {}
+    public record Survey(
+            List<Finding> findings,
+            List<String> shutOff,
+            @Nullable Vitals vitals) {
+        public Survey(List<Finding> findings, List<String> shutOff) {
+            this(findings, shutOff, null);
+        }
+    }
 
     /** The flaw of the part with this {@link Part#key}. */
     public record Finding(String part, Part.Flaw flaw) {}

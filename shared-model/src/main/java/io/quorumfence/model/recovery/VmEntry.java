@@ -119,6 +119,11 @@ public record VmEntry(
         return new VmEntry(vm, run, edit + 1, at, how, profile, count, List.of(), machine);
     }
 
+    /** A reset of its guest counts as a crash, and the run goes on. */
+    public VmEntry reset() {
+        return new VmEntry(vm, run, edit + 1, at, state, profile, crashes + 1, failures, machine);
+    }
+
     public VmEntry failed(HostId destination, VmFailure.Kind kind, String reason) {
         List<VmFailure> next = new ArrayList<>(failures);
         next.removeIf(failure -> failure.host().equals(destination) && failure.kind() == kind);

@@ -39,7 +39,10 @@ public record VmPolicy(
     private static final String AGENT = "agent";
     private static final String OFF = "off";
     private static final String DEFAULT_DELAY = "30s";
-    private static final int RESET_MIN_S = 15;
+
+    /** A disk that hangs takes about as long to be noticed. */
+    private static final int RESET_MIN_S = 30;
+
     private static final int AFTER_MAX = 64;
     private static final Pattern TIME = Pattern.compile("(\\d{1,6}) ?([smh]?)");
 

@@ -79,9 +79,9 @@ class DependenciesTest {
         assertThat(VmPolicy.ofGuest(null, " 90 ", "Agent", "2 M"))
                 .isEqualTo(VmPolicy.ofGuest(null, "90s", "agent", "2m"));
         assertThat(VmPolicy.ofGuest(null, "2m", null, null).afterTimeoutNs()).isEqualTo(120_000_000_000L);
-        for (String bad : List.of("", "14s", "-1", "25h", "soon", "99999999999999999999")) {
+        for (String bad : List.of("", "29s", "-1", "25h", "soon", "99999999999999999999")) {
             assertThatThrownBy(() -> VmPolicy.ofGuest(null, null, null, bad))
-                    .hasMessageContaining("resetAfter must be off or a time from 15s");
+                    .hasMessageContaining("resetAfter must be off or a time from 30s");
         }
     }
 }

@@ -5,18 +5,23 @@ import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.Confirmations;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
+import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Live-migrates the VMs of drained hosts, a few at a time. */
+/** Live-migrates the VMs of drained and degraded hosts, a few at a time. */
 final class Drains {
     private static final int AT_ONCE = 2;
     /** An order counts as under way until the agent's report can show it. This also spaces out retries. */
@@ -35,53 +40,118 @@ final class Drains {
                         sent.values().stream().map(Sent::order))
                 .forEach(order -> pass.catalog
                         .vm(order.vm())
-                        .filter(entry -> runs(pass, entry) && !entry.at().host().equals(order.destination()))
+                        .filter(entry -> pass.runs(entry) && !entry.at().host().equals(order.destination()))
                         .ifPresent(entry -> underWay(pass, entry, order.destination())));
     }
 
-    void step(Pass pass, Confirmations confirmations) {
+    void step(Pass pass) {
         endedNs.values().removeIf(atNs -> pass.nowNs - atNs > ORDER_NS);
         for (VmEntry entry :
                 pass.inOrder(entry -> pass.catalog.isDrained(entry.at().host())
-                        && runs(pass, entry)
+                        && pass.runs(entry)
                         && !pass.outlooks.containsKey(entry.vm()))) {
-            HostId source = entry.at().host();
-            long moving = pass.outlooks.values().stream()
-                    .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(source))
-                    .count();
-            Optional<HostId> destination = pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of());
-            Optional<PermitView> open = pass.facts.permits().stream()
-                    .filter(permit -> permit.vm().equals(entry.vm())
-                            && !permit.destination().equals(source))
-                    .findFirst();
-            if (open.isPresent()) {
-                awaitEnd(pass, entry, open.get());
-            } else if (!pass.reports.containsKey(source)) {
-                pass.show(VmOutlook.of(
-                        entry, Phase.WAITING, "agent-silent", "the agent of " + source + " does not answer"));
-            } else if (destination.isEmpty()) {
-                pass.show(VmOutlook.of(
-                        entry, Phase.BLOCKED, "not-migrated", pass.placer.objections(entry, VmFailure.Kind.MIGRATION)));
-            } else if (moving >= AT_ONCE) {
-                pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
-            } else if (!knows(confirmations, pass, destination.get(), entry)) {
-                pass.show(VmOutlook.of(
-                        entry, Phase.WAITING, "agent-silent", destination.get() + " has not checked the VM yet"));
-            } else {
-                // libvirt must keep refusing a VM whose disk is known to be local.
-                Migrate order = new Migrate(
-                        entry.vm(),
-                        destination.get(),
-                        pass.settings.migrationTransport(),
-                        pass.settings.migrationPlane(),
-                        pass.settings.migrationUnsafe()
-                                && Optional.ofNullable(entry.machine())
-                                        .map(Machine::sharesDisks)
-                                        .orElse(entry.profile().pinned().isEmpty()));
-                sent.put(entry.vm(), new Sent(order, pass.nowNs));
-                pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
-                underWay(pass, entry, destination.get());
+            move(pass, entry, pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of()));
+        }
+        if (pass.settings.mode() == RecoverySettings.Mode.RESTART) {
+            evacuate(pass);
+        }
+    }
+
+    /** Adds to the outlook of a running VM that it stays on a degraded host. */
+    static VmOutlook staying(Pass pass, VmEntry entry, VmOutlook running) {
+        return pass.placer.vitals(entry.at().host()).faults(entry).stream()
+                .filter(check -> running.code().isEmpty() && !check.subject().equals(Vitals.AVOID))
+                .map(check -> VmOutlook.of(
+                        entry,
+                        Phase.RUNNING,
+                        RecoveryRefusal.HOST_DEGRADED.code(),
+                        entry.at().host() + " " + check.fault() + "; " + whyItStays(pass, entry, check)))
+                .findFirst()
+                .orElse(running);
+    }
+
+    private static String whyItStays(Pass pass, VmEntry entry, Vitals.Check check) {
+        if (pass.settings.mode() != RecoverySettings.Mode.RESTART) {
+            return "recovery.mode is manual";
+        }
+        if (pass.facts.ignored().contains(entry.vm())) {
+            return "its class is ignore";
+        }
+        return check.grade() == Vitals.Grade.LASTING
+                ? "no host that is known to be better off can take the VM"
+                : "VMs leave once that has lasted 30 s";
+    }
+
+    /** Empties one degraded host at a time: the one that has begun, or else the first with a VM that can leave. */
+    private void evacuate(Pass pass) {
+        Set<HostId> leaving = pass.outlooks.values().stream()
+                .filter(vm -> vm.phase() == Phase.MIGRATING && !pass.catalog.isDrained(vm.host()))
+                .map(VmOutlook::host)
+                .collect(Collectors.toCollection(HashSet::new));
+        List<HostId> fit = pass.facts.having(CellFacts.Health.FIT);
+        List<HostVitals> all = fit.stream().map(pass.placer::vitals).toList();
+        for (HostId source : fit) {
+            if (!pass.placer.vitals(source).isOutdoneBy(all)) {
+                continue;
             }
+            for (VmEntry entry : pass.inOrder(entry -> entry.at().host().equals(source) && mayLeave(pass, entry))) {
+                Optional<HostId> refuge = pass.placer.refuge(entry);
+                if (refuge.isPresent() && (leaving.isEmpty() || leaving.contains(source))) {
+                    move(pass, entry, refuge);
+                    if (sent.containsKey(entry.vm())) {
+                        leaving.add(source);
+                    }
+                } else if (refuge.isPresent()) {
+                    pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "VMs are leaving another degraded host"));
+                }
+            }
+        }
+    }
+
+    /** A guest that has panicked or hangs is reset first. */
+    private static boolean mayLeave(Pass pass, VmEntry entry) {
+        return pass.runs(entry)
+                && !pass.outlooks.containsKey(entry.vm())
+                && !pass.facts.ignored().contains(entry.vm())
+                && pass.ailing(entry).isEmpty();
+    }
+
+    private void move(Pass pass, VmEntry entry, Optional<HostId> destination) {
+        HostId source = entry.at().host();
+        long moving = pass.outlooks.values().stream()
+                .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(source))
+                .count();
+        Optional<PermitView> open = pass.facts.permits().stream()
+                .filter(permit ->
+                        permit.vm().equals(entry.vm()) && !permit.destination().equals(source))
+                .findFirst();
+        if (open.isPresent()) {
+            awaitEnd(pass, entry, open.get());
+        } else if (!pass.reports.containsKey(source)) {
+            pass.show(
+                    VmOutlook.of(entry, Phase.WAITING, "agent-silent", "the agent of " + source + " does not answer"));
+        } else if (destination.isEmpty()) {
+            pass.show(VmOutlook.of(
+                    entry, Phase.BLOCKED, "not-migrated", pass.placer.objections(entry, VmFailure.Kind.MIGRATION)));
+        } else if (moving >= AT_ONCE) {
+            pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
+        } else if (!pass.knows(destination.get(), entry)) {
+            pass.show(VmOutlook.of(
+                    entry, Phase.WAITING, "agent-silent", destination.get() + " has not checked the VM yet"));
+        } else {
+            // libvirt must keep refusing a VM whose disk is known to be local.
+            Migrate order = new Migrate(
+                    entry.vm(),
+                    destination.get(),
+                    pass.settings.migrationTransport(),
+                    pass.settings.migrationPlane(),
+                    pass.settings.migrationUnsafe()
+                            && Optional.ofNullable(entry.machine())
+                                    .map(Machine::sharesDisks)
+                                    .orElse(entry.profile().pinned().isEmpty()));
+            sent.put(entry.vm(), new Sent(order, pass.nowNs));
+            pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
+            underWay(pass, entry, destination.get());
         }
     }
 
@@ -94,20 +164,6 @@ final class Drains {
         }
         pass.show(Restarts.outlook(
                 entry, Phase.WAITING, "permit-open", permit.destination() + " still has permit " + permit.id()));
-    }
-
-    /** A host reports no flaw in a part that it has not heard of, and only a start is checked again. */
-    private static boolean knows(Confirmations confirmations, Pass pass, HostId host, VmEntry entry) {
-        return pass.isOlder(host)
-                || entry.machine() == null
-                || pass.catalog
-                        .latestChange(entry.vm())
-                        .filter(change -> !confirmations.has(host, change))
-                        .isEmpty();
-    }
-
-    private static boolean runs(Pass pass, VmEntry entry) {
-        return entry.state() == VmEntry.State.RUNNING && !pass.facts.isDown(entry);
     }
 
     private static void underWay(Pass pass, VmEntry entry, HostId destination) {

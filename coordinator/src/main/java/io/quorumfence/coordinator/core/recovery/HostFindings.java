@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 /** One host's report, ready to be compared with a VM's parts. Where either side is of an older release, names count. */
 final class HostFindings {
     final RecoveryCalls.Capacity capacity;
+    final HostVitals vitals;
     private final HostId host;
     private final Set<String> missing;
     private final Map<String, Part.Flaw> flaws = new HashMap<>();
@@ -25,6 +26,8 @@ final class HostFindings {
     HostFindings(HostId host, RecoveryCalls.Capacity capacity) {
         this.host = host;
         this.capacity = capacity;
+        vitals = new HostVitals(
+                capacity.survey() == null ? null : capacity.survey().vitals());
         missing = Set.copyOf(capacity.missing());
         Optional.ofNullable(capacity.survey())
                 .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found.flaw())));
@@ -71,7 +74,9 @@ final class HostFindings {
 
     /** Whether the VM would start here without something, such as a removable medium or its autostart. */
     boolean isSecondBest(VmEntry entry) {
-        return (entry.machine() != null && isOlder()) || has(entry, flaw -> flaw != Part.Flaw.SLOW);
+        return vitals.isRecovering(entry)
+                || (entry.machine() != null && isOlder())
+                || has(entry, flaw -> flaw != Part.Flaw.SLOW);
     }
 
     private boolean has(VmEntry entry, Predicate<Part.Flaw> kind) {

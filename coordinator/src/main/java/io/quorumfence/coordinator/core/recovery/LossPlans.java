@@ -88,6 +88,7 @@ final class LossPlans {
     /** The outlook of a VM that runs. */
     VmOutlook running(Pass pass, VmEntry entry) {
         List<String> risks = new ArrayList<>(entry.profile().warnings());
+        risks.addAll(pass.catalog.dependencies().problems(entry.vm()));
         entry.tie(pass.catalog.policy(entry))
                 .map(why -> "it restarts only on its own host: " + why)
                 .or(() -> Optional.ofNullable(plans.get(entry.at().host())).map(plan -> plan.risks.get(entry.vm())))

@@ -6,6 +6,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -68,6 +69,26 @@ final class Pass {
         return Optional.ofNullable(reports.get(host))
                 .filter(HostFindings::isOlder)
                 .isPresent();
+    }
+
+    /** A host reports no flaw in a part that it has not heard of, and only a start is checked again. */
+    boolean knows(HostId host, VmEntry entry) {
+        return isOlder(host)
+                || entry.machine() == null
+                || catalog.latestChange(entry.vm())
+                        .filter(change -> !confirmations.has(host, change))
+                        .isEmpty();
+    }
+
+    boolean runs(VmEntry entry) {
+        return entry.state() == VmEntry.State.RUNNING && !facts.isDown(entry);
+    }
+
+    /** What the VM's own agent reports of this run, if its guest ails. */
+    Optional<Vitals.Guest> ailing(VmEntry entry) {
+        return placer.vitals(entry.at().host()).ailing().stream()
+                .filter(guest -> guest.vm().equals(entry.vm()) && guest.run() == entry.run())
+                .findFirst();
     }
 
     boolean isLeftAlone(VmEntry entry) {

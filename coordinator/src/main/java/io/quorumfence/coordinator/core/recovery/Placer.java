@@ -17,11 +17,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Chooses destinations within one planning pass, and accounts for the VMs placed so far. */
 final class Placer {
     static final int TRIES_PER_HOST = 2;
+
+    /** A VM is better off on a degraded host than down, so such a host gets it once the others have refused so often. */
+    private static final int REFUSALS_PER_FAULT = 4;
 
     private final RecoverySettings settings;
     private final Catalog catalog;
@@ -68,17 +72,29 @@ final class Placer {
     }
 
     /**
-     * Prefers a host that has not refused, then one whose storage answers, then the one to retry, then the VM's own,
-     * then one that has everything, then the emptiest.
+     * Prefers a host that is not degraded and has not refused, then one whose storage answers, then the one to retry,
+     * then the VM's own, then one that has everything, then the emptiest.
      *
      * @param move START or MIGRATION
      * @param refusals how often each host has refused this coordinator
      */
     Optional<HostId> choose(VmEntry entry, Kind move, Map<HostId, Integer> refusals) {
+        return choose(entry, move, refusals, host -> true);
+    }
+
+    /** A host on which a VM of a degraded host is known to be better off. */
+    Optional<HostId> refuge(VmEntry entry) {
+        HostVitals source = vitals(entry.at().host());
+        return choose(entry, Kind.MIGRATION, Map.of(), host -> vitals(host).isBetterThan(source, entry));
+    }
+
+    private Optional<HostId> choose(VmEntry entry, Kind move, Map<HostId, Integer> refusals, Predicate<HostId> among) {
         return facts.hosts().keySet().stream()
-                .filter(host -> objection(entry, move, host).isEmpty())
-                .min(Comparator.<HostId>comparingInt(
-                                host -> refusals.getOrDefault(host, 0) + entry.failuresOn(host, Kind.REFUSED))
+                .filter(host -> among.test(host) && objection(entry, move, host).isEmpty())
+                .min(Comparator.<HostId>comparingInt(host -> refusals.getOrDefault(host, 0)
+                                + entry.failuresOn(host, Kind.REFUSED)
+                                + REFUSALS_PER_FAULT
+                                        * vitals(host).faults(entry).size())
                         .thenComparing(host -> isSlowFor(entry, host))
                         .thenComparing(
                                 host -> entry.failuresOn(host, move) + entry.failuresOn(host, Kind.IMAGE_LOCK) == 0)
@@ -101,7 +117,15 @@ final class Placer {
         return unavailable(host)
                 .or(() -> forbidden(entry, move, host))
                 .or(() -> unequipped(entry, move, host))
+                .or(() -> move == Kind.MIGRATION
+                        ? vitals(host).newFault(entry, vitals(entry.at().host()))
+                        : Optional.empty())
                 .or(() -> crowded(entry, host));
+    }
+
+    HostVitals vitals(HostId host) {
+        HostFindings report = reports.get(host);
+        return report == null ? new HostVitals(null) : report.vitals;
     }
 
     boolean isSlowFor(VmEntry entry, HostId host) {

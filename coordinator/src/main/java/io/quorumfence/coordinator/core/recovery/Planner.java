@@ -32,6 +32,7 @@ public final class Planner {
     private final Catalog catalog = new Catalog();
     private final Restarts restarts;
     private final Drains drains = new Drains();
+    private final Resets resets = new Resets();
     private final LossPlans losses = new LossPlans();
     private final Confirmations confirmations = new Confirmations();
     private final RecoveryAlerts summary = new RecoveryAlerts();
@@ -86,12 +87,13 @@ public final class Planner {
             restarts.step(pass, verdicts);
             facts.having(CellFacts.Health.GONE).forEach(pass::showUnknown);
         }
-        drains.step(pass, confirmations);
+        drains.step(pass);
+        resets.step(pass);
         facts.hosts().keySet().stream().filter(catalog::isDrained).forEach(pass::showUnknown);
         losses.step(pass, assumed -> pass(assumed, nowNs));
         catalog.wanted().forEach(entry -> pass.show(atRest(pass, entry)));
         outlooks = List.copyOf(pass.outlooks.values());
-        alerts = summary.of(pass);
+        alerts = summary.of(pass, restarts.outOfOrder());
         return pass.commands;
     }
 
@@ -197,6 +199,6 @@ public final class Planner {
             return Restarts.outlook(
                     entry, Phase.WAITING, "vm-listed", "a host lists it, and has not reported it running");
         }
-        return losses.running(pass, entry);
+        return Drains.staying(pass, entry, losses.running(pass, entry));
     }
 }

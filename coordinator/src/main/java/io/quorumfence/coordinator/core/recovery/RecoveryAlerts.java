@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.RecoveryCalls.Notice;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ final class RecoveryAlerts {
     private final Map<VmId, Long> sinceNs = new HashMap<>();
     private final Map<VmId, Long> riskSinceNs = new HashMap<>();
 
-    List<Notice> of(Pass pass) {
+    List<Notice> of(Pass pass, Set<VmId> outOfOrder) {
         Map<String, List<String>> names = new TreeMap<>();
         Set<VmId> waiting = new HashSet<>();
         Set<VmId> atRisk = new HashSet<>();
@@ -46,7 +47,7 @@ final class RecoveryAlerts {
                 case BLOCKED, WAITING, STARTING -> {
                     waiting.add(vm.vm());
                     long waitedNs = pass.nowNs - sinceNs.computeIfAbsent(vm.vm(), id -> pass.nowNs);
-                    boolean queued = vm.code().equals("throttled");
+                    boolean queued = vm.code().equals("throttled") || vm.code().equals(StartOrder.CODE);
                     yield !queued && waitedNs > (vm.phase() == Phase.BLOCKED ? BLOCKED_NS : OVERDUE_NS)
                             ? "recovery-blocked"
                             : "";
@@ -56,6 +57,11 @@ final class RecoveryAlerts {
                 names.computeIfAbsent(alert, code -> new ArrayList<>()).add(vm.name());
             }
         }
+        outOfOrder.forEach(vm -> pass.catalog
+                .vm(vm)
+                .ifPresent(
+                        entry -> names.computeIfAbsent(AlertCode.START_ORDER_TIMEOUT.code(), code -> new ArrayList<>())
+                                .add(entry.profile().name())));
         sinceNs.keySet().retainAll(waiting);
         riskSinceNs.keySet().retainAll(atRisk);
         return names.entrySet().stream()
@@ -68,6 +74,7 @@ final class RecoveryAlerts {
         String what = switch (code) {
             case "recovery-held" -> "VMs are held and wait for an operator: ";
             case "recovery-blocked" -> "VMs cannot be restarted or migrated: ";
+            case "start-order-timeout" -> "VMs start although a VM that they start after is not ready: ";
             default -> "VMs may not come back after the loss of their host: ";
         };
         return what + names.stream().sorted().limit(NAMED_MAX).collect(Collectors.joining(", "))

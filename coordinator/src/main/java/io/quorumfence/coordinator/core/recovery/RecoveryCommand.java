@@ -23,4 +23,7 @@ public sealed interface RecoveryCommand {
 
     /** Send the order to the host that runs the VM. */
     record MigrateVm(HostId agent, RecoveryCalls.Migrate order) implements RecoveryCommand {}
+
+    /** Have the host that runs the VM reset its guest. */
+    record ResetGuest(HostId agent, RecoveryCalls.Run run) implements RecoveryCommand {}
 }

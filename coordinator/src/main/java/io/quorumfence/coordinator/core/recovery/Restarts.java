@@ -16,8 +16,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Asks the gate for each VM that is down. It already asks while the VM's host is only suspected, so that the permit
@@ -30,6 +32,7 @@ final class Restarts {
     private final Launches launches;
     private final StartPace pace = new StartPace();
     private final EditPause edits = new EditPause();
+    private final StartOrder order = new StartOrder();
     private final Map<VmId, Attempt> attempts = new TreeMap<>();
     private List<Health> healthSeen = List.of();
     private long requests;
@@ -39,6 +42,11 @@ final class Restarts {
         this.namesSiblings = namesSiblings;
         prefix = RecoveryCalls.REQUEST_PREFIX + process + ":";
         launches = new Launches(prefix);
+    }
+
+    /** The VMs that have stopped waiting for another. */
+    Set<VmId> outOfOrder() {
+        return order.timedOut();
     }
 
     void accepted(long permit, long nowNs) {
@@ -62,9 +70,15 @@ final class Restarts {
                 permit -> Optional.ofNullable(attempts.get(permit.vm()))
                         .ifPresent(attempt -> attempt.refusedBy(permit.destination())));
         List<VmEntry> due = new ArrayList<>(pass.inOrder(pass.facts::isDown));
-        due.addAll(pass.inOrder(entry ->
-                !pass.facts.isDown(entry) && pass.facts.host(entry.at().host()).health() == Health.SUSPECTED));
+        due.addAll(pass.inOrder(entry -> pass.facts.mayBeDown(entry) && !pass.facts.isDown(entry)));
         edits.observe(due, pass.nowNs);
+        order.observe(
+                pass,
+                due.stream()
+                        .filter(entry ->
+                                !pass.catalog.dependencies().of(entry.vm()).isEmpty()
+                                        && pass.exclusion(entry).isEmpty())
+                        .toList());
         Map<VmId, Attempt> before = new TreeMap<>(attempts);
         attempts.clear();
         for (VmEntry entry : due) {
@@ -118,6 +132,11 @@ final class Restarts {
         }
         HostId destination = chosen.get();
         pass.placer.reserve(entry, destination);
+        Optional<String> awaited = order.objection(pass, entry);
+        if (awaited.isPresent()) {
+            attempt.cancel(pass);
+            return outlook(entry, Phase.WAITING, StartOrder.CODE, awaited.get()).to(destination);
+        }
         if (!attempt.isPending && attempt.permit == null && attempt.isDue(pass.nowNs)) {
             // Requests that wait for a proof would all be granted at once.
             boolean wouldPileUp = pace.isSlow(pass.nowNs) && !pass.facts.isDown(entry);
@@ -130,13 +149,14 @@ final class Restarts {
         return outlook(entry, Phase.WAITING, attempt.code, attempt.detail).to(destination);
     }
 
-    /** A mount may begin to hang while the request waits for the proof. */
+    /** A mount may begin to hang, or an uplink fail, while the request waits for the proof. */
     private boolean hasBetter(Pass pass, VmEntry entry, HostId host, Attempt attempt) {
-        return pass.placer.isSlowFor(entry, host)
-                && !pace.isSlow(pass.nowNs)
+        Predicate<HostId> isPoor = one -> (pass.placer.isSlowFor(entry, one) && !pace.isSlow(pass.nowNs))
+                || !pass.placer.vitals(one).faults(entry).isEmpty();
+        return isPoor.test(host)
                 && pass.placer
                         .choose(entry, VmFailure.Kind.START, attempt.refusals)
-                        .filter(other -> !pass.placer.isSlowFor(entry, other))
+                        .filter(isPoor.negate())
                         .isPresent();
     }
 

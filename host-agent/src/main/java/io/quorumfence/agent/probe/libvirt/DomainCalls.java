@@ -14,6 +14,8 @@ import org.libvirt.jna.ConnectionPointer;
  */
 interface DomainCalls extends Library {
     int LIST_ACTIVE = 1;
+    int LIST_PAUSED = 32;
+    int LIST_OTHER = 128;
     int UUID_TEXT_ROOM = 37;
 
     static DomainCalls load() {

@@ -77,9 +77,18 @@ public final class LibvirtConnection extends Connect {
 
     /** All domains, active or not. One whose state cannot be read has state 0. */
     public List<DomainState> states() throws LibvirtException, IOException {
+        return states(0);
+    }
+
+    /** The active domains that are crashed, suspended or shutting down, and on request those that are paused. */
+    public List<DomainState> halted(boolean withPaused) throws LibvirtException, IOException {
+        return states(DomainCalls.LIST_ACTIVE | DomainCalls.LIST_OTHER | (withPaused ? DomainCalls.LIST_PAUSED : 0));
+    }
+
+    private List<DomainState> states(int flags) throws LibvirtException, IOException {
         DomainCalls calls = LibvirtRuntime.get().calls();
         PointerByReference array = new PointerByReference();
-        int count = calls.virConnectListAllDomains(vcp, array, 0);
+        int count = calls.virConnectListAllDomains(vcp, array, flags);
         if (count < 0) {
             throw new IOException("libvirt did not list its domains");
         }

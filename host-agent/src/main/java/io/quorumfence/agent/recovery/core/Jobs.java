@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The starts and migrations that this agent has under way. They run beside the scans. */
+/** The starts, resets and migrations that this agent has under way. They run beside the scans. */
 final class Jobs {
     final Set<VmId> starting = new HashSet<>();
+    final Set<VmId> resetting = new HashSet<>();
     final Map<VmId, Migrate> migrating = new TreeMap<>();
     private final Map<VmId, Long> endedNs = new HashMap<>();
 

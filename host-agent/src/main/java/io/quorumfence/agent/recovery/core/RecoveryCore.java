@@ -30,6 +30,8 @@ public final class RecoveryCore {
     private final StoredDefinitions stored;
     private final VmStarter starter;
     private final VmMover mover;
+    private final HostChecks checks = new HostChecks();
+    private final Guests guests;
     private List<String> shutOff = List.of();
     private boolean isAnswering;
     private long answeredNs;
@@ -43,7 +45,8 @@ public final class RecoveryCore {
         acts = new OwnerActs(self, bootId, catalog);
         stored = new StoredDefinitions(self, bootId, catalog, acts);
         starter = new VmStarter(self, catalog, tracker, stored, acts, jobs);
-        mover = new VmMover(catalog, tracker, jobs);
+        mover = new VmMover(catalog, tracker, jobs, checks);
+        guests = new Guests(self, catalog, tracker, jobs);
     }
 
     public HostCatalog catalog() {
@@ -56,6 +59,20 @@ public final class RecoveryCore {
 
     public VmMover mover() {
         return mover;
+    }
+
+    public HostChecks checks() {
+        return checks;
+    }
+
+    public Guests guests() {
+        return guests;
+    }
+
+    /** The alerts about this host's uplinks, its health command and its guests. */
+    public List<RecoveryCalls.Notice> alerts(long nowNs) {
+        return Stream.concat(checks.alerts(self, nowNs).stream(), guests.alerts(nowNs).stream())
+                .toList();
     }
 
     /** Takes what an earlier process saved of {@link #copies}. */
@@ -165,13 +182,14 @@ public final class RecoveryCore {
                 .toList();
     }
 
-    public RecoveryCalls.Survey survey(Function<Part, Part.Sight> sights) {
+    public RecoveryCalls.Survey survey(Function<Part, Part.Sight> sights, long nowNs) {
         return new RecoveryCalls.Survey(
                 parts().stream()
                         .flatMap(part -> part.flawIn(sights.apply(part)).stream()
                                 .map(flaw -> new RecoveryCalls.Finding(part.key(), flaw)))
                         .distinct()
                         .toList(),
-                catalog.entries().isDrained(self) ? shutOff : List.of());
+                catalog.entries().isDrained(self) ? shutOff : List.of(),
+                guests.vitals(checks.all(nowNs), nowNs));
     }
 }

@@ -17,8 +17,10 @@ public final class VmMover {
     private final HostCatalog catalog;
     private final VmTracker tracker;
     private final Jobs jobs;
+    private final HostChecks checks;
 
-    VmMover(HostCatalog catalog, VmTracker tracker, Jobs jobs) {
+    VmMover(HostCatalog catalog, VmTracker tracker, Jobs jobs, HostChecks checks) {
+        this.checks = checks;
         this.catalog = catalog;
         this.tracker = tracker;
         this.jobs = jobs;
@@ -34,6 +36,7 @@ public final class VmMover {
             return new Receipt(false, "the VM does not run here");
         }
         if (tracker.isRestoring(order.vm())
+                || jobs.resetting.contains(order.vm())
                 || jobs.migrating.size() >= JOBS_MAX
                 || jobs.migrating.putIfAbsent(order.vm(), order) != null) {
             return new Receipt(false, "migrations are under way");
@@ -69,6 +72,10 @@ public final class VmMover {
                 .ifPresent(known -> catalog.count(
                         known.entry(),
                         current -> current.failed(order.destination(), VmFailure.Kind.MIGRATION, reason))));
+        if (failure.isEmpty()) {
+            catalog.find(order.vm())
+                    .ifPresent(known -> checks.left(known.entry().profile().needs(), nowNs));
+        }
         jobs.ended(order.vm(), nowNs);
     }
 

@@ -77,6 +77,11 @@ final class VmTracker {
         return restoredNs.containsKey(vm);
     }
 
+    /** The time for which a guest has been down does not count towards forgetting its crashes. */
+    void interrupted(VmId vm, long nowNs) {
+        runningSinceNs.put(vm, nowNs);
+    }
+
     void restored(VmId vm, long nowNs) {
         restoredNs.replace(vm, nowNs);
     }

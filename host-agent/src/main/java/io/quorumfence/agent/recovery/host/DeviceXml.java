@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Use;
+import io.quorumfence.model.recovery.Vitals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -117,7 +118,7 @@ final class DeviceXml {
         if (nic.getAttribute("type").equals("hostdev")) {
             add(DiskXml.DEVICE + "network passthrough", Use.SAME);
         } else if (!Xml.attribute(nic, "source", "network").isEmpty()) {
-            named("network ", Xml.attribute(nic, "source", "network"));
+            named(Vitals.NETWORK, Xml.attribute(nic, "source", "network"));
         } else if (!device.startsWith("/")) {
             named(HostResources.INTERFACE, device);
         }

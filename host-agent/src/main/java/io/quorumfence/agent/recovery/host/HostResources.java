@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Flaw;
 import io.quorumfence.model.recovery.Part.Sight;
+import io.quorumfence.model.recovery.Vitals;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.file.DirectoryStream;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  * hangs does not hide the disks on the others. Thread-safe.
  */
 public final class HostResources {
-    static final String INTERFACE = "interface ";
+    static final String INTERFACE = Vitals.INTERFACE;
     static final String ADDRESS = "address ";
     static final String HUGE_PAGES = "huge pages";
 

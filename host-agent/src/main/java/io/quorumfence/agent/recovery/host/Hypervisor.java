@@ -146,5 +146,10 @@ public interface Hypervisor {
         return false;
     }
 
+    /** Empty if its VMs have no guests. */
+    default Optional<GuestAccess> guests() {
+        return Optional.empty();
+    }
+
     Session connect() throws IOException;
 }

@@ -229,6 +229,11 @@ public final class LibvirtHypervisor implements Hypervisor {
     }
 
     @Override
+    public Optional<GuestAccess> guests() {
+        return Optional.of(new LibvirtGuests(uri));
+    }
+
+    @Override
     public boolean gatesEveryStart() {
         return hookEnforces.getAsBoolean();
     }

@@ -1,0 +1,141 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H1;
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H2;
+import static io.quorumfence.coordinator.core.recovery.PlannerRig.H3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.Vitals;
+import io.quorumfence.model.recovery.Vitals.Grade;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What the simulator lacks: several networks, older agents and the manual mode. */
+class VitalsPlanningTest {
+    private static final String A = "interface a";
+    private static final String B = "interface b";
+
+    private PlannerRig rig = new PlannerRig(RecoverySettings.Mode.RESTART);
+
+    private void report(HostId host, Map<String, Grade> grades, Vitals.Guest... ailing) {
+        List<Vitals.Check> checks = grades.entrySet().stream()
+                .map(one -> new Vitals.Check(one.getKey(), one.getValue(), "has no carrier on eth0"))
+                .toList();
+        Vitals vitals = new Vitals(checks, List.of(), List.of(), List.of(ailing));
+        rig.capacities.put(
+                host,
+                new RecoveryCalls.Capacity(
+                        "",
+                        4_608,
+                        4_608,
+                        List.of(),
+                        List.of(),
+                        new RecoveryCalls.Survey(List.of(), List.of(), vitals)));
+    }
+
+    private VmEntry vm(HostId host, String name, String... after) {
+        VmPolicy policy = VmPolicy.ofGuest(List.of(after), "1m", null, null);
+        return rig.vm(host, new VmProfile(name, 128, List.of(A, B), policy, false, "", false, List.of()));
+    }
+
+    private List<HostId> moves() {
+        return rig.run(1).stream()
+                .flatMap(command -> command instanceof RecoveryCommand.MigrateVm move
+                        ? Stream.of(move.order().destination())
+                        : Stream.empty())
+                .toList();
+    }
+
+    @Test
+    void aVmDoesNotTradeOneNetworkForAnother() {
+        VmEntry vm = rig.describe(vm(H1, "web"), new Machine(H1, "", List.of(), false, false, null, false, List.of()));
+        report(H1, Map.of(A, Grade.LASTING, B, Grade.SOUND));
+        report(H2, Map.of(A, Grade.SOUND, B, Grade.FAULTY));
+        report(H3, Map.of(A, Grade.SOUND));
+
+        assertThat(moves()).isEmpty();
+        assertThat(rig.outlook(vm).code()).isEqualTo("host-degraded");
+    }
+
+    @Test
+    void aSharedFaultDoesNotKeepAVmFromLeavingAnother() {
+        vm(H1, "web");
+        report(H1, Map.of(A, Grade.LASTING, B, Grade.LASTING));
+        report(H3, Map.of(A, Grade.SOUND, B, Grade.LASTING));
+
+        assertThat(moves()).as("h2 runs an older agent").containsExactly(H3);
+    }
+
+    @Test
+    void aVmOfClassIgnoreStays() {
+        rig.ignored.add(vm(H1, "web").vm());
+        report(H1, Map.of(A, Grade.LASTING));
+        report(H2, Map.of(A, Grade.SOUND));
+
+        assertThat(moves()).isEmpty();
+    }
+
+    @Test
+    void theManualModeMovesAndResetsNothing() {
+        rig = new PlannerRig(RecoverySettings.Mode.MANUAL);
+        vm(H1, "web");
+        VmEntry dead = vm(H1, "dead");
+        report(H1, Map.of(A, Grade.LASTING), new Vitals.Guest(dead.vm(), dead.run(), Vitals.Ailment.PANICKED, ""));
+        report(H2, Map.of(A, Grade.SOUND));
+
+        assertThat(rig.run(2)).isEmpty();
+        assertThat(rig.outlook(dead).code()).isEqualTo("guest-panicked");
+    }
+
+    @Test
+    void aHungGuestIsNotResetWhileAQuorumStorageIsSlow() {
+        VmEntry hung = vm(H1, "web");
+        report(H1, Map.of(), new Vitals.Guest(hung.vm(), hung.run(), Vitals.Ailment.HUNG, ""));
+        rig.latencyMs = 900;
+        assertThat(rig.run(2)).isEmpty();
+
+        rig.latencyMs = 1;
+        assertThat(rig.run(2)).singleElement().isInstanceOf(RecoveryCommand.ResetGuest.class);
+    }
+
+    @Test
+    void theCoordinatorMeasuresTheDelayForAnOlderAgent() {
+        vm(H1, "db");
+        rig.catalog.merge(vm(H2, "app", "db").ended(VmEntry.State.CRASHED));
+
+        assertThat(rig.asks(30)).isEmpty();
+        assertThat(rig.asks(1)).hasSize(1);
+    }
+
+    @Test
+    void aVmStartsAfterItsTimeoutWithAnAlert() {
+        vm(H1, "db");
+        report(H1, Map.of());
+        rig.catalog.merge(vm(H2, "app", "db").ended(VmEntry.State.CRASHED));
+
+        assertThat(rig.asks(60)).isEmpty();
+        assertThat(rig.alerts()).isEmpty();
+        assertThat(rig.asks(1)).hasSize(1);
+        assertThat(rig.alerts()).containsExactly("start-order-timeout");
+    }
+
+    @Test
+    void anUnknownNameOrACycleIsARiskAndDelaysNothing() {
+        VmEntry one = vm(H1, "one", "two", "nobody");
+        VmEntry two = vm(H2, "two", "one");
+        rig.run(1);
+        assertThat(rig.outlook(one).code()).isEqualTo(VmOutlook.AT_RISK);
+        assertThat(rig.outlook(one).detail()).contains("nobody", "cycle");
+
+        List.of(one, two).forEach(vm -> rig.catalog.merge(vm.ended(VmEntry.State.CRASHED)));
+        assertThat(rig.asks(1)).hasSize(2);
+    }
+}

@@ -1,0 +1,238 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.agent.recovery.host.GuestAccess;
+import io.quorumfence.agent.recovery.host.GuestAccess.Answer;
+import io.quorumfence.agent.recovery.host.GuestAccess.Reply;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.RecoveryCalls.Notice;
+import io.quorumfence.model.recovery.Vitals;
+import io.quorumfence.model.recovery.Vitals.Ailment;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmPolicy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Finds this host's panicked, hung and ready guests, and admits their resets. A reset keeps the qemu process, so it
+ * needs no permit and cannot leave the VM down.
+ */
+public final class Guests {
+    /** Each question to a silent guest keeps one of libvirt's twenty workers for seconds. */
+    private static final int ASKS_MAX = 8;
+
+    private static final int SUSPECTS_MAX = 4;
+    private static final long NEWS_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A question for {@link GuestAccess#ask}. */
+    public record Ask(VmId vm, long id) {}
+
+    private final HostId self;
+    private final HostCatalog catalog;
+    private final VmTracker tracker;
+    private final Jobs jobs;
+    private final Map<VmId, Guest> guests = new TreeMap<>();
+
+    /** The VMs with a question under way, and whether each was a suspect. */
+    private final Map<VmId, Boolean> asking = new HashMap<>();
+
+    private final Map<Notice, Long> newsUntilNs = new LinkedHashMap<>();
+    private Map<VmId, String> panicked = Map.of();
+    private long sequence = -1;
+
+    Guests(HostId self, HostCatalog catalog, VmTracker tracker, Jobs jobs) {
+        this.self = self;
+        this.catalog = catalog;
+        this.tracker = tracker;
+        this.jobs = jobs;
+    }
+
+    /**
+     * Takes a look at the hypervisor. The adapter gives the result of each returned question to {@link #answered}.
+     *
+     * @param anyDiskTrouble a disk of some VM here is in trouble, so a silent guest may be waiting for the same storage
+     */
+    public List<Ask> observed(
+            GuestAccess.Panics panics, Predicate<VmId> hasDiskTrouble, boolean anyDiskTrouble, long nowNs) {
+        follow(nowNs);
+        panicked = panics.kept();
+        panics.events().forEach((vm, name) -> {
+            newsUntilNs.put(panicOf(name), nowNs + NEWS_NS);
+            Optional.ofNullable(guests.get(vm)).ifPresent(guest -> guest.rebooted(nowNs));
+        });
+        newsUntilNs.values().removeIf(untilNs -> nowNs >= untilNs);
+        guests.forEach((vm, guest) -> {
+            boolean hasPanicked = panicked.containsKey(vm);
+
+            guest.observed(hasPanicked, hasPanicked ? hasDiskTrouble.test(vm) : anyDiskTrouble, nowNs);
+            if (guest.ailment(nowNs).isPresent()) {
+                tracker.interrupted(vm, nowNs);
+            }
+        });
+        return due(nowNs);
+    }
+
+    public void answered(Ask ask, Answer answer, long nowNs) {
+        asking.remove(ask.vm());
+        find(ask).ifPresent(guest -> guest.answered(answer, nowNs));
+    }
+
+    /**
+     * Takes a coordinator's order to reset a guest. The adapter asks the returned question, gives the result to
+     * {@link #confirmed}, and at last calls {@link #resetEnded}.
+     */
+    public Optional<Ask> order(RecoveryCalls.Run run, long nowNs) {
+        follow(nowNs);
+        return Optional.ofNullable(guests.get(run.vm()))
+                .filter(guest ->
+                        guest.entry.run() == run.run() && cause(guest, nowNs).isPresent())
+                .filter(guest -> jobs.resetting.add(run.vm()))
+                .map(Guests::askOf);
+    }
+
+    /** Why the adapter resets the guest now; empty if it must not. */
+    public Optional<Ailment> confirmed(Ask ask, Answer answer, long nowNs) {
+        follow(nowNs);
+        Guest guest = find(ask).orElse(null);
+        if (guest == null) {
+            return Optional.empty();
+        }
+        guest.answered(answer, nowNs);
+        Optional<Ailment> cause =
+                cause(guest, nowNs).filter(ailment -> ailment != Ailment.PANICKED || answer.reply() == Reply.PANICKED);
+        cause.ifPresent(ailment -> {
+            // Counted first, so that resets which fail come to an end too.
+            catalog.count(guest.entry, VmEntry::reset);
+            guest.rebooted(nowNs);
+            guest.observed(false, false, nowNs);
+            String name = guest.entry.profile().name();
+            newsUntilNs.put(ailment == Ailment.PANICKED ? panicOf(name) : hangOf(name), nowNs + NEWS_NS);
+        });
+        return cause;
+    }
+
+    public void resetEnded(Ask ask) {
+        jobs.resetting.remove(ask.vm());
+    }
+
+    Vitals vitals(List<Vitals.Check> checks, long nowNs) {
+        follow(nowNs);
+        List<RecoveryCalls.Run> ready = new ArrayList<>();
+        List<VmId> watched = new ArrayList<>();
+        List<Vitals.Guest> ailing = new ArrayList<>();
+        guests.forEach((vm, guest) -> {
+            if (guest.isAwaited && guest.isReady(nowNs)) {
+                ready.add(new RecoveryCalls.Run(vm, guest.entry.run()));
+            }
+            if (guest.isArmed && guest.policy.resetsHungGuest()) {
+                watched.add(vm);
+            }
+            guest.ailment(nowNs)
+                    .ifPresent(
+                            ailment -> ailing.add(new Vitals.Guest(vm, guest.entry.run(), ailment, hindrance(guest))));
+        });
+        return new Vitals(checks, ready, watched, ailing);
+    }
+
+    /** Panics are reported also where recovery is off. */
+    List<Notice> alerts(long nowNs) {
+        Set<Notice> alerts = new LinkedHashSet<>(newsUntilNs.keySet());
+        panicked.values().forEach(name -> alerts.add(panicOf(name)));
+        for (Guest guest : guests.values()) {
+            String name = guest.entry.profile().name();
+            if (guest.ailment(nowNs).equals(Optional.of(Ailment.HUNG))) {
+                alerts.add(hangOf(name));
+            } else if (guest.lacksAgent(nowNs)) {
+                alerts.add(new Notice(
+                        AlertCode.GUEST_AGENT_MISSING.code(),
+                        "VM " + name + " on " + self + " has the policy resetAfter, and no guest agent is connected"));
+            }
+        }
+        return List.copyOf(alerts);
+    }
+
+    private Optional<Ailment> cause(Guest guest, long nowNs) {
+        return guest.ailment(nowNs)
+                .filter(ailment -> ailment != Ailment.SILENT
+                        && hindrance(guest).isEmpty()
+                        && guest.entry.crashes() < guest.policy.maxRestartsOrDefault());
+    }
+
+    private String hindrance(Guest guest) {
+        return jobs.isMigrating(guest.entry.vm()) ? "it is migrating" : guest.hindrance();
+    }
+
+    /** Silent guests never take all turns, so they delay no other guest's check. */
+    private List<Ask> due(long nowNs) {
+        List<Ask> asks = new ArrayList<>();
+        for (Guest guest : guests.values().stream()
+                .filter(guest -> guest.isDue(nowNs)
+                        && !asking.containsKey(guest.entry.vm())
+                        && !jobs.resetting.contains(guest.entry.vm()))
+                .sorted(Comparator.<Guest, Boolean>comparing(guest -> !guest.isUrgent(nowNs))
+                        .thenComparingLong(guest -> guest.askedNs))
+                .toList()) {
+            if (asking.size() < ASKS_MAX
+                    && !(guest.isSuspect() && Collections.frequency(asking.values(), true) >= SUSPECTS_MAX)) {
+                asking.put(guest.entry.vm(), guest.isSuspect());
+                guest.askedNs = nowNs;
+                asks.add(askOf(guest));
+            }
+        }
+        return asks;
+    }
+
+    /** Keeps one guest for each run on this host. */
+    private void follow(long nowNs) {
+        Catalog entries = catalog.entries();
+        if (sequence == entries.sequence()) {
+            return;
+        }
+        sequence = entries.sequence();
+        Map<VmId, Guest> before = new HashMap<>(guests);
+        guests.clear();
+        entries.wanted().stream().filter(tracker::runsHere).forEach(entry -> {
+            VmPolicy policy = entries.policy(entry);
+            Guest known = before.get(entry.vm());
+            Guest guest =
+                    known != null && known.entry.at().equals(entry.at()) ? known : new Guest(entry, policy, nowNs);
+            guest.entry = entry;
+            guest.policy = policy;
+            guest.isAwaited = entries.dependencies().awaited().contains(entry.vm());
+            guests.put(entry.vm(), guest);
+        });
+    }
+
+    private Optional<Guest> find(Ask ask) {
+        return Optional.ofNullable(guests.get(ask.vm()))
+                .filter(guest -> askOf(guest).equals(ask));
+    }
+
+    private static Ask askOf(Guest guest) {
+        return new Ask(guest.entry.vm(), guest.entry.at().domainId());
+    }
+
+    private Notice panicOf(String name) {
+        return new Notice(AlertCode.GUEST_PANICKED.code(), "the guest of VM " + name + " on " + self + " has panicked");
+    }
+
+    private Notice hangOf(String name) {
+        return new Notice(
+                AlertCode.GUEST_HUNG.code(),
+                "the guest of VM " + name + " on " + self + " has hung: its guest agent is silent and it does no I/O");
+    }
+}

@@ -1,0 +1,24 @@
+package io.quorumfence.agent.recovery.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.recovery.host.GuestAccess.Reply;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.libvirt.Error.ErrorNumber;
+
+class LibvirtGuestsTest {
+    private static final long LONG_NS = TimeUnit.SECONDS.toNanos(5);
+
+    @Test
+    void onlyAConnectedGuestAgentThatLetsTheTimePassIsSilent() {
+        assertThat(LibvirtGuests.replyOf(ErrorNumber.VIR_ERR_AGENT_UNRESPONSIVE, LONG_NS))
+                .contains(Reply.SILENT);
+        assertThat(LibvirtGuests.replyOf(ErrorNumber.VIR_ERR_AGENT_UNRESPONSIVE, 1))
+                .contains(Reply.ABSENT);
+        assertThat(LibvirtGuests.replyOf(ErrorNumber.VIR_ERR_OPERATION_TIMEOUT, 6 * LONG_NS))
+                .contains(Reply.BUSY);
+        assertThat(LibvirtGuests.replyOf(ErrorNumber.VIR_ERR_INTERNAL_ERROR, LONG_NS))
+                .isEmpty();
+    }
+}
