@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.recovery.core.Guests.Ask;
 import io.quorumfence.agent.recovery.core.HostChecks;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.Uplinks;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Feeds the recovery core with carriers, the health command's answers and the state of guests, and raises its alerts.
  * It also runs where recovery is off. Each source has a thread, so one that hangs holds up no other.
  */
-final class HealthWatch {
+public final class HealthWatch {
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
     private static final long GUESTS_MS = 1_000;
     private static final long LINKS_MS = 2_000;
@@ -55,6 +56,11 @@ final class HealthWatch {
         this.access = access;
         
         this.alerts = alerts;
+    }
+
+    /** Watches for a core that nothing else uses, until the threads are interrupted. For the benchmark. */
+    public static void startAlone(RecoveryCore core, Executor threads, GuestAccess access, HealthSpec spec) {
+        new HealthWatch(new Replica(core), threads, Optional.of(access), new RelayedAlerts(alert -> {})).start(spec);
     }
 
     void start(HealthSpec spec) {
