@@ -3,8 +3,8 @@
 #
 #   define-guest.sh NAME NUMBER ON_CRASH AGENT [DEVICE_XML]
 #
-# Its UUID is 5f000000-0000-4000-8000-00000000000NUMBER. AGENT is the number of seconds from its boot to its guest agent's
-# start, `none` for a guest without one, or `idle` for a VM that boots nothing.
+# Its UUID is 5f000000-0000-4000-8000-00000000000NUMBER. AGENT is the number of seconds from its boot to its guest
+# agent's start, `none` for a guest without one, or `idle` for a VM that boots nothing.
 set -euo pipefail
 name=$1 number=$2 on_crash=$3 agent=$4 device=${5:-}
 

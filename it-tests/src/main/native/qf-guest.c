@@ -7,9 +7,9 @@
  * Block: "QFGUEST1 host=h1 nonce=0123456789abcdef counter=17 uptime=1.234 vm=UUID\n", zero padded. The UUID is the
  * machine's own, from SMBIOS: it tells which VM wrote a disk.
  *
- * With qf.agent=SECONDS it also plays a qemu guest agent on the first virtio serial port, from that long after its boot.
- * Beside what libvirt and the host agent ask, it takes the commands qf-mute (the guest agent hangs), qf-hang (the writer
- * stops too) and qf-quit (the writer stops, and the guest agent closes its port).
+ * With qf.agent=SECONDS it also plays a qemu guest agent on the first virtio serial port, from that long after its
+ * boot. Beside what libvirt and the host agent ask, it takes the commands qf-mute (the guest agent hangs), qf-hang (the
+ * writer stops too) and qf-quit (the writer stops, and the guest agent closes its port).
  */
 #define _GNU_SOURCE
 #include <errno.h>

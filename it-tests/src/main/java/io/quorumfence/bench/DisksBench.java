@@ -32,7 +32,10 @@ import picocli.CommandLine.Option;
  * The CPU time of the watches of disks and guests. The VMs are domains of libvirt's test driver, which runs in
  * this process, and their disks are real files.
  */
-@Command(name = "disks", description = "CPU time that watching the VMs' disks and guests costs.", mixinStandardHelpOptions = true)
+@Command(
+        name = "disks",
+        description = "CPU time that watching the VMs' disks and guests costs.",
+        mixinStandardHelpOptions = true)
 final class DisksBench implements Callable<Integer> {
     private static final String DOMAIN = """
             <domain type='test'><name>v%d</name><uuid>%s</uuid><memory>1024</memory><os><type>hvm</type></os><devices>
@@ -79,22 +82,24 @@ final class DisksBench implements Callable<Integer> {
         CompletableFuture<List<DiskAlert>> raised = new CompletableFuture<>();
         String uri = "test://" + node(dir);
         try (WatchedGuests guests = new WatchedGuests(uri);
- DiskWatch watch = new DiskWatch(
-                new DiskWatch.Spec(
-                        new DiskSettings(cell.host(0).config, Optional.of(StorageCare.LOST_AFTER)),
-                        uri, checkout.hostPrograms().resolve("qf-lane"),
-                        System::nanoTime,
-                        () -> sight),
-                new DiskWatch.Outlets(
-                        alerts ->
-                                Stream.of(alerts).filter(any -> !any.isEmpty()).forEach(raised::complete),
-                        command -> {}))) {
+                DiskWatch watch = new DiskWatch(
+                        new DiskWatch.Spec(
+                                new DiskSettings(cell.host(0).config, Optional.of(StorageCare.LOST_AFTER)),
+                                uri,
+                                checkout.hostPrograms().resolve("qf-lane"),
+                                System::nanoTime,
+                                () -> sight),
+                        new DiskWatch.Outlets(
+                                alerts -> Stream.of(alerts)
+                                        .filter(any -> !any.isEmpty())
+                                        .forEach(raised::complete),
+                                command -> {}))) {
             watch.start();
- guests.start(vms, watch);
+            guests.start(vms, watch);
             TimeUnit.SECONDS.sleep(seconds);
             double[] before = cpuSeconds();
- double guestsBefore = guests.cpuSeconds();
- guests.questions.set(0);
+            double guestsBefore = guests.cpuSeconds();
+            guests.questions.set(0);
             TimeUnit.SECONDS.sleep(seconds);
             double[] after = cpuSeconds();
             Map<String, Object> figures = new LinkedHashMap<>();
@@ -104,8 +109,8 @@ final class DisksBench implements Callable<Integer> {
             figures.put("jvmCpuPercent", Figures.round(100 * (after[0] - before[0]) / seconds));
             figures.put("childrenCpuPercent", Figures.round(100 * (after[1] - before[1]) / seconds));
             figures.put("ofWhichGuestsPercent", Figures.round(100 * (guests.cpuSeconds() - guestsBefore) / seconds));
- figures.put("guestsAsked", guests.questions.get());
- figures.put("alertSeconds", breakLastDisk(dir, raised));
+            figures.put("guestsAsked", guests.questions.get());
+            figures.put("alertSeconds", breakLastDisk(dir, raised));
             figures.put("loadAverage", Figures.load());
             Figures.print(figures);
         }

@@ -10,6 +10,9 @@ import io.quorumfence.agent.recovery.host.LibvirtGuests;
 import io.quorumfence.agent.vmdisk.DiskTrouble;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.GuestStates.Answer;
+import io.quorumfence.model.recovery.GuestStates.Panics;
+import io.quorumfence.model.recovery.GuestStates.Reply;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
@@ -54,16 +57,19 @@ final class WatchedGuests implements GuestAccess, AutoCloseable {
         RecoveryCore core = new RecoveryCore(HOST, BOOT, List.of());
         VmPolicy policy = VmPolicy.ofGuest(null, null, null, "2m");
         for (int i = 1; i <= vms; i++) {
-            VmProfile profile = new VmProfile("v" + i, 1, List.of(Vitals.INTERFACE + "br0"), policy, false, "", false, List.of());
+            VmProfile profile =
+                    new VmProfile("v" + i, 1, List.of(Vitals.INTERFACE + "br0"), policy, false, "", false, List.of());
             VmEntry entry = VmEntry.first(new VmId(new UUID(1, i)), new VmEntry.Location(HOST, BOOT, i), profile);
             core.catalog().merge(Bundle.of(List.of(new Bundle.Vm(entry, new Definition("", "", false)))));
         }
-        HealthWatch.startAlone(core, threads, this, new HealthSpec(List.of(), Duration.ZERO, disks::affects, disks::affectsHost));
+        HealthWatch.startAlone(
+                core, threads, this, new HealthSpec(List.of(), Duration.ZERO, disks::affects, disks::affectsHost));
     }
 
     /** Of its threads. One that has ended counts as it was last seen. */
     double cpuSeconds() {
-        made.forEach(thread -> cpuNs.merge(thread, ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()), Math::max));
+        made.forEach(thread ->
+                cpuNs.merge(thread, ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()), Math::max));
         return cpuNs.values().stream().mapToLong(Long::longValue).sum() / 1e9;
     }
 

@@ -205,7 +205,9 @@ public final class AgentProcess {
 
     private void watchHealth(Callers callers) {
         DiskTrouble disks = callers.disks().agent().trouble();
-        callers.recovery().watchHealth(new HealthSpec(config.health().command(), config.health().timeout(), disks::affects, disks::affectsHost));
+        callers.recovery()
+                .watchHealth(new HealthSpec(
+                        config.health().command(), config.health().timeout(), disks::affects, disks::affectsHost));
     }
 
     private void observe(KeeperPort keeper, AgentLoop agent) {

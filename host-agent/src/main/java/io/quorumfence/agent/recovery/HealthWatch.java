@@ -5,6 +5,8 @@ import io.quorumfence.agent.recovery.core.HostChecks;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.Uplinks;
+import io.quorumfence.model.recovery.GuestStates.Answer;
+import io.quorumfence.model.recovery.GuestStates.Panics;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.Vitals;
@@ -39,7 +41,7 @@ public final class HealthWatch {
     private final Replica replica;
     private final Executor threads;
     private final Optional<GuestAccess> access;
-    
+
     private final RelayedAlerts alerts;
 
     /** The devices of each need that is a libvirt network, as libvirt last told them. */
@@ -49,12 +51,11 @@ public final class HealthWatch {
     private @Nullable Uplinks uplinks;
     private long linkLooks;
 
-    HealthWatch(
-            Replica replica, Executor threads, Optional<GuestAccess> access, RelayedAlerts alerts) {
+    HealthWatch(Replica replica, Executor threads, Optional<GuestAccess> access, RelayedAlerts alerts) {
         this.replica = replica;
         this.threads = threads;
         this.access = access;
-        
+
         this.alerts = alerts;
     }
 
@@ -91,7 +92,7 @@ public final class HealthWatch {
 
     private void reset(GuestAccess guests, Ask ask) {
         try {
-            GuestAccess.Answer answer = guests.ask(ask.vm(), ask.id());
+            Answer answer = guests.ask(ask.vm(), ask.id());
             Optional<Vitals.Ailment> cause =
                     replica.call(core -> core.guests().confirmed(ask, answer, System.nanoTime()));
             if (cause.isPresent()) {
@@ -106,11 +107,11 @@ public final class HealthWatch {
     }
 
     private void lookAtGuests(GuestAccess guests, HealthSpec spec) throws IOException {
-        GuestAccess.Panics panics = guests.panics();
+        Panics panics = guests.panics();
         for (Ask ask : replica.call(core -> core.guests()
                 .observed(panics, spec.hasDiskTrouble(), spec.anyDiskTrouble().getAsBoolean(), System.nanoTime()))) {
             threads.execute(() -> {
-                GuestAccess.Answer answer = guests.ask(ask.vm(), ask.id());
+                Answer answer = guests.ask(ask.vm(), ask.id());
                 replica.run(core -> core.guests().answered(ask, answer, System.nanoTime()));
             });
         }

@@ -175,7 +175,7 @@ public final class RecoveryAgent {
                 immediate(RecoveryCalls.START, false, RecoveryCalls.Start.class, starter::start),
                 immediate(RecoveryCalls.MIGRATE, false, RecoveryCalls.Migrate.class, migrator::migrate),
                 immediate(RecoveryCalls.RESET, false, RecoveryCalls.Run.class, health::reset),
- immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
+                immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
                 new ApiCall<>(
                         PeerFeed.CHANGES,
                         true,

@@ -1,10 +1,10 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.recovery.host.GuestAccess;
-import io.quorumfence.agent.recovery.host.GuestAccess.Answer;
-import io.quorumfence.agent.recovery.host.GuestAccess.Reply;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.GuestStates.Answer;
+import io.quorumfence.model.recovery.GuestStates.Panics;
+import io.quorumfence.model.recovery.GuestStates.Reply;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.HashMap;
@@ -116,8 +116,8 @@ public final class SimGuests {
         });
     }
 
-    GuestAccess.Panics panics(SimHost host) {
-        return new GuestAccess.Panics(
+    Panics panics(SimHost host) {
+        return new Panics(
                 host.vms.all().stream()
                         .filter(vm -> runsOn(host, vm) && (is(vm, Condition.PANICKED) || is(vm, Condition.DUMPING)))
                         .collect(Collectors.toMap(vm -> vm, VmId::toString)),

@@ -49,7 +49,7 @@ public final class SimHardware {
     /** The defect comes and goes, for the same time each. */
     public void flap(SimHost host, Defect defect, long eachNs, int times) {
         for (int i = 0; i < times; i++) {
-            long fromNs = cell.time.nowNs() + 2 * i * eachNs;
+            long fromNs = cell.time.nowNs() + 2L * i * eachNs;
             spans.add(new Span(host, defect, fromNs, fromNs + eachNs));
         }
     }

@@ -1,8 +1,9 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.recovery.core.Guests.Ask;
-import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.GuestStates.Answer;
+import io.quorumfence.model.recovery.GuestStates.Reply;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -50,8 +51,8 @@ final class SimHealthWatch {
         return question.isPresent();
     }
 
-    private void ask(Ask ask, Consumer<GuestAccess.Answer> answered) {
-        boolean isSilent = guests.ask(host, ask.vm(), ask.id()).reply() == GuestAccess.Reply.SILENT;
+    private void ask(Ask ask, Consumer<Answer> answered) {
+        boolean isSilent = guests.ask(host, ask.vm(), ask.id()).reply() == Reply.SILENT;
         process.after(
                 isSilent ? SILENCE_NS : SimCell.MILLI, () -> answered.accept(guests.ask(host, ask.vm(), ask.id())));
     }

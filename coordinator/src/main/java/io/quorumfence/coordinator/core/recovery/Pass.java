@@ -12,11 +12,14 @@ import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** One planning pass over the current state of a cell: its inputs, and the commands and outlooks so far. */
 final class Pass {
@@ -49,8 +52,29 @@ final class Pass {
         placer = new Placer(settings, catalog, facts, reports);
     }
 
-    /** Protected VMs first, then by priority, then the larger one, which is harder to fit. */
+    /**
+     * Protected VMs first, then by priority, then the larger one, which is harder to fit. A VM that another starts
+     * after moves ahead of it, so that the one that waits does not take its room.
+     */
     List<VmEntry> inOrder(Predicate<VmEntry> which) {
+        List<VmEntry> ranked = ranked(which);
+        if (catalog.dependencies().awaited().isEmpty()) {
+            return ranked;
+        }
+        Set<VmId> open = ranked.stream().map(VmEntry::vm).collect(Collectors.toCollection(HashSet::new));
+        List<VmEntry> ordered = new ArrayList<>();
+        ranked.forEach(entry -> addAfterItsOthers(entry, open, ordered));
+        return ordered;
+    }
+
+    private void addAfterItsOthers(VmEntry entry, Set<VmId> open, List<VmEntry> ordered) {
+        if (open.remove(entry.vm())) {
+            catalog.dependencies().of(entry.vm()).forEach(other -> addAfterItsOthers(other, open, ordered));
+            ordered.add(entry);
+        }
+    }
+
+    private List<VmEntry> ranked(Predicate<VmEntry> which) {
         return catalog.wanted().stream()
                 .filter(which)
                 .sorted(Comparator.<VmEntry, Boolean>comparing(

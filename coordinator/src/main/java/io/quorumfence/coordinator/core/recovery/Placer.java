@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 final class Placer {
     static final int TRIES_PER_HOST = 2;
 
-    /** A VM is better off on a degraded host than down, so such a host gets it once the others have refused so often. */
+    /** A VM is better off on a degraded host than down. Such a host gets it after so many refusals by the others. */
     private static final int REFUSALS_PER_FAULT = 4;
 
     private final RecoverySettings settings;

@@ -138,4 +138,18 @@ class VitalsPlanningTest {
         List.of(one, two).forEach(vm -> rig.catalog.merge(vm.ended(VmEntry.State.CRASHED)));
         assertThat(rig.asks(1)).hasSize(2);
     }
+
+    @Test
+    void aVmThatWaitsDoesNotTakeTheRoomOfTheOneThatItWaitsFor() {
+        VmPolicy policy =
+                new VmPolicy(null, 10, null, null, null).over(VmPolicy.ofGuest(List.of("db"), null, null, null));
+        rig.vm(H1, 3_000, policy);
+        VmEntry db = rig.vm(H2, VmProfile.plain("db", 3_000));
+        rig.set(H1, CellFacts.Health.GONE);
+        rig.set(H2, CellFacts.Health.GONE);
+
+        assertThat(rig.asks(1))
+                .singleElement()
+                .satisfies(asked -> assertThat(asked.vm()).isEqualTo(db.vm()));
+    }
 }

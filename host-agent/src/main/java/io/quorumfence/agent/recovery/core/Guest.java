@@ -1,7 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
-import io.quorumfence.agent.recovery.host.GuestAccess.Answer;
-import io.quorumfence.agent.recovery.host.GuestAccess.Reply;
+import io.quorumfence.model.recovery.GuestStates.Answer;
+import io.quorumfence.model.recovery.GuestStates.Reply;
 import io.quorumfence.model.recovery.Vitals.Ailment;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;

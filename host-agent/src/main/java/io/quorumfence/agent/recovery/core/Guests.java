@@ -1,12 +1,12 @@
 package io.quorumfence.agent.recovery.core;
 
-import io.quorumfence.agent.recovery.host.GuestAccess;
-import io.quorumfence.agent.recovery.host.GuestAccess.Answer;
-import io.quorumfence.agent.recovery.host.GuestAccess.Reply;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.GuestStates.Answer;
+import io.quorumfence.model.recovery.GuestStates.Panics;
+import io.quorumfence.model.recovery.GuestStates.Reply;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Notice;
 import io.quorumfence.model.recovery.Vitals;
@@ -38,7 +38,7 @@ public final class Guests {
     private static final int SUSPECTS_MAX = 4;
     private static final long NEWS_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A question for {@link GuestAccess#ask}. */
+    /** A question for a guest. */
     public record Ask(VmId vm, long id) {}
 
     private final HostId self;
@@ -66,8 +66,7 @@ public final class Guests {
      *
      * @param anyDiskTrouble a disk of some VM here is in trouble, so a silent guest may be waiting for the same storage
      */
-    public List<Ask> observed(
-            GuestAccess.Panics panics, Predicate<VmId> hasDiskTrouble, boolean anyDiskTrouble, long nowNs) {
+    public List<Ask> observed(Panics panics, Predicate<VmId> hasDiskTrouble, boolean anyDiskTrouble, long nowNs) {
         follow(nowNs);
         panicked = panics.kept();
         panics.events().forEach((vm, name) -> {

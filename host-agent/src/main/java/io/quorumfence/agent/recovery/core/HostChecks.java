@@ -100,7 +100,7 @@ public final class HostChecks {
 
     HostChecks() {}
 
-    /** @param dead for each network that has an uplink here, the devices without carrier; empty while it has one */
+    /** Takes, for each network that has an uplink here, the devices without carrier: none while it works. */
     public void linksRead(Map<String, String> dead, long nowNs) {
         dead.forEach((need, devices) -> links.computeIfAbsent(need, any -> new Track(LINK_STALE_NS))
                 .read(devices.isEmpty() ? Reading.WORKS : Reading.FAILS, "has no carrier on " + devices, nowNs));
@@ -112,7 +112,7 @@ public final class HostChecks {
         links.values().removeIf(link -> link.reading == Reading.NONE && nowNs >= link.recoveringUntilNs);
     }
 
-    /** @param detail the reason that the command gave, or how it failed */
+    /** Takes the verdict of one run, with the reason that the command gave or how it failed. */
     public void commandEnded(Verdict verdict, String detail, long nowNs) {
         if (verdict != said) {
             // A reason such as a temperature changes with each run, and each new text would be a new alert.

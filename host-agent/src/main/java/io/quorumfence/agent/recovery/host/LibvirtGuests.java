@@ -3,6 +3,9 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection.DomainState;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.GuestStates.Answer;
+import io.quorumfence.model.recovery.GuestStates.Panics;
+import io.quorumfence.model.recovery.GuestStates.Reply;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -104,6 +107,9 @@ public final class LibvirtGuests implements GuestAccess {
                     if (domain.getID() != id || !(hasPanicked ? hasPanicked(connection, vm) : runs(domain))) {
                         return false;
                     }
+                    if (!survivesReset(Xml.parse(domain.getXMLDesc(0)))) {
+                        throw new IOException("a reset would shut it off, because of its on_reboot or launchSecurity");
+                    }
                     domain.reset();
                     if (hasPanicked) {
                         domain.resume();
@@ -132,6 +138,12 @@ public final class LibvirtGuests implements GuestAccess {
             }
             return devices;
         });
+    }
+
+    /** Otherwise qemu exits, and libvirt reports that as its owner's shutdown. */
+    static boolean survivesReset(Element domain) {
+        return !Xml.text(domain, "on_reboot").equals("destroy")
+                && Xml.first(domain, "launchSecurity").isEmpty();
     }
 
     /** The host routes the traffic of a NAT or routed network, whichever device it names. */

@@ -132,7 +132,7 @@ public final class Uplinks {
                 : Optional.of(new Link(name, !physical.isEmpty(), physical.isEmpty() ? all : physical));
     }
 
-    /** The kernel refuses to tell the carrier of a device that is set down. One that has just been removed is no fault. */
+    /** The kernel refuses to tell the carrier of a device that is set down. A removed one is no fault. */
     private boolean hasCarrier(String device) {
         return read(device, "carrier").equals(Optional.of("1")) || !has(device, "flags");
     }

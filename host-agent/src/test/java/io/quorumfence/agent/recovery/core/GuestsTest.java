@@ -4,11 +4,11 @@ import static io.quorumfence.agent.recovery.core.CoreHost.VM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.recovery.core.Guests.Ask;
-import io.quorumfence.agent.recovery.host.GuestAccess;
-import io.quorumfence.agent.recovery.host.GuestAccess.Answer;
-import io.quorumfence.agent.recovery.host.GuestAccess.Reply;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.GuestStates.Answer;
+import io.quorumfence.model.recovery.GuestStates.Panics;
+import io.quorumfence.model.recovery.GuestStates.Reply;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
@@ -32,7 +32,7 @@ class GuestsTest {
 
     private List<Ask> look() {
         host.nowNs += TimeUnit.SECONDS.toNanos(1);
-        return guests.observed(new GuestAccess.Panics(panicked, Map.of()), vm -> false, hasDiskTrouble, host.nowNs);
+        return guests.observed(new Panics(panicked, Map.of()), vm -> false, hasDiskTrouble, host.nowNs);
     }
 
     private void answer(Reply reply, int seconds) {

@@ -2,7 +2,8 @@ package io.quorumfence.agent.recovery.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.recovery.host.GuestAccess.Reply;
+import io.quorumfence.model.recovery.GuestStates.Reply;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.libvirt.Error.ErrorNumber;
@@ -20,5 +21,15 @@ class LibvirtGuestsTest {
                 .contains(Reply.BUSY);
         assertThat(LibvirtGuests.replyOf(ErrorNumber.VIR_ERR_INTERNAL_ERROR, LONG_NS))
                 .isEmpty();
+    }
+
+    @Test
+    void aGuestThatAResetWouldShutOffIsNotReset() throws IOException {
+        assertThat(LibvirtGuests.survivesReset(Xml.parse("<domain><on_reboot>restart</on_reboot></domain>")))
+                .isTrue();
+        assertThat(LibvirtGuests.survivesReset(Xml.parse("<domain><on_reboot>destroy</on_reboot></domain>")))
+                .isFalse();
+        assertThat(LibvirtGuests.survivesReset(Xml.parse("<domain><launchSecurity type='sev'/></domain>")))
+                .isFalse();
     }
 }
