@@ -143,6 +143,14 @@ groups:
           summary: "The next host failure in cell {{ $labels.cell }} would need an operator"
           description: "qf status names the cause. This is expected in shadow mode."
 
+      - alert: QuorumfenceVmsDown
+        expr: max by (cell) (quorumfence_vms_down) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} VMs are down in cell {{ $labels.cell }}"
+          description: "qf status names each VM with its reason and the next step."
+
       - alert: QuorumfenceVmAtRisk
         expr: max by (cell, vm, name) (quorumfence_recovery_vm_at_risk) == 1
         for: 5m

@@ -21,7 +21,7 @@ steps:
   - await-recovery: {vm: a2, is: running, on: h1}
   - break-vm: {vm: a3, on: [h1, h2]}
   - stop-vm: {vm: a3, on: h1, how: kill}
-  - await-recovery: {vm: a3, is: held, mentions: [h1 failed 2 times, h2 failed 2 times, Is a directory, h3 does not see path /qf/vm/a3.raw]}
+  - await-recovery: {vm: a3, is: held, mentions: [2 times on h1, 2 times on h2, Is a directory, h3 does not see path /qf/vm/a3.raw]}
   - qf: {say: recovery, ends: 1, mentions: [crash-loop, start-failed]}
   - mend: {host: h3, storage: vm, path: /a3.raw}
   - qf: vm retry a1

@@ -2,12 +2,11 @@ openapi: 3.1.0
 info:
   title: Quorumfence coordinator
   version: "1"
-  summary: The start gate. May this VM, last on that host, start on this one?
+  summary: Permits to restart VMs, and the state of each cell
   description: |
-    Ask before you start a VM again elsewhere. The answer is ALLOW with a single-use permit, REFUSE with a stable reason
-    code, or PENDING with a deadline; each carries the observations behind it. Redeem the permit on the destination's
-    agent right before the start. Nothing but an ALLOW is ever answered with 200 or 201 here; many requests in one call
-    are answered with 207 and a status each.
+    Request a permit before you start a VM on another host. The verdict is ALLOW with a single-use permit, REFUSE with a
+    stable reason code, or PENDING with a deadline. Each carries its evidence. Redeem the permit right before the start.
+    Only an ALLOW has status 200 or 201. A batch is answered with 207 and a status for each request.
 
     If access is configured, each operation needs the role in its x-role, or a higher one: read, gate, operate. Any
     operation may then answer 401 unauthenticated, 403 forbidden or 429 rate-limited, and the authenticated name
@@ -27,7 +26,7 @@ paths:
       x-role: gate
       summary: Ask whether a VM may start
       description: |
-        The request id is the idempotency key. ALLOW and an explicit cancel are sticky: the same id gets the same answer,
+        The request id is the idempotency key. ALLOW and a cancellation are final: the same id gets the same answer,
         from every coordinator. After REFUSE or PENDING the same id is evaluated again under the same resource. The same
         id for another VM, last host, destination or cell is refused with request-id-conflict. A caller that last read
         PENDING first gets a refusal that came since, if that is at most 10 s old.
@@ -47,7 +46,7 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Pending"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "409":
-          description: REFUSE, or the ask itself was turned away (request-id-conflict, cancelled)
+          description: REFUSE, or the request itself was rejected (request-id-conflict, cancelled)
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Refuse"}}}
         "413": {$ref: "#/components/responses/Problem"}
         "415": {$ref: "#/components/responses/Problem"}
@@ -58,9 +57,9 @@ paths:
       x-role: gate
       summary: Ask for many VMs at once
       description: |
-        Each is a request of its own, with its own id, answer and priority; post the same list again to see how they go
-        on. At most so many VMs start at a time as the coordinator's throttle allows, the higher priority first; the
-        others are PENDING with reason throttled and their place.
+        Each request has its own id, verdict and priority. Post the same list again to follow them. The coordinator's
+        throttle limits how many VMs start at a time, higher priority first. The others are PENDING with reason
+        throttled and their place in the queue.
       requestBody:
         required: true
         content:
@@ -79,7 +78,7 @@ paths:
     get:
       operationId: lookAtRequest
       x-role: read
-      summary: The answer of a request as it stands; evaluates nothing anew
+      summary: A request's present verdict, without evaluating it again
       parameters:
         - name: wait
           in: query
@@ -100,11 +99,11 @@ paths:
     delete:
       operationId: cancelRequest
       x-role: gate
-      summary: Take a request back; ends its permit, unless that is redeemed
+      summary: Cancel a request; ends its permit, unless that is redeemed
       responses:
         "200":
-          description: CANCELLED, for good
-          content: {application/json: {schema: {type: object}}}
+          description: CANCELLED, which is final
+          content: {application/json: {schema: {$ref: "#/components/schemas/Answer"}}}
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
@@ -117,7 +116,7 @@ paths:
       summary: The answers of a request as server-sent events, until the final one
       responses:
         "200":
-          description: Events named verdict, their data as the other answers have it
+          description: Events named verdict, whose data is the body of an answer
           content: {text/event-stream: {schema: {type: string}}}
         "404": {$ref: "#/components/responses/Problem"}
   /v1/fence-requests:
@@ -141,6 +140,7 @@ paths:
       - {$ref: "#/components/parameters/RequestId"}
     get:
       operationId: lookAtFenceRequest
+      x-role: read
       summary: The answer to a fence request; an ALLOW is checked again
       parameters:
         - {name: wait, in: query, schema: {$ref: "#/components/schemas/Wait"}}
@@ -149,14 +149,52 @@ paths:
         "202": {$ref: "#/components/responses/FencePending"}
         "409": {$ref: "#/components/responses/FenceRefuse"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/status:
+    get:
+      operationId: showStatus
+      x-role: read
+      summary: What is happening in each cell, most urgent first
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: Incidents, VMs that are down, the condition of each host, and alerts
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/vms:
+    get:
+      operationId: listVms
+      x-role: read
+      summary: The condition of every VM that is not stopped
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: By cell, host and name
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmListing"}}}
+        "404": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}:
+    get:
+      operationId: explainVm
+      x-role: read
+      summary: One VM's condition, failed starts and history
+      parameters:
+        - {name: vm, in: path, required: true, schema: {$ref: "#/components/schemas/VmName"}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The VM
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmStory"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
   /v1/hosts:
     get:
       operationId: listHosts
       x-role: read
-      summary: All cells and hosts, with a verdict first
+      summary: All cells and hosts, with the evidence for their states
       responses:
         "200":
-          description: What each host says of itself, and who sees it
+          description: What each host reports, and how its peers see it
           content: {application/json: {schema: {$ref: "#/components/schemas/Hosts"}}}
   /v1/hosts/{host}:
     parameters:
@@ -176,7 +214,7 @@ paths:
       responses:
         "200":
           description: The host
-          content: {application/json: {schema: {$ref: "#/components/schemas/Host"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/HostDetail"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
   /v1/hosts/{host}/release:
@@ -353,11 +391,11 @@ paths:
     post:
       operationId: evacuateHost
       x-role: gate
-      summary: Ask for all VMs of a lost host
+      summary: Request permits for all VMs of a failed host
       description: |
-        The VMs are those in the newest beats of the host's newest life, and those whose permit for it stands in the
-        record. A list that was cut, or that nobody has read, is refused by name (vm-list-cut, vm-list-unknown); then
-        name the VMs. A host whose agent answers has not lost its VMs (host-answers).
+        The VMs are those in the last heartbeat of the host's newest incarnation, and those with an open permit for it.
+        If that list is incomplete (vm-list-cut) or unknown (vm-list-unknown), name the VMs. A host whose agent answers
+        is refused with host-answers.
       parameters:
         - name: cell
           in: query
@@ -383,11 +421,11 @@ paths:
     post:
       operationId: confirmDead
       x-role: operate
-      summary: An operator says that one life of a host is dead
+      summary: Confirm that one incarnation of a host is dead
       description: |
-        Told to every agent that answers. Suspicion, second opinions, claim, mailbox and promises are as ever; the word
-        takes the place of the proof alone (rung operator, level VMS_GONE). Whether it led to a proof, the host's claims
-        show. Refused while any agent sees the host.
+        Sent to every agent that answers. The confirmation replaces only the proof (method operator, level VMS_GONE);
+        the other fencing steps still run. The host's claims show whether it led to a proof. Refused with host-seen
+        while any agent sees the host.
       parameters:
         - name: cell
           in: query
@@ -398,7 +436,7 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/ConfirmDead"}}}
       responses:
         "202":
-          description: At least one agent has taken the word
+          description: At least one agent has accepted the confirmation
           content: {application/json: {schema: {$ref: "#/components/schemas/ConfirmTaken"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
@@ -415,8 +453,8 @@ paths:
       x-role: operate
       summary: Let a host join a running cell, or take one out of it
       description: |
-        A new host counts once it has joined. One that is removed gets no VM from then on, and is out once its agent says
-        that it has none; nothing is stopped for it.
+        A new host counts once it has joined. A removed host gets no more VMs, and leaves once its agent reports
+        that it has none. No VM is stopped for it.
       parameters:
         - name: cell
           in: query
@@ -427,7 +465,7 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/MemberWish"}}}
       responses:
         "200":
-          description: Where the host stands now
+          description: The host's membership now
           content: {application/json: {schema: {$ref: "#/components/schemas/Membership"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
@@ -452,8 +490,8 @@ paths:
       x-role: operate
       summary: Take a VM out of protection, or put it back
       description: |
-        An ignored VM is not stopped when its host ends, and gets no permit. Protection comes back once every host that
-        may leave the VM alone has heard.
+        Fencing does not stop an ignored VM, and it gets no permit. It is protected again once every host has seen
+        the change.
       parameters:
         - name: cell
           in: query
@@ -464,7 +502,7 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/ClassWish"}}}
       responses:
         "200":
-          description: The class as the record has it
+          description: The class in the cell record
           content: {application/json: {schema: {$ref: "#/components/schemas/VmClass"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
@@ -480,8 +518,8 @@ paths:
       x-role: gate
       summary: End a permit whose VM did not start
       description: |
-        Asks the agent of its destination. A redeemed permit ends only for a caller who vouches with idle that nobody
-        starts its VM there, and once a complete list of that host shows the VM gone.
+        Sent to the destination's agent. A redeemed permit ends only if the caller confirms with idle that nothing is
+        starting the VM there, and once a complete VM list of that host lacks it.
       parameters:
         - name: cell
           in: query
@@ -493,10 +531,10 @@ paths:
       responses:
         "200":
           description: It has ended
-          content: {application/json: {schema: {type: object, required: [permit], properties: {permit: {type: object}}}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PermitChanged"}}}
         "202":
-          description: Taken; it ends when the destination sees that the VM is not there. Ask again to see
-          content: {application/json: {schema: {type: object, required: [id, detail]}}}
+          description: Accepted. It ends once the destination sees that the VM is not there; repeat the call to check
+          content: {application/json: {schema: {$ref: "#/components/schemas/PermitEnding"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
@@ -522,7 +560,7 @@ paths:
       responses:
         "200":
           description: The permit, in stage REDEEMED
-          content: {application/json: {schema: {type: object, required: [permit]}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PermitChanged"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
@@ -534,7 +572,7 @@ paths:
       responses:
         "200":
           description: Without authentication the name is null and the role is operate
-          content: {application/json: {schema: {type: object, required: [name, role]}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Caller"}}}
   /v1/audit:
     get:
       operationId: listCalls
@@ -549,15 +587,7 @@ paths:
       responses:
         "200":
           description: A call's status is 0 if the caller hung up before the answer
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [calls]
-                properties:
-                  calls:
-                    type: array
-                    items: {type: object, required: [seq, at, by, authenticated, address, call, status, why]}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Audit"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
   /:
@@ -585,7 +615,7 @@ paths:
       operationId: followCell
       x-role: read
       summary: One cell as server-sent events, every second
-      description: The format serves the live page and may change with it. Other programs should read /v1/hosts.
+      description: The format serves the live page and may change with it. Other programs should read /v1/status.
       parameters:
         - {name: cell, in: query, description: The first cell by default, schema: {type: string}}
       responses:
@@ -607,22 +637,14 @@ paths:
         - name: kind
           in: query
           schema:
-            enum: [host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved,
-                   pending, allow, refuse, cancelled, cloudstack]
+            enum: [host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved, vm-down, vm-up,
+                   start-failed, migration-failed, pending, allow, refuse, cancelled, cloudstack]
         - {name: sinceMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
         - {name: untilMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
       responses:
         "200":
           description: The events
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [events]
-                properties:
-                  events:
-                    type: array
-                    items: {type: object, required: [id, atMs, cell, kind, host, vm, text, code, destination, evidence]}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Events"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
   /v1/shadow:
@@ -641,19 +663,19 @@ paths:
       operationId: checkCloudStack
       x-role: read
       summary: Checks the credentials, the mapping of hosts and the settings of each cell's CloudStack
-      description: Asks the management server anew. A cell without a cloudstack section is left out.
+      description: Queries the management server each time. A cell without a cloudstack section is left out.
       parameters:
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
       responses:
         "200":
           description: cells[].findings has level (OK, NOTE, WARN or FAIL), check, text and remedy
-          content: {application/json: {schema: {type: object, required: [cells]}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudStackReport"}}}
   /v1/hook:
     get:
       operationId: showHook
       x-role: read
-      summary: Whether libvirt starts VMs under claims only, host by host
-      description: Asked of every agent anew. The promise is in force in a cell once every host enforces.
+      summary: The mode of the libvirt hook on each host
+      description: Queries every agent. No VM can be started twice once every host of the cell enforces.
       parameters:
         - name: cell
           in: query
@@ -666,15 +688,15 @@ paths:
     get:
       operationId: showPower
       x-role: read
-      summary: What the fence devices of the hosts said last
-      description: Every agent's newest look at the devices of all hosts (power.check). Nothing is switched or asked anew.
+      summary: The latest check of each fence device
+      description: Each agent checks the devices of its peers every power.check. This call checks and switches nothing.
       parameters:
         - name: cell
           in: query
           schema: {$ref: "#/components/schemas/CellId"}
       responses:
         "200":
-          description: By cell and by the host that asked
+          description: By cell and by the host that checked
           content: {application/json: {schema: {$ref: "#/components/schemas/PowerPage"}}}
   /v1/decisions:
     get:
@@ -700,10 +722,10 @@ paths:
       responses:
         "200":
           description: It works
-          content: {application/json: {schema: {type: object}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Liveness"}}}
         "503":
           description: The gate has stopped after a fault
-          content: {application/json: {schema: {type: object}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Liveness"}}}
   /metrics:
     get:
       operationId: metrics
@@ -753,7 +775,7 @@ components:
       schema: {type: string}
   responses:
     Problem:
-      description: A problem as RFC 9457 has it
+      description: An error in the form of RFC 9457
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     FenceAllow:
       description: ALLOW
@@ -786,6 +808,8 @@ components:
         cell: {type: [string, "null"]}
         host: {$ref: "#/components/schemas/HostId"}
         vm: {type: [string, "null"], format: uuid}
+        vmName: {type: string, description: absent if this coordinator does not know it}
+        at: {type: string, format: date-time, description: only in the history}
         verdict: {enum: [ALLOW, REFUSE, PENDING]}
         reason: {type: string, description: the codes of a start request}
         level: {enum: [HOST_GONE, VMS_GONE, VM_ABSENT], description: what an ALLOW proves}
@@ -824,7 +848,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        force: {type: boolean, description: "Start the VM as the catalog has it, although that may be out of date"}
+        force: {type: boolean, description: "Start the VM from its last known definition, although that may be out of date"}
     VmId:
       type: string
       format: uuid
@@ -994,12 +1018,13 @@ components:
                   required: [vm, class, by, why, awaited]
                   properties:
                     vm: {type: string, format: uuid}
+                    vmName: {type: string}
                     class: {type: string, enum: [ignore, leaving]}
                     by: {type: string}
                     why: {type: string}
                     awaited: {type: array, items: {$ref: "#/components/schemas/HostId"}}
               bestEffort:
-                type: array
+                type: [array, "null"]
                 description: |
                   Protected like all others; their definitions ask to start after them when starts have to wait. As this
                   coordinator last saw them.
@@ -1008,6 +1033,7 @@ components:
                   required: [vm, host]
                   properties:
                     vm: {type: string, format: uuid}
+                    vmName: {type: string}
                     host: {$ref: "#/components/schemas/HostId"}
     HookPage:
       type: object
@@ -1028,13 +1054,13 @@ components:
                   required: [host, answers]
                   properties:
                     host: {$ref: "#/components/schemas/HostId"}
-                    answers: {type: boolean, description: Whether its agent does; without it there is trouble alone}
-                    trouble: {type: string, description: Why it does not do what its mode says; empty if it does}
+                    answers: {type: boolean, description: Whether its agent answers. If not, only trouble is set}
+                    trouble: {type: string, description: Why the mode is not in force; empty if it is}
                     mode: {type: string, enum: ["off", warn, enforce]}
                     enforces: {type: boolean}
                     installed: {type: array, items: {type: string}, description: Where libvirt finds it}
                     allowed: {type: integer, description: Starts and arrivals since the agent started}
-                    refused: {type: integer, description: The same; in mode warn they went on}
+                    refused: {type: integer, description: The same; in mode warn they were not stopped}
                     refusals:
                       type: array
                       description: The newest 200, newest first
@@ -1043,6 +1069,7 @@ components:
                         required: [vm, why, agoMs]
                         properties:
                           vm: {type: string, format: uuid}
+                          vmName: {type: string}
                           why: {type: string, description: A code and its explanation}
                           agoMs: {type: integer}
     PowerPage:
@@ -1063,7 +1090,7 @@ components:
                   required: [host, answers]
                   properties:
                     host: {$ref: "#/components/schemas/HostId"}
-                    answers: {type: boolean, description: Whether its agent does}
+                    answers: {type: boolean, description: Whether its agent answers}
                     trouble: {type: string}
                     devices:
                       type: array
@@ -1072,7 +1099,7 @@ components:
                         required: [host, ok, power, detail, agoMs]
                         properties:
                           host: {$ref: "#/components/schemas/HostId"}
-                          ok: {type: boolean, description: "Programs, parameters and devices are as they should be"}
+                          ok: {type: boolean, description: "The fence agent ran and the device answered"}
                           power: {type: string, description: "on, off, or why neither is known"}
                           detail: {type: string}
                           agoMs: {type: integer}
@@ -1099,7 +1126,7 @@ components:
           minItems: 1
           maxItems: 500
           items: {$ref: "#/components/schemas/StartRequest"}
-          description: Without a wait of their own; every id once
+          description: Without their own wait; each id only once
         wait: {$ref: "#/components/schemas/Wait"}
     Evacuation:
       type: object
@@ -1108,12 +1135,12 @@ components:
         requestId:
           type: string
           maxLength: 27
-          description: The requests are called this, a dot and the VM; one is made up when it is missing
+          description: Each request's id is this, a dot and the VM's UUID. Generated if missing
         destinations:
           type: array
           maxItems: 64
           items: {$ref: "#/components/schemas/HostName"}
-          description: The VMs are spread over these by their ids, so that asking again places them alike
+          description: The VMs are spread over these by their UUIDs, so a repeated call places them alike
         places: {type: object, additionalProperties: {$ref: "#/components/schemas/HostName"}, description: by VM}
         vms: {type: array, maxItems: 500, items: {$ref: "#/components/schemas/VmName"}, description: only these}
         priority: {$ref: "#/components/schemas/Priority"}
@@ -1136,7 +1163,13 @@ components:
             properties:
               id: {$ref: "#/components/schemas/RequestId"}
               status: {enum: [201, 202, 409, 500, 503]}
-              answer: {type: object, description: the body it would have had alone}
+              answer:
+                description: The body that it would have had alone
+                anyOf:
+                  - {$ref: "#/components/schemas/Allow"}
+                  - {$ref: "#/components/schemas/Pending"}
+                  - {$ref: "#/components/schemas/Refuse"}
+                  - {$ref: "#/components/schemas/Problem"}
     Priority:
       type: integer
       minimum: -1000
@@ -1149,11 +1182,11 @@ components:
       required: [host, counter, bootId, by, why]
       properties:
         host: {$ref: "#/components/schemas/HostName", description: the host of the path once more}
-        counter: {type: integer, minimum: 1, description: the life that is meant, as the host's life shows it}
+        counter: {type: integer, minimum: 1, description: the incarnation from life.counter of the host}
         bootId: {type: string, format: uuid}
-        by: {type: string, minLength: 1, maxLength: 40, description: Who says so; stands in the record}
-        why: {type: string, minLength: 1, maxLength: 120, description: What was seen; stands in the record}
-        overrideStorm: {type: boolean, default: false, description: the storm guard shall not stand in the way}
+        by: {type: string, minLength: 1, maxLength: 40, description: Who confirms it; stored in the cell record}
+        why: {type: string, minLength: 1, maxLength: 120, description: What was checked; stored in the cell record}
+        overrideStorm: {type: boolean, default: false, description: fence the host beyond the storm guard's limit}
     ConfirmTaken:
       type: object
       required: [host, counter, takenBy, refusedBy]
@@ -1161,7 +1194,7 @@ components:
         host: {$ref: "#/components/schemas/HostId"}
         counter: {type: integer}
         takenBy: {type: array, items: {$ref: "#/components/schemas/HostId"}}
-        refusedBy: {type: array, items: {type: object}}
+        refusedBy: {type: array, items: {$ref: "#/components/schemas/AgentRefusal"}}
     StartRequest:
       type: object
       additionalProperties: false
@@ -1170,16 +1203,16 @@ components:
         vm: {$ref: "#/components/schemas/VmName"}
         lastHost:
           $ref: "#/components/schemas/HostName"
-          description: Where the VM ran last by the caller's record, read before anybody clears it
+          description: Where the VM ran last according to the caller
         destination: {$ref: "#/components/schemas/HostName"}
         siblings:
           type: array
           maxItems: 64
           items: {$ref: "#/components/schemas/HostName"}
-          description: Vetted hosts; asked for the permit after the destination and before others
+          description: Peers that the caller trusts; asked to write the permit after the destination and before others
         requestId:
           $ref: "#/components/schemas/RequestId"
-          description: Idempotency key; one is made up when it is missing
+          description: Idempotency key; generated if missing
         wait:
           $ref: "#/components/schemas/Wait"
           description: Hold the answer until it is not PENDING, at most this long
@@ -1202,9 +1235,11 @@ components:
       properties:
         id: {$ref: "#/components/schemas/RequestId"}
         verdict: {enum: [ALLOW, REFUSE, PENDING, CANCELLED]}
-        reason: {type: string, description: "stable code: the rung, the reason, or what is awaited"}
-        round: {type: integer, description: how often the request was evaluated anew}
-        request: {type: object, description: the question as it was asked}
+        reason: {type: string, description: "stable code: the fencing method, the reason, or what is awaited"}
+        round: {type: integer, description: how often the request was evaluated}
+        request: {$ref: "#/components/schemas/Question"}
+        vmName: {type: string, description: absent if this coordinator does not know it}
+        detail: {type: string, description: absent while it is PENDING}
         evidence: {type: array, items: {$ref: "#/components/schemas/Evidence"}}
         before: {$ref: "#/components/schemas/Before"}
         decidedInMs: {type: integer}
@@ -1253,6 +1288,7 @@ components:
         code: {type: string}
         detail: {type: string}
         retryable: {type: boolean, description: the same request may succeed later}
+        remedy: {type: string, description: "what to do about it; a verdict has wouldChange instead"}
     Refuse:
       allOf: [{$ref: "#/components/schemas/Problem"}]
       type: object
@@ -1286,81 +1322,618 @@ components:
         reason: {type: string, description: the same as code}
         evidence: {type: array, items: {$ref: "#/components/schemas/Evidence"}}
         wouldChange: {type: string, description: what would change the answer}
+    Status:
+      type: object
+      required: [verdict, warnings, cells]
+      properties:
+        verdict: {$ref: "#/components/schemas/Health", description: "The worst of the cells"}
+        warnings: {type: array, items: {type: string}, description: "What is unsafe about access to this coordinator"}
+        cells: {type: array, items: {$ref: "#/components/schemas/CellStatus"}}
+    VmListing:
+      description: "Every VM that is not stopped, by cell, host and name."
+      type: object
+      required: [cells]
+      properties:
+        cells: {type: array, items: {$ref: "#/components/schemas/CellVms"}}
+    VmStory:
+      description: "How a VM is, and how it came to that."
+      type: object
+      required: [cell, headline, condition, vmClass, failedStarts, steps, historyTrouble]
+      properties:
+        cell: {type: string}
+        headline: {type: string, description: "One sentence, such as 'db1 is down. It last ran on kvm1.'"}
+        condition: {$ref: "#/components/schemas/VmCondition"}
+        host:
+          oneOf: [{$ref: "#/components/schemas/HostCondition"}, {type: "null"}]
+          description: "The condition of the VM's host; null if that host has left the cell"
+        vmClass: {type: string, description: "Protected, best-effort, ignore or leaving"}
+        failedStarts:
+          type: array
+          items: {$ref: "#/components/schemas/FailedStart"}
+          description: >
+            Since it last ran or an operator cleared them, the latest last. steps has earlier ones too
+        steps:
+          type: array
+          items: {$ref: "#/components/schemas/Step"}
+          description: "What this coordinator saw happen to the VM and to its hosts, oldest first; the latest 50"
+        historyTrouble: {type: string, description: "Why steps could not be read; empty if they could"}
     Hosts:
+      description: >
+        Every host with the evidence behind its state. It grows with the square of the cell's size; Status does not.
       type: object
       required: [verdict, cells]
       properties:
-        warnings: {type: array, items: {type: string}, description: What is unsafe about access to this coordinator}
-        verdict: {enum: [healthy, degraded, critical]}
-        cells:
-          type: array
-          items:
-            type: object
-            required: [cell, verdict, problems, hosts, claims, permits]
-            properties:
-              cell: {$ref: "#/components/schemas/CellId"}
-              verdict: {enum: [healthy, degraded, critical]}
-              problems: {type: array, items: {type: string}}
-              failover: {$ref: "#/components/schemas/Failover"}
-              risks: {$ref: "#/components/schemas/Risks"}
-              recordVersion: {type: [integer, "null"]}
-              hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}
-              claims: {type: array, items: {type: object}}
-              permits: {type: array, items: {type: object}}
-    Host:
+        verdict: {$ref: "#/components/schemas/Health"}
+        warnings: {type: [array, "null"], items: {type: string}}
+        cells: {type: array, items: {$ref: "#/components/schemas/CellHosts"}}
+    HostDetail:
+      description: "The fields of Host, and these."
+      allOf: [{$ref: "#/components/schemas/Host"}]
       type: object
-      required: [host, state, agent, seenBy]
+      required: [cell, claims, permits]
       properties:
-        host: {$ref: "#/components/schemas/HostId"}
-        state:
-          enum: [starting, joining, joined, latched, silent, suspected, claimed, proven-gone, shut-down, expected, leaving, removed]
-        agent: {enum: [answers, silent, unreadable, untried]}
-        agentDetail: {type: string}
-        phase: {type: [string, "null"]}
-        counter: {type: [integer, "null"]}
-        leaseLive: {type: [boolean, "null"]}
-        vms: {type: [array, "null"], items: {type: object}}
-        vmsComplete: {type: [boolean, "null"]}
-        life: {type: [object, "null"], description: "of one host: its newest life in the record"}
-        lost: {type: object, description: "of one host: the VMs it had when it fell silent, or why nobody knows them"}
-        lastVmNames: {type: object, description: "of a silent host: the names of its VMs by UUID"}
-        cluster:
-          type: [object, "null"]
-          description: the Hazelcast cluster as this host sees it
-          properties:
-            state: {enum: ["off", joining, joined]}
-            hosts: {type: array, items: {type: string}, description: "members, by host id or else by address"}
-            locksHeld: {type: array, items: {type: string}, description: the suspects whose fencing lock it holds}
-        seenBy:
-          type: array
-          items:
-            type: object
-            required: [who, storageAgeMs, planes, suspected, timeRung]
-            properties:
-              who: {$ref: "#/components/schemas/HostId"}
-              storageAgeMs: {type: [integer, "null"]}
-              planes: {type: object, additionalProperties: {type: [integer, "null"]}}
-              suspected: {type: boolean}
-              timeRung: {type: object}
+        cell: {type: string}
+        failover: {oneOf: [{$ref: "#/components/schemas/Failover"}, {type: "null"}]}
+        life:
+          oneOf: [{$ref: "#/components/schemas/Incarnation"}, {type: "null"}]
+          description: "Its newest incarnation in the cell record"
+        lost: {oneOf: [{$ref: "#/components/schemas/LostVmList"}, {type: "null"}]}
+        own:
+          oneOf: [{$ref: "#/components/schemas/OwnReport"}, {type: "null"}]
+          description: "Null while its agent does not answer"
+        claims: {type: array, items: {$ref: "#/components/schemas/Claim"}}
+        permits: {type: array, items: {$ref: "#/components/schemas/Permit"}, description: "From and to it"}
+        incident: {$ref: "#/components/schemas/Incident", description: "Absent unless it has failed"}
+        vmConditions:
+          type: [array, "null"]
+          items: {$ref: "#/components/schemas/VmCondition"}
+          description: "The VMs that are on it or were last; null from a coordinator of an earlier release"
     Decisions:
+      description: "Each list newest first. The first release has no fence requests."
       type: object
       required: [decisions, operators]
       properties:
-        fenceRequests: {type: array, items: {$ref: "#/components/schemas/FenceAnswer"}}
-        decisions: {type: array, items: {type: object}}
-        operators:
-          description: Words of operators that a host is dead, newest first, refused ones too
+        decisions: {type: array, items: {$ref: "#/components/schemas/Decision"}}
+        operators: {type: array, items: {$ref: "#/components/schemas/OperatorAct"}}
+        fenceRequests: {type: [array, "null"], items: {$ref: "#/components/schemas/FenceAnswer"}}
+    Events:
+      description: "Newest first."
+      type: object
+      required: [events]
+      properties:
+        events: {type: array, items: {$ref: "#/components/schemas/Event"}}
+    Audit:
+      description: "Newest first."
+      type: object
+      required: [calls]
+      properties:
+        calls: {type: array, items: {$ref: "#/components/schemas/Call"}}
+    Liveness:
+      description: "Whether the coordinator works. It says nothing about any host."
+      type: object
+      required: [status, cells, history]
+      properties:
+        status: {type: string, description: "Up, or stopped after a fault"}
+        cells: {type: array, items: {$ref: "#/components/schemas/CellAgents"}}
+        history: {$ref: "#/components/schemas/HistoryState"}
+    CloudStackReport:
+      type: object
+      required: [cells]
+      properties:
+        cells: {type: array, items: {$ref: "#/components/schemas/CellFindings"}}
+    PermitChanged:
+      description: "A permit that was redeemed or ended."
+      type: object
+      required: [permit]
+      properties:
+        permit: {$ref: "#/components/schemas/Permit"}
+    PermitEnding:
+      description: "The permit ends once its destination sees that the VM is not there."
+      type: object
+      required: [id, detail]
+      properties:
+        id: {type: integer}
+        detail: {type: string}
+    Caller:
+      type: object
+      required: [role]
+      properties:
+        name: {type: [string, "null"], description: "Null without authentication"}
+        role: {type: string}
+    AgentRefusal:
+      type: object
+      required: [agent, code, detail]
+      properties:
+        agent: {type: string}
+        code: {type: string}
+        detail: {type: string}
+    Question:
+      description: "The request as it was asked."
+      type: object
+      required: [vm, lastHost, destination, siblings, priority]
+      properties:
+        vm: {type: string}
+        lastHost: {type: string}
+        destination: {type: string}
+        siblings: {type: array, items: {type: string}}
+        priority: {type: integer}
+        cell: {type: string}
+    Health:
+      description: "Whether a cell would survive its next host failure, from best to worst."
+      type: string
+      enum: [healthy, degraded, critical]
+    CellStatus:
+      description: "What is happening in one cell, most urgent first."
+      type: object
+      required: [cell, verdict, summary, incidents, vmCounts, vms, hosts, alerts, failover, risks]
+      properties:
+        cell: {type: string}
+        verdict: {$ref: "#/components/schemas/Health"}
+        summary:
           type: array
-          items:
-            type: object
-            required: [at, what, cell, host, counter, by, why, result, detail]
-            properties:
-              at: {type: string, format: date-time}
-              what: {type: string, enum: [confirm-dead]}
-              cell: {$ref: "#/components/schemas/CellId"}
-              host: {$ref: "#/components/schemas/HostId"}
-              counter: {type: integer}
-              by: {type: string}
-              why: {type: string}
-              result: {type: string, description: taken, or the code of the refusal}
-              detail: {type: string}
+          items: {type: string}
+          description: >
+            The sentences to show first: the incidents' headlines and the VMs that are down apart from them, or
+            else one such as "All 3 hosts are up, and 19 VMs are running."
+        incidents:
+          type: array
+          items: {$ref: "#/components/schemas/Incident"}
+          description: "The failed hosts, newest first"
+        vmCounts: {$ref: "#/components/schemas/VmCounts"}
+        vms:
+          type: array
+          items: {$ref: "#/components/schemas/VmCondition"}
+          description: >
+            The VMs that have a VmCondition.reason and are not merely at risk, those that are down first; at     most
+            200. GET /v1/vms has all VMs
+        hosts:
+          type: array
+          items: {$ref: "#/components/schemas/HostCondition"}
+          description: "Every host but those that were removed"
+        alerts:
+          type: array
+          items: {$ref: "#/components/schemas/Alert"}
+          description: >
+            Every alert of the cell once. Those about a host or VM are repeated in its condition. Recovery's own
+            alerts are left out, because vms and risks say the same in more detail
+        failover: {$ref: "#/components/schemas/Failover"}
+        risks: {$ref: "#/components/schemas/Risks"}
+    CellVms:
+      type: object
+      required: [cell, vms]
+      properties:
+        cell: {type: string}
+        vms: {type: array, items: {$ref: "#/components/schemas/VmCondition"}}
+    VmCondition:
+      description: "How one VM is. It holds no age, so it changes only when the VM does."
+      type: object
+      required: [vm, name, state, host, code, reason, nextStep, alerts]
+      properties:
+        vm: {type: string, description: "The UUID"}
+        name: {type: string, description: "The UUID if this coordinator never learnt the name"}
+        state: {$ref: "#/components/schemas/VmState"}
+        host: {type: string, description: "Where it is, or was last"}
+        destination: {type: [string, "null"], description: "Where it is being started or migrated"}
+        code:
+          type: string
+          description: >
+            Stable name of the reason; empty if there is none. A running VM may have at-risk,     risk-accepted or
+            older-agent
+        reason:
+          type: string
+          description: >
+            Sentences on why it does not run, does not move or would not come back, with libvirt's reason first.
+            Empty while all goes as it should, also during a failover
+        nextStep: {type: string, description: "What an operator should do; empty if nothing"}
+        alerts:
+          type: array
+          items: {$ref: "#/components/schemas/Alert"}
+          description: "Those that concern it, each naming only this VM in Alert.vms"
+    HostCondition:
+      description: "How one host is."
+      type: object
+      required: [host, state, text, nextStep, selfFencing, drained, vms, alerts]
+      properties:
+        host: {type: string}
+        state: {$ref: "#/components/schemas/HostState"}
+        text: {type: string, description: "The state in one or two sentences that name the host"}
+        nextStep: {type: string, description: "What an operator should do; empty if nothing"}
+        selfFencing: {$ref: "#/components/schemas/SelfFencing"}
+        drained: {type: boolean, description: "Recovery moves its VMs away and places none there"}
+        vms: {type: integer, description: "How many VMs have it as their VmCondition.host"}
+        alerts:
+          type: array
+          items: {$ref: "#/components/schemas/Alert"}
+          description: "Those that concern it, whichever host raised them"
+    FailedStart:
+      description: "How often starts or migrations failed in one way on one host."
+      type: object
+      required: [host, kind, count, reason]
+      properties:
+        host: {type: string}
+        kind:
+          type: string
+          description: "Start (libvirt failed), image-lock, refused (the host was not ready) or migration"
+        count: {type: integer}
+        reason: {type: string, description: "The latest one, in libvirt's own words if it came from there"}
+    Step:
+      description: "One sentence of the story."
+      type: object
+      required: [atMs, kind, failure, text]
+      properties:
+        atMs: {type: integer, description: "Unix time"}
+        kind: {type: string, description: "As in GET /v1/events"}
+        failure:
+          type: boolean
+          description: "Whether it tells of something that went wrong. An allow is a permit, not yet a start"
+        text: {type: string}
+    CellHosts:
+      description: "Coordinators of earlier releases leave out the nullable parts."
+      type: object
+      required: [cell, verdict, problems, hosts, claims, permits]
+      properties:
+        cell: {type: string}
+        verdict: {$ref: "#/components/schemas/Health"}
+        problems:
+          type: array
+          items: {type: string}
+          description: "One line for each reason why the cell is not healthy"
+        failover: {oneOf: [{$ref: "#/components/schemas/Failover"}, {type: "null"}]}
+        risks: {oneOf: [{$ref: "#/components/schemas/Risks"}, {type: "null"}]}
+        recordVersion: {type: [integer, "null"], description: "Null while no agent shows the cell record"}
+        hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}
+        claims: {type: array, items: {$ref: "#/components/schemas/Claim"}}
+        permits: {type: array, items: {$ref: "#/components/schemas/Permit"}}
+        status: {oneOf: [{$ref: "#/components/schemas/CellStatus"}, {type: "null"}]}
+    Host:
+      description: >
+        What a host says of itself, and how its peers see it. Its own fields are null while its agent does not answer.
+      type: object
+      required: [host, state, agent, seenBy]
+      properties:
+        host: {type: string}
+        state:
+          type: string
+          enum: [starting, joining, joined, latched, silent, suspected, claimed, proven-gone, shut-down, expected,
+                 leaving, removed]
+          description: "Mapped from condition, in the words of the first release"
+        agent:
+          type: string
+          enum: [answers, silent, unreadable, untried]
+          description: "Answers, silent, unreadable or untried"
+        agentDetail: {type: string}
+        agentAgeMs: {type: integer}
+        phase: {type: [string, "null"]}
+        counter: {type: [integer, "null"]}
+        leaseLive: {type: [boolean, "null"]}
+        leaseRemainingMs: {type: [integer, "null"]}
+        leaseRenewedBy: {type: [string, "null"]}
+        vms: {type: [array, "null"], items: {$ref: "#/components/schemas/ListedVm"}}
+        vmsComplete: {type: [boolean, "null"]}
+        lastVmNames:
+          type: [object, "null"]
+          additionalProperties: {type: string}
+          description: "Of a silent host: the names of its VMs by UUID"
+        cluster: {oneOf: [{$ref: "#/components/schemas/Cluster"}, {type: "null"}]}
+        seenBy: {type: array, items: {$ref: "#/components/schemas/Sighting"}}
+        condition:
+          oneOf: [{$ref: "#/components/schemas/HostCondition"}, {type: "null"}]
+          description: "Null from a coordinator of an earlier release"
+    Incarnation:
+      type: object
+      required: [counter, gone]
+      properties:
+        counter: {type: integer}
+        bootId: {type: [string, "null"]}
+        gone: {type: boolean}
+    LostVmList:
+      description: "The VMs that the host had when it fell silent."
+      type: object
+      required: [code, detail, vms]
+      properties:
+        code: {type: string, description: "Why there is no such list; empty if there is"}
+        detail: {type: string}
+        vms: {type: array, items: {type: string}}
+    OwnReport:
+      type: object
+      required: [bootId, keeper, storages, alerts]
+      properties:
+        bootId: {type: string}
+        terms: {oneOf: [{$ref: "#/components/schemas/Terms"}, {type: "null"}]}
+        keeper: {$ref: "#/components/schemas/Keeper"}
+        storageRenewalAgeMs: {type: [integer, "null"]}
+        networkRenewalAgeMs: {type: [integer, "null"]}
+        storages: {type: array, items: {$ref: "#/components/schemas/Storage"}}
+        alerts:
+          type: array
+          items: {$ref: "#/components/schemas/RaisedAlert"}
+          description: "As its agent raises them, also about other hosts"
+    Claim:
+      description: "A fence claim in the cell record."
+      type: object
+      required: [token, suspect, counter, stage, evidence]
+      properties:
+        token: {type: integer}
+        suspect: {type: string}
+        counter: {type: integer, description: "The suspect's incarnation"}
+        claimer: {type: [string, "null"]}
+        stage: {type: string}
+        rung:
+          type: [string, "null"]
+          description: "The fencing method; null until the claim is proven, as is the level"
+        level: {type: [string, "null"]}
+        evidence: {type: string}
+    Permit:
+      description: "A permit in the cell record."
+      type: object
+      required: [id, requestId, vm, lastHost, destination, destinationCounter, stage, rung]
+      properties:
+        id: {type: integer}
+        requestId: {type: string}
+        vm: {type: string}
+        lastHost: {type: string}
+        destination: {type: string}
+        destinationCounter: {type: integer}
+        stage: {type: string}
+        rung: {type: string, description: "The fencing method that it rests on"}
+    Incident:
+      description: >
+        A host that has failed or was shut down, and what became of its VMs. It lasts until the host is back and
+        recovery has no VM of it left to start.
+      type: object
+      required: [host, headline, vms, moved, nextStep]
+      properties:
+        host: {type: string}
+        agoMs:
+          type: [integer, "null"]
+          description: "Since the host was last seen; null if no agent and not this coordinator saw it go"
+        headline:
+          type: string
+          description: >
+            Such as "kvm1 failed 14 s ago. 19 VMs restart in about 11 s." or "kvm1 failed 2 min ago and is     fenced.
+            14 VMs moved, 5 are down."
+        restartInMs:
+          type: [integer, "null"]
+          description: >
+            Estimate of the time until its VMs can start elsewhere; null if it is fenced already, or if waiting
+            would not fence it
+        vms: {$ref: "#/components/schemas/VmCounts", description: "The VMs that it had, by their present state"}
+        moved: {type: integer, description: "How many of them run on another host"}
+        nextStep: {type: string, description: "What an operator should do about the host; empty if nothing"}
+    Decision:
+      description: "One verdict on a start request."
+      type: object
+      required: [seq, at, id, round, vm, lastHost, destination, siblings, verdict, reason, detail, tookMs, evidence]
+      properties:
+        seq: {type: integer}
+        at: {type: string}
+        id: {type: string}
+        round: {type: integer}
+        cell: {type: [string, "null"]}
+        vm: {type: string}
+        vmName: {type: string}
+        lastHost: {type: string}
+        destination: {type: string}
+        siblings: {type: array, items: {type: string}}
+        verdict: {type: string}
+        reason: {type: string}
+        detail: {type: string}
+        tookMs: {type: integer}
+        evidence: {type: array, items: {$ref: "#/components/schemas/Evidence"}}
+        permit: {$ref: "#/components/schemas/Permit"}
+    OperatorAct:
+      description: "An operator's confirmation that a host is dead."
+      type: object
+      required: [at, what, cell, host, counter, by, why, result, detail]
+      properties:
+        at: {type: string}
+        what: {type: string, enum: [confirm-dead]}
+        cell: {type: string}
+        host: {type: string}
+        counter: {type: integer}
+        by: {type: string}
+        why: {type: string}
+        result: {type: string, description: "Taken, or the code of the refusal"}
+        detail: {type: string}
+    Event:
+      description: "One row of GET /v1/events."
+      type: object
+      required: [id, atMs, kind, host, text, evidence]
+      properties:
+        id: {type: string}
+        atMs: {type: integer}
+        cell: {type: [string, "null"]}
+        kind:
+          type: string
+          description: >
+            Host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved, vm-down, vm-up,     start-
+            failed, migration-failed, pending, allow, refuse, cancelled or cloudstack
+        host: {type: string, description: "For an event of a VM, its last host"}
+        vm: {type: [string, "null"]}
+        text: {type: string}
+        code: {type: [string, "null"], description: "Of a verdict"}
+        destination: {type: [string, "null"], description: "Of a start request"}
+        wouldChange: {type: string}
+        evidence: {type: array, items: {$ref: "#/components/schemas/Evidence"}}
+        vmName: {type: string, description: "Absent if this coordinator does not know it"}
+    Call:
+      description: "One call that asked for a change."
+      type: object
+      required: [seq, at, by, authenticated, address, call, status, why]
+      properties:
+        seq: {type: integer}
+        at: {type: string}
+        by: {type: string}
+        authenticated: {type: boolean, description: "False if by is only what the caller claimed"}
+        address: {type: string}
+        call: {type: string}
+        status: {type: integer, description: "0 if the caller hung up before the answer"}
+        why: {type: string}
+    CellAgents:
+      type: object
+      required: [cell, agents, answering]
+      properties:
+        cell: {type: string}
+        agents: {type: integer}
+        answering: {type: integer}
+    HistoryState:
+      type: object
+      required: [state, trouble, queued, lost]
+      properties:
+        state: {type: string, description: "Ok or failing"}
+        trouble: {type: string}
+        queued: {type: integer}
+        lost: {type: integer}
+    CellFindings:
+      type: object
+      required: [cell, findings]
+      properties:
+        cell: {type: string}
+        findings: {type: array, items: {$ref: "#/components/schemas/CheckResult"}}
+    VmCounts:
+      description: "How many VMs are in each VmState. Stopped VMs are not counted."
+      type: object
+      required: [running, paused, migrating, unknown, waiting, restarting, down]
+      properties:
+        running: {type: integer}
+        paused: {type: integer}
+        migrating: {type: integer}
+        unknown: {type: integer}
+        waiting: {type: integer}
+        restarting: {type: integer}
+        down: {type: integer}
+    Alert:
+      description: "Something that an operator should know, raised by an agent or by the coordinator."
+      type: object
+      required: [code, text, nextStep, vms, raisedBy]
+      properties:
+        code: {type: string}
+        text: {type: string}
+        nextStep: {type: string, description: "Empty for a code that this release does not know"}
+        host:
+          type: [string, "null"]
+          description: "The host that it concerns; null if it concerns the whole cell or only VMs"
+        vms: {type: array, items: {$ref: "#/components/schemas/VmRef"}, description: "The VMs that it concerns"}
+        raisedBy:
+          type: array
+          items: {type: string}
+          description: "The hosts whose agents raise it; empty if the coordinator does"
+    VmState:
+      description: "The one state of a VM."
+      type: string
+      enum: [running, paused, migrating, unknown, waiting, restarting, down, stopped]
+    HostState:
+      description: "The one state of a host."
+      type: string
+      enum: [up, joining, awaiting-release, agent-away, unreachable, cut-off, lease-lost, suspected, fencing, fenced,
+             shut-down, expected, leaving, removed]
+    SelfFencing:
+      description: "Whether waiting would prove a host fenced if it fell silent, as its peers see it."
+      type: string
+      enum: [ready, idle, unavailable, unknown]
+    ListedVm:
+      type: object
+      required: [vm, name, state]
+      properties:
+        vm: {type: string}
+        name: {type: string}
+        state: {type: string, description: "In libvirt's words"}
+    Cluster:
+      description: "The Hazelcast cluster as the host sees it."
+      type: object
+      required: [state, hosts, locksHeld]
+      properties:
+        state: {type: string, enum: ["off", joining, joined]}
+        hosts: {type: array, items: {type: string}}
+        locksHeld: {type: array, items: {type: string}, description: "The suspects whose fencing lock it holds"}
+    Sighting:
+      description: "The host as one peer sees it. A null age means never."
+      type: object
+      required: [who, counter, planes, suspected, timeRung, vms, vmsComplete]
+      properties:
+        who: {type: string}
+        counter: {type: integer}
+        phase: {type: [string, "null"]}
+        storageAgeMs: {type: [integer, "null"]}
+        networkAgeMs: {type: [integer, "null"]}
+        planes:
+          type: object
+          additionalProperties: {type: [integer, "null"]}
+          description: "The age of the last message on each network"
+        suspected: {type: boolean}
+        terms: {oneOf: [{$ref: "#/components/schemas/Terms"}, {type: "null"}]}
+        timeRung: {$ref: "#/components/schemas/TimeProof"}
+        ssh: {type: [boolean, "null"]}
+        vms: {type: array, items: {type: string}, description: "In the last heartbeat"}
+        vmsComplete: {type: boolean}
+        lastRefusal: {type: string, description: "Why the peer's last attempt to fence it ended"}
+        work: {$ref: "#/components/schemas/FencingWork"}
+    Terms:
+      description: "How and when a host fences itself."
+      type: object
+      required: [action, selfMs, actMs, watchdogMs, watchdog, armed, suspectMs]
+      properties:
+        action: {type: string}
+        selfMs: {type: integer}
+        actMs: {type: integer}
+        watchdogMs: {type: integer}
+        watchdog: {type: string}
+        armed: {type: boolean}
+        suspectMs: {type: integer}
+    Keeper:
+      description: "The process that feeds the watchdog."
+      type: object
+      required: [alive, watchdogOpen, latched]
+      properties:
+        alive: {type: boolean}
+        watchdogOpen: {type: boolean}
+        expiryInMs: {type: [integer, "null"]}
+        latched: {type: boolean}
+    Storage:
+      description: "One quorum storage as the host reaches it."
+      type: object
+      required: [id, state, detail]
+      properties:
+        id: {type: string}
+        state: {type: string}
+        lastOkAgeMs: {type: [integer, "null"]}
+        lastLatencyMs: {type: [integer, "null"]}
+        detail: {type: string}
+    RaisedAlert:
+      type: object
+      required: [code, text]
+      properties:
+        code: {type: string}
+        text: {type: string}
+    CheckResult:
+      type: object
+      required: [level, check, text, remedy]
+      properties:
+        level: {type: string, description: "OK, NOTE, WARN or FAIL"}
+        check: {type: string}
+        text: {type: string}
+        remedy: {type: string}
+    VmRef:
+      description: "Names a VM."
+      type: object
+      required: [vm, name]
+      properties:
+        vm: {type: string}
+        name: {type: string, description: "The UUID if the name is not known"}
+    TimeProof:
+      description: "Whether waiting proves the host fenced, and when."
+      type: object
+      required: [possible, reason]
+      properties:
+        possible: {type: boolean}
+        reason: {type: string}
+        opensInMs: {type: [integer, "null"]}
+    FencingWork:
+      description: "A peer's progress in fencing the host."
+      type: object
+      required: [stage, detail]
+      properties:
+        stage: {type: string}
+        ssh: {type: [string, "null"]}
+        promises: {type: [array, "null"], items: {type: string}}
+        detail: {type: string}

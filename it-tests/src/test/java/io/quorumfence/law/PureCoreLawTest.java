@@ -105,7 +105,8 @@ class PureCoreLawTest {
                 .should()
                 .onlyDependOnClassesThat(not(resideInAnyPackage("io.quorumfence.."))
                         .or(resideInAnyPackage(PURE))
-                        .or(resideInAnyPackage("io.quorumfence.wire..", "io.quorumfence.config.."))
+                        .or(resideInAnyPackage(
+                                "io.quorumfence.wire..", "io.quorumfence.config..", "io.quorumfence.coordinator.view"))
                         .or(RECOVERY_VALUES)));
     }
 

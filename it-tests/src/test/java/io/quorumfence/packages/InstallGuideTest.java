@@ -36,7 +36,7 @@ class InstallGuideTest {
     private static final Pattern RECIPE = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final Pattern EXAMPLE_VM = Pattern.compile("6b1f6b0e-[0-9a-f-]{27}");
 
-    private static final Pattern JOINED = Pattern.compile("joined +answers");
+    private static final Pattern JOINED = Pattern.compile(" up +[0-9]");
 
     /** What the lab calls otherwise than the guide. Its hosts share processors, and their agents start slowly. */
     private static final Map<String, String> NAMES = Map.of(

@@ -17,6 +17,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.client.HttpResponse;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -224,20 +226,22 @@ final class Answers {
         if (cause instanceof UnknownHostException) {
             return "its address cannot be resolved";
         }
+        if (cause instanceof NoRouteToHostException) {
+            return "no route to host";
+        }
         if (cause instanceof TimeoutException || isConnectTimeout(cause)) {
             return "no answer in " + timeoutMs + " ms";
         }
         if (cause instanceof ConnectException) {
-            return String.valueOf(cause.getMessage()).contains("refused")
-                    ? "connection refused"
-                    : "cannot be connected to";
+            return String.valueOf(cause.getMessage()).contains("refused") ? "connection refused" : "cannot connect";
         }
         if (isTls(cause)) {
             return "TLS: " + tlsTrouble(cause);
         }
         return cause instanceof VertxException
                 ? "the connection was closed"
-                : "the call failed: " + cause.getClass().getSimpleName();
+                : "the connection failed"
+                        + (cause instanceof SocketException ? ": " + oneLine(cause.getMessage()) : "");
     }
 
     private static boolean isConnectTimeout(Throwable cause) {

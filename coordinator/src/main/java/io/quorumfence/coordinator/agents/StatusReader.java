@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.agents;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorumfence.coordinator.core.VmUuid;
 import io.quorumfence.coordinator.core.status.AgentPhase;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
@@ -20,6 +21,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code GET /v1/status}. Pure; any thread. */
@@ -191,7 +193,24 @@ public final class StatusReader {
     }
 
     private static AgentStatus.Alert alert(StatusMessage.Alert alert) {
-        return new AgentStatus.Alert(alert.code(), text(alert.text()), requireNonNullElse(alert.sinceMs(), 0L));
+        return new AgentStatus.Alert(
+                alert.code(),
+                text(alert.text()),
+                requireNonNullElse(alert.sinceMs(), 0L),
+                subject(alert.host()),
+                Stream.ofNullable(alert.vms())
+                        .flatMap(List::stream)
+                        .flatMap(vm -> VmUuid.parse(vm.vm()).stream())
+                        .toList());
+    }
+
+    /** An alert's subject is only for display, so a malformed one must not make the status unreadable. */
+    private static @Nullable HostId subject(@Nullable String host) {
+        try {
+            return host == null ? null : new HostId(host);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
     }
 
     private static String text(@Nullable String text) {

@@ -7,6 +7,8 @@ import io.quorumfence.coordinator.access.RateLimit;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.RouteRoles;
 import io.quorumfence.coordinator.store.AuditLog;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -84,8 +86,7 @@ public final class AccessControl {
         if (isChange(request) && BrowserOrigin.isForeign(request.request(), config.authenticates())) {
             String detail = "only the coordinator's own page may send changes from a browser; without TLS or"
                     + " authentication, open that page by IP address";
-            Reply.problem(403, "foreign-origin", "Sent by another site", detail, false)
-                    .send(request);
+            Reply.refusal(403, ApiRefusal.FOREIGN_ORIGIN, detail).send(request);
         } else if (config.authenticates() && needed(request).isPresent()) {
             authentication.handle(request);
         } else {
@@ -118,8 +119,7 @@ public final class AccessControl {
         } else {
             String detail =
                     user.subject() + " has the role " + role(user).word() + "; this call needs " + needed.word();
-            Reply.problem(403, "forbidden", "The role does not allow it", detail, false)
-                    .send(request);
+            Reply.refusal(403, ApiRefusal.FORBIDDEN, detail).send(request);
         }
     }
 
@@ -132,23 +132,22 @@ public final class AccessControl {
         String detail = request.request().getHeader("Authorization") == null
                 ? "send a bearer token, or a client certificate listed in access.clients"
                 : "the token is unknown or revoked";
-        Reply.problem(401, "unauthenticated", "No valid credentials", detail, false)
+        Reply.refusal(401, ApiRefusal.UNAUTHENTICATED, detail)
                 .with("WWW-Authenticate", "Bearer realm=\"quorumfence\"")
                 .send(request);
     }
 
     private static void refuseRate(RoutingContext request, String detail) {
-        Reply.problem(429, "rate-limited", "Too many requests", detail, true)
+        Reply.refusal(429, ApiRefusal.RATE_LIMITED, detail)
                 .with("Retry-After", "1")
                 .send(request);
     }
 
     private void whoami(RoutingContext request) {
         User user = request.user();
-        JsonObject body = new JsonObject()
-                .put("name", Callers.name(request).orElse(null))
-                .put("role", (user == null ? Role.OPERATE : role(user)).word());
-        Reply.json(200, body).send(request);
+        Role role = user == null ? Role.OPERATE : role(user);
+        Reply.json(200, new Receipts.Caller(Callers.name(request).orElse(null), role.word()))
+                .send(request);
     }
 
     private static Role role(User user) {

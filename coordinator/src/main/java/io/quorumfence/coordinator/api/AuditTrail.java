@@ -1,7 +1,9 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.access.Role;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.store.AuditLog;
+import io.quorumfence.coordinator.view.Audit;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -44,8 +46,10 @@ final class AuditTrail {
         String role = request.queryParams().get("role");
         HistoryPage.serve(
                 request,
-                "calls",
-                limit -> log.calls(role == null ? null : Role.of(role).word(), limit));
+                limit -> log.calls(role == null ? null : Role.of(role).word(), limit)
+                        .map(rows -> new Audit(rows.stream()
+                                .map(row -> ApiJson.read(row, Audit.Call.class))
+                                .toList())));
     }
 
     private static JsonObject body(RoutingContext request) {

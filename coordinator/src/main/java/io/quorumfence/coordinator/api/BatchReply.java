@@ -4,13 +4,16 @@ import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.StartRequest;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.shell.TurnedAway;
+import io.quorumfence.coordinator.view.BatchAnswer;
+import io.quorumfence.coordinator.view.Outcome;
+import io.quorumfence.coordinator.view.StartAnswer;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /**
  * The answers of many requests in one: 207, so that a caller who looks at the status alone takes it for no ALLOW; each
@@ -30,26 +33,31 @@ final class BatchReply {
     /**
      * Asks, and answers when every request has its verdict or the wait is over.
      *
-     * @param head what the answer begins with
+     * @param answer makes the body of the counts and the results
      */
-    void ask(RoutingContext request, List<String> ids, List<StartQuestion> questions, long waitMs, JsonObject head) {
+    void ask(
+            RoutingContext request,
+            List<String> ids,
+            List<StartQuestion> questions,
+            long waitMs,
+            BiFunction<Map<String, Integer>, List<BatchAnswer.Result>, BatchAnswer> answer) {
         List<Future<StartRequest>> answers = gate.askAll(ids, questions, waitMs);
         Future.join(answers).onComplete(all -> {
-            JsonArray results = new JsonArray();
+            List<BatchAnswer.Result> results = new ArrayList<>();
             Map<String, Integer> counts = new TreeMap<>();
             for (int i = 0; i < ids.size(); i++) {
-                JsonObject result = one(ids.get(i), answers.get(i));
-                counts.merge(result.getJsonObject("answer").getString("verdict", "NOT-ASKED"), 1, Integer::sum);
+                BatchAnswer.Result result = one(ids.get(i), answers.get(i));
+                counts.merge(
+                        result.answer() instanceof StartAnswer judged ? judged.verdict() : "NOT-ASKED",
+                        1,
+                        Integer::sum);
                 results.add(result);
             }
-            JsonObject told = new JsonObject();
-            counts.forEach(told::put);
-            Reply.json(MULTI_STATUS, head.put("counts", told).put("results", results))
-                    .send(request);
+            Reply.json(MULTI_STATUS, answer.apply(counts, results)).send(request);
         });
     }
 
-    private JsonObject one(String id, Future<StartRequest> answer) {
+    private BatchAnswer.Result one(String id, Future<StartRequest> answer) {
         Reply reply;
         if (answer.succeeded()) {
             reply = decisions.toAsk(answer.result());
@@ -58,6 +66,6 @@ final class BatchReply {
         } else {
             reply = Reply.ofStatus(500);
         }
-        return new JsonObject().put("id", id).put("status", reply.status()).put("answer", reply.body());
+        return new BatchAnswer.Result(id, reply.status(), (Outcome) reply.body());
     }
 }

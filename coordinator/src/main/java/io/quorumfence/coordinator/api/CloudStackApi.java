@@ -1,10 +1,9 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.cloudstack.CloudStackChecks;
+import io.quorumfence.coordinator.view.CloudStackReport;
 import io.quorumfence.model.CellId;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
@@ -18,15 +17,20 @@ public record CloudStackApi(Map<CellId, CloudStackChecks> checks) {
 
     private void check(RoutingContext request) {
         List<String> named = request.queryParam("cell");
-        List<Future<JsonObject>> cells = checks.entrySet().stream()
+        List<Future<CloudStackReport.CellFindings>> cells = checks.entrySet().stream()
                 .filter(cell -> named.isEmpty() || named.contains(cell.getKey().value()))
                 .map(cell -> cell.getValue()
                         .run()
-                        .map(found -> JsonObject.of("cell", cell.getKey().value(), "findings", new JsonArray(found))))
+                        .map(found -> new CloudStackReport.CellFindings(
+                                cell.getKey().value(),
+                                found.stream()
+                                        .map(one -> new CloudStackReport.CheckResult(
+                                                one.level(), one.check(), one.text(), one.remedy()))
+                                        .toList())))
                 .toList();
         Future.all(cells)
-                .onSuccess(all -> Reply.json(200, JsonObject.of("cells", new JsonArray(all.list())))
-                        .send(request))
+                .onSuccess(
+                        all -> Reply.json(200, new CloudStackReport(all.list())).send(request))
                 .onFailure(request::fail);
     }
 }

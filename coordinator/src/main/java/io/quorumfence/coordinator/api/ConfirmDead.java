@@ -2,18 +2,19 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.agents.ConfirmAnswer;
 import io.quorumfence.coordinator.agents.OperatorSays;
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.CellView.Sight;
-import io.quorumfence.coordinator.core.status.HostView;
-import io.quorumfence.coordinator.core.status.RecordView.RecordHost;
+import io.quorumfence.coordinator.core.DeadHostCheck;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.store.History;
 import io.quorumfence.coordinator.store.OperatorEntry;
+import io.quorumfence.coordinator.view.Problem;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Clock;
@@ -21,18 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Passes an operator's word on to the agents that suspect the host. Refuses by itself what any answering agent
- * contradicts; whether the word leads to a proof is decided by the agents, and shown by the record.
- */
+/** Passes an operator's confirmation on to the agents. They decide whether it leads to a proof. */
 final class ConfirmDead {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
-    private static final Set<String> KNOWN = Set.of("host", "by", "why", "counter", "bootId", "overrideStorm");
+    private static final Set<String> KNOWN = ApiJson.fields(Requests.Confirmation.class);
     private static final int BY_MAX = 40;
     private static final int WHY_MAX = 120;
     private static final int TAKEN = 202;
@@ -54,13 +50,15 @@ final class ConfirmDead {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);
             return;
         } catch (DecodeException | ClassCastException | IllegalArgumentException e) {
-            Reply.badRequest("the body must be {\"host\": its name once more, \"counter\" and \"bootId\" of the life,"
-                            + " \"by\", \"why\"}")
+            Reply.badRequest(
+                            "the body must be {\"host\": its name once more, \"counter\" and \"bootId\" of its incarnation,"
+                                    + " \"by\", \"why\"}")
                     .send(request);
             return;
         }
         CellId cell = one.view().state().cell();
-        Optional<Reply> no = contradicted(word, one.view());
+        Optional<Reply> no = DeadHostCheck.objection(word.host(), word.counter(), word.bootId(), one.view())
+                .map(why -> Reply.refusal(why.code() == ApiRefusal.NO_AGENTS ? 503 : 409, why.code(), why.detail()));
         if (no.isPresent()) {
             answer(request, cell, word, no.get());
             return;
@@ -69,16 +67,21 @@ final class ConfirmDead {
                 .filter(host ->
                         !host.equals(word.host()) && one.view().answering(host).isPresent())
                 .toList();
-        LOG.warn("{} life={} overrideStorm={}: {}", prefix(word), word.counter(), word.overridesStorm(), word.why());
+        LOG.warn(
+                "{} incarnation={} overrideStorm={}: {}",
+                prefix(word),
+                word.counter(),
+                word.overridesStorm(),
+                word.why());
         gate.confirmDead(cell, agents, word)
                 .onSuccess(answers -> answer(request, cell, word, form(word, answers)))
                 .onFailure(request::fail);
     }
 
-    /** Recorded either way: a word that was refused is worth as much to whoever looks afterwards. */
+    /** A refused confirmation is recorded too. */
     private void answer(RoutingContext request, CellId cell, OperatorSays word, Reply reply) {
-        LOG.warn("{} {}: {}", prefix(word), reply.status(), reply.body().encode());
-        boolean taken = reply.status() == TAKEN;
+        LOG.warn("{} {}: {}", prefix(word), reply.status(), ApiJson.text(reply.body()));
+        Problem refused = reply.body() instanceof Problem problem ? problem : null;
         OperatorEntry entry = new OperatorEntry(
                 "confirm-dead",
                 cell,
@@ -86,10 +89,10 @@ final class ConfirmDead {
                 word.counter(),
                 word.by(),
                 word.why(),
-                taken ? "taken" : reply.body().getString("code"),
-                taken
-                        ? "by " + reply.body().getJsonArray("takenBy").encode()
-                        : reply.body().getString("detail"));
+                refused == null ? "taken" : refused.code(),
+                refused == null
+                        ? "accepted by " + String.join(", ", ((Receipts.Confirmed) reply.body()).takenBy())
+                        : refused.detail());
         history.add(entry, wall.millis());
         reply.send(request);
     }
@@ -109,99 +112,32 @@ final class ConfirmDead {
         String by = Callers.by(request, body);
         String why = OneHost.text(body, "why");
         if (by.length() > BY_MAX || why.length() > WHY_MAX) {
-            throw new BadBody(
-                    "by has at most " + BY_MAX + " characters and why " + WHY_MAX + ": both stand in the cell record");
+            throw new BadBody("by has at most " + BY_MAX + " characters and why " + WHY_MAX
+                    + ": both are stored in the cell record");
         }
         Long counter = body.getLong("counter");
         if (counter == null || counter < 1) {
-            throw new BadBody("field 'counter' must be the life that is meant, as GET /v1/hosts/" + host + " shows it");
+            throw new BadBody("field 'counter' must be life.counter of GET /v1/hosts/" + host);
         }
         boolean override = Boolean.TRUE.equals(body.getBoolean("overrideStorm"));
         return new OperatorSays(host, counter, UUID.fromString(OneHost.text(body, "bootId")), by, why, override);
     }
 
-    /** What the coordinator sees itself; the agents look again, each for itself. */
-    private static Optional<Reply> contradicted(OperatorSays word, CellView view) {
-        HostId host = word.host();
-        if (!view.hasAgents()) {
-            return no("no-agents", "no agent of the cell answers; nobody can take the word", true);
-        }
-        if (view.answering(host).isPresent()) {
-            return no("host-seen", "the agent of host " + host + " answers: it is not dead", false);
-        }
-        Optional<RecordHost> life = view.record().flatMap(record -> record.host(host));
-        if (life.isEmpty()) {
-            return no("unknown-host", "the record knows no life of host " + host, false);
-        }
-        if (life.get().counter() != word.counter()
-                || !word.bootId().equals(life.get().bootId())) {
-            return no(
-                    "stale-incarnation",
-                    "the record shows life " + life.get().counter() + " of host " + host + ", the word speaks of life "
-                            + word.counter() + "; look again",
-                    false);
-        }
-        if (view.record().flatMap(record -> record.provenOnNewestLife(host)).isPresent()) {
-            return no("already-proven", "the end of host " + host + " is proven already", false);
-        }
-        return view.sightsOf(host).stream()
-                .filter(ConfirmDead::objects)
-                .findFirst()
-                .flatMap(sight -> no("host-seen", seen(sight), false));
-    }
-
-    /** One that is blind suspects nobody, however long ago it saw the host: that is no sign of life. */
-    private static boolean objects(Sight sight) {
-        HostView view = sight.view();
-        Long afterMs = view.suspectAfterMs();
-        return !view.suspected()
-                && Stream.of(view.storageAgeMs(), view.networkAgeMs())
-                        .anyMatch(ageMs -> ageMs != null && (afterMs == null || ageMs < afterMs));
-    }
-
-    private static String seen(Sight sight) {
-        return "host " + sight.observer() + " does not suspect it: a beat changed "
-                + ms(sight.view().storageAgeMs()) + ", it was heard "
-                + ms(sight.view().networkAgeMs());
-    }
-
-    private static String ms(@Nullable Long age) {
-        return age == null ? "never" : age + " ms ago";
-    }
-
-    private static Optional<Reply> no(String code, String detail, boolean retryable) {
-        String title = "The word was not taken; nothing was changed";
-        return Optional.of(Reply.problem(retryable ? 503 : 409, code, title, detail, retryable));
-    }
-
     private static Reply form(OperatorSays word, List<ConfirmAnswer> answers) {
-        JsonArray taken = new JsonArray();
-        JsonArray refused = new JsonArray();
-        answers.forEach(answer -> {
-            if (answer.isTaken()) {
-                taken.add(answer.agent().value());
-            } else {
-                refused.add(new JsonObject()
-                        .put("agent", answer.agent().value())
-                        .put("code", answer.code())
-                        .put("detail", answer.detail()));
-            }
-        });
-        if (taken.isEmpty()) {
-            Optional<ConfirmAnswer> first = answers.stream().findFirst();
-            return no(
-                            first.map(ConfirmAnswer::code).orElse("no-agents"),
-                            first.map(answer -> "host " + answer.agent() + ": " + answer.detail())
-                                    .orElse("no agent was there to be told"),
-                            false)
-                    .orElseThrow();
+        List<String> taken = answers.stream()
+                .filter(ConfirmAnswer::isTaken)
+                .map(answer -> answer.agent().value())
+                .toList();
+        List<Receipts.AgentRefusal> refused = answers.stream()
+                .filter(answer -> !answer.isTaken())
+                .map(answer -> new Receipts.AgentRefusal(answer.agent().value(), answer.code(), answer.detail()))
+                .toList();
+        if (!taken.isEmpty()) {
+            return Reply.json(TAKEN, new Receipts.Confirmed(word.host().value(), word.counter(), taken, refused));
         }
-        return Reply.json(
-                TAKEN,
-                new JsonObject()
-                        .put("host", word.host().value())
-                        .put("counter", word.counter())
-                        .put("takenBy", taken)
-                        .put("refusedBy", refused));
+        return refused.stream()
+                .findFirst()
+                .map(first -> Reply.relayed(409, first.code(), "host " + first.agent() + ": " + first.detail()))
+                .orElseGet(() -> Reply.refusal(409, ApiRefusal.NO_AGENTS, "no other agent of the cell answers"));
     }
 }

@@ -1,19 +1,23 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.core.CellState;
 import io.quorumfence.coordinator.core.Reason;
 import io.quorumfence.coordinator.core.Stage.Closed;
+import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.StartQueue;
 import io.quorumfence.coordinator.core.StartRequest;
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.Verdict.Allow;
 import io.quorumfence.coordinator.core.Verdict.Pending;
 import io.quorumfence.coordinator.core.Verdict.Refuse;
+import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
-import io.quorumfence.coordinator.render.VerdictJson;
+import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.GateLoop;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.Problem;
+import io.quorumfence.coordinator.view.StartAnswer;
+import io.quorumfence.model.HostId;
+import java.util.Optional;
 
 /**
  * A request's answer as HTTP has it: 201 or 200 with the permit, 409 with the reason, 202 with what is awaited. A
@@ -23,9 +27,11 @@ final class DecisionReply {
     private static final long NS_PER_MS = 1_000_000;
 
     private final GateLoop gate;
+    private final VmNames names;
 
-    DecisionReply(GateLoop gate) {
+    DecisionReply(GateLoop gate, VmNames names) {
         this.gate = gate;
+        this.names = names;
     }
 
     /** To the one who asked. */
@@ -38,6 +44,11 @@ final class DecisionReply {
         return reply(request, 200);
     }
 
+    /** To the one who took the request back. */
+    Reply toCancel(StartRequest request) {
+        return Reply.json(200, answer(request, request.shown(), false));
+    }
+
     static String path(StartRequest request) {
         return "/v1/start-requests/" + request.id();
     }
@@ -45,24 +56,12 @@ final class DecisionReply {
     private Reply reply(StartRequest request, int whenAllowed) {
         gate.delivered(request);
         Verdict verdict = verdictNow(request);
-        if (verdict instanceof Allow allow) {
-            return Reply.json(whenAllowed, allowed(request, allow));
+        if (verdict instanceof Allow) {
+            return Reply.json(whenAllowed, answer(request, verdict, false));
         }
-        if (verdict instanceof Pending pending) {
-            return Reply.json(202, pending(request, pending)).with("Retry-After", "1");
-        }
-        boolean refused = verdict instanceof Refuse;
-        Reply reply = Reply.problem(
-                409,
-                verdict.code(),
-                refused ? ((Refuse) verdict).reason().title() : "the request was cancelled",
-                refused ? verdict.text() + "; VM " + request.question().vm() + " is " + Verdict.KEPT : verdict.text(),
-                refused);
-        reply.body().mergeIn(common(request, verdict));
-        if (verdict instanceof Refuse refuse) {
-            reply.body().put("wouldChange", refuse.reason().wouldChange());
-        }
-        return reply;
+        return verdict instanceof Pending
+                ? Reply.json(202, answer(request, verdict, false)).with("Retry-After", "1")
+                : Reply.json(409, answer(request, verdict, true));
     }
 
     /** An ALLOW stands as long as its permit: whoever comes back with an old id shall not take it for a new one. */
@@ -81,57 +80,61 @@ final class DecisionReply {
                 : verdict;
     }
 
-    /** To the one who took the request back. */
-    Reply toCancel(StartRequest request) {
-        Verdict verdict = request.shown();
-        return Reply.json(200, common(request, verdict).put("detail", verdict.text()));
+    private StartAnswer answer(StartRequest request, Verdict verdict, boolean isProblem) {
+        StartQuestion question = request.question();
+        Pending pending = verdict instanceof Pending waiting ? waiting : null;
+        Reason refused = verdict instanceof Refuse no ? no.reason() : null;
+        int place = pending == null ? 0 : StartQueue.placeOf(gate.state(), request);
+        String title = refused == null ? "The request was cancelled." : refused.title();
+        return new StartAnswer(
+                request.id(),
+                verdict.word(),
+                verdict.code(),
+                request.round(),
+                VerdictViews.question(question),
+                names.find(question.vm()).orElse(null),
+                VerdictViews.evidence(verdict.evidence()),
+                before(request),
+                request.stage() instanceof Closed closed ? closed.tookNs() / NS_PER_MS : null,
+                pending != null
+                        ? null
+                        : verdict.text() + (refused == null ? "" : "; VM " + question.vm() + " is " + Verdict.KEPT),
+                verdict instanceof Allow allow ? grant(request, allow) : null,
+                pending == null ? null : pending.text(),
+                pending == null ? null : Records.deadlineInMs(gate, request.cell(), pending),
+                place == 0 ? null : place,
+                refused == null
+                        ? null
+                        : refused.nextStep(question.lastHost(), question.destination(), names.ref(question.vm())),
+                isProblem ? Problem.typeOf(verdict.code()) : null,
+                isProblem ? title : null,
+                isProblem ? 409 : null,
+                isProblem ? verdict.code() : null,
+                isProblem ? refused != null : null);
     }
 
-    /** The answer as data, whatever its verdict. */
-    JsonObject json(StartRequest request) {
-        return reply(request, 200).body();
-    }
-
-    private JsonObject common(StartRequest request, Verdict verdict) {
-        JsonObject json = new JsonObject()
-                .put("id", request.id())
-                .put("verdict", verdict.word())
-                .put("reason", verdict.code())
-                .put("round", request.round())
-                .put("request", VerdictJson.question(request.question()))
-                .put("evidence", VerdictJson.evidence(verdict.evidence()))
-                .put("before", before(request));
-        if (request.stage() instanceof Closed closed) {
-            json.put("decidedInMs", closed.tookNs() / NS_PER_MS);
-        }
-        return json;
-    }
-
-    /** What a caller needs to put the VM's entry back as it was when the start fails. */
-    private static JsonObject before(StartRequest request) {
+    private static StartAnswer.Before before(StartRequest request) {
         CellState.Sighting was = request.notes().before();
-        JsonObject json = new JsonObject()
-                .put("vm", request.question().vm().toString())
-                .put("lastHost", request.question().lastHost().value());
-        boolean there = was != null && was.host().equals(request.question().lastHost());
-        return json.put("state", was != null && there ? was.state() : "unknown")
-                .put("listedBy", was == null ? null : was.host().value());
+        HostId lastHost = request.question().lastHost();
+        return new StartAnswer.Before(
+                request.question().vm().toString(),
+                lastHost.value(),
+                was != null && was.host().equals(lastHost) ? was.state() : "unknown",
+                was == null ? null : was.host().value());
     }
 
-    private JsonObject allowed(StartRequest request, Allow allow) {
+    private StartAnswer.Grant grant(StartRequest request, Allow allow) {
         PermitView permit = allow.permit();
-        JsonObject shown = new JsonObject()
-                .put("id", permit.id())
-                .put("vm", permit.vm().toString())
-                .put("destination", permit.destination().value())
-                .put("stage", stageNow(request, permit))
-                .put("expiresInMs", expiresInMs(request, allow));
-        if (request.cell() != null) {
-            gate.address(request.cell(), permit.destination())
-                    .map(AgentAddress::url)
-                    .ifPresent(url -> shown.put("redeemUrl", url + "/v1/permits/" + permit.id() + "/redeem"));
-        }
-        return common(request, allow).put("detail", allow.text()).put("permit", shown);
+        return new StartAnswer.Grant(
+                permit.id(),
+                permit.vm().toString(),
+                permit.destination().value(),
+                stageNow(request, permit),
+                expiresInMs(request, allow),
+                Optional.ofNullable(request.cell())
+                        .flatMap(cell -> gate.address(cell, permit.destination()))
+                        .map(agent -> agent.url() + "/v1/permits/" + permit.id() + "/redeem")
+                        .orElse(null));
     }
 
     /** The stage in the newest record that the coordinator has seen; a hint, the record itself decides. */
@@ -146,13 +149,5 @@ final class DecisionReply {
     private long expiresInMs(StartRequest request, Allow allow) {
         long closedNs = request.askedNs() + (request.stage() instanceof Closed closed ? closed.tookNs() : 0);
         return Math.max(0, allow.ttlMs() - (gate.nowNs() - closedNs) / NS_PER_MS);
-    }
-
-    private JsonObject pending(StartRequest request, Pending pending) {
-        JsonObject json = common(request, pending)
-                .put("awaiting", pending.text())
-                .put("deadlineInMs", Records.deadlineInMs(gate, request.cell(), pending));
-        int place = StartQueue.placeOf(gate.state(), request);
-        return place == 0 ? json : json.put("place", place);
     }
 }

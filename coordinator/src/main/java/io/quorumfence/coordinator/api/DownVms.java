@@ -4,6 +4,9 @@ import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.message.RefusalCode;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.Optional;
@@ -22,20 +25,18 @@ final class DownVms {
         VmEntry entry = planner.catalog().vm(vm).orElse(null);
         if (entry == null || entry.state() == VmEntry.State.STOPPED) {
             return refusal(
-                    "no-definition",
-                    "Nothing to retry",
+                    RecoveryRefusal.NO_DEFINITION,
                     label(vm) + " was stopped by its owner, or no agent has published its definition");
         }
         if (!facts.isDown(entry)) {
             return force ? notDown(vm, "only a VM that is down can be forced to start") : Optional.empty();
         }
-        return planner.catalog()
-                .hold(entry)
+        return planner.hold(entry)
                 .filter(hold -> !force && !hold.code().equals(Machine.Hold.OVERLAY))
-                .flatMap(hold -> refusal(
+                .map(hold -> Reply.relayed(
+                        409,
                         hold.code(),
-                        "A retry does not lift this hold",
-                        label(vm) + " stays held: " + planner.explained(hold, entry)));
+                        label(vm) + " stays held: " + hold.why() + ". " + planner.wayOut(hold, entry)));
     }
 
     Optional<Reply> forgetRefusal(VmId vm) {
@@ -47,21 +48,18 @@ final class DownVms {
         }
         if (entry == null) {
             return refusal(
-                    "no-definition",
-                    "Nothing to forget",
+                    RecoveryRefusal.NO_DEFINITION,
                     "no agent has published a definition of " + label(vm) + ", so recovery does not start it");
         }
         // A later run that only a heartbeat spoke of is shown as blocked until it is forgotten.
         return isStopped && outlook(vm).isEmpty()
-                ? refusal("vm-stopped", "Nothing to forget", label(vm) + " is already stopped, and stays off")
+                ? refusal(ApiRefusal.VM_STOPPED, label(vm) + " is already stopped, and stays off")
                 : Optional.empty();
     }
 
     private Optional<Reply> notDown(VmId vm, String advice) {
         return refusal(
-                "vm-not-down",
-                "The VM is not down",
-                label(vm) + " runs, or its host is not proven to have failed; " + advice);
+                ApiRefusal.VM_NOT_DOWN, label(vm) + " runs, or its host is not proven to have failed; " + advice);
     }
 
     private Optional<VmOutlook> outlook(VmId vm) {
@@ -73,7 +71,7 @@ final class DownVms {
                 + planner.catalog().vm(vm).map(entry -> entry.profile().name()).orElse(vm.toString());
     }
 
-    private static Optional<Reply> refusal(String code, String title, String detail) {
-        return Optional.of(Reply.problem(409, code, title, detail, false));
+    private static Optional<Reply> refusal(RefusalCode code, String detail) {
+        return Optional.of(Reply.refusal(409, code, detail));
     }
 }

@@ -3,6 +3,8 @@ package io.quorumfence.coordinator.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
@@ -33,8 +35,7 @@ record EvacuationBody(
     /** With a dot and a UUID it is a request id. */
     static final int ID_MAX = 27;
 
-    private static final Set<String> KNOWN =
-            Set.of("requestId", "destinations", "places", "vms", "priority", "priorities", "siblings", "wait");
+    private static final Set<String> KNOWN = ApiJson.fields(Requests.Evacuation.class);
 
     static EvacuationBody read(byte[] bytes, Names names) throws BadBody {
         JsonNode tree = StartRequestBody.tree(bytes);

@@ -2,9 +2,10 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.LostVms;
 import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.coordinator.view.BatchAnswer;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,12 +52,12 @@ final class Evacuations {
 
     private static Optional<Reply> refusal(HostId host, LostVms lost) {
         if (!lost.code().isEmpty()) {
-            return Optional.of(Reply.problem(409, lost.code(), "Nothing was asked", lost.text(), true));
+            return Optional.of(Reply.relayed(409, lost.code(), lost.text(), true));
         }
         if (lost.vms().size() > BatchBody.REQUESTS_MAX) {
             String text = "host " + host + " had " + lost.vms().size() + " VMs; one call takes at most "
                     + BatchBody.REQUESTS_MAX + ": name them";
-            return Optional.of(Reply.problem(409, "too-many-vms", "Nothing was asked", text, false));
+            return Optional.of(Reply.refusal(409, ApiRefusal.TOO_MANY_VMS, text));
         }
         return Optional.empty();
     }
@@ -75,11 +76,12 @@ final class Evacuations {
                     one.view().state().cell(),
                     body.priorities().getOrDefault(vm, body.priority())));
         }
-        JsonObject head = new JsonObject()
-                .put("id", prefix)
-                .put("host", one.host().value())
-                .put("vms", vms.size());
-        batches.ask(request, ids, questions, body.waitMs(), head);
+        batches.ask(
+                request,
+                ids,
+                questions,
+                body.waitMs(),
+                (counts, results) -> new BatchAnswer(prefix, one.host().value(), vms.size(), counts, results));
     }
 
     /** By the VM's id alone: the same VM goes to the same host when the list has changed meanwhile. */

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.GateEvent;
 import io.quorumfence.coordinator.core.StartRequest;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.vertx.core.Vertx;
@@ -57,7 +58,8 @@ final class EventFeed implements GateListener {
     }
 
     private void tell(StartRequest request) {
-        response.write("event: verdict\ndata: " + decisions.json(request).encode() + "\n\n");
+        response.write("event: verdict\ndata: "
+                + ApiJson.text(decisions.toLook(request).body()) + "\n\n");
         if (request.isClosed()) {
             stop();
             response.end();

@@ -4,22 +4,26 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.coordinator.core.FenceAnswer;
 import io.quorumfence.coordinator.core.FenceQuestion;
 import io.quorumfence.coordinator.core.FenceRequest;
+import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.Verdict.Pending;
-import io.quorumfence.coordinator.core.Verdict.Refuse;
-import io.quorumfence.coordinator.render.FenceJson;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.FenceLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.shell.HookSurvey;
 import io.quorumfence.coordinator.store.History;
+import io.quorumfence.coordinator.view.FenceVerdict;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import java.time.Clock;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
@@ -30,26 +34,28 @@ import org.slf4j.LoggerFactory;
 final class FenceRequests {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
     private static final String PATH = "/v1/fence-requests";
-    private static final Set<String> FIELDS = Set.of("host", "vm", "cell", "requestId", "wait");
+    private static final Set<String> FIELDS = ApiJson.fields(Requests.Fence.class);
 
     private final GateLoop gate;
     private final FenceLoop requests;
     private final HookSurvey hooks;
+    private final VmNames vmNames;
 
-    FenceRequests(Vertx vertx, GateLoop gate, History history) {
+    FenceRequests(Vertx vertx, GateLoop gate, History history, VmNames vmNames) {
         this.gate = gate;
+        this.vmNames = vmNames;
         hooks = new HookSurvey(gate);
         requests = new FenceLoop(vertx, gate, request -> {
             history.addFenceVerdict(request, Clock.systemUTC().millis());
-            JsonObject json = FenceJson.of(request);
+            FenceVerdict verdict = VerdictViews.fence(request);
             LOG.info(
                     "[fence-request suspect={} vm={}] {} {} request={}: {}",
                     request.question().host(),
                     Objects.toString(request.question().vm(), "-"),
-                    json.getString("verdict"),
+                    verdict.verdict(),
                     request.code(),
                     request.progress().id(),
-                    json.getString("detail"));
+                    verdict.detail());
         });
         gate.listen(requests);
     }
@@ -100,22 +106,15 @@ final class FenceRequests {
     }
 
     private Reply reply(FenceRequest request, boolean hooksEnforce, int whenAllowed) {
-        JsonObject json = FenceJson.of(request).put("hooksEnforce", hooksEnforce);
-        if (!(request.shown() instanceof FenceAnswer.Unproven unproven)) {
-            return Reply.json(whenAllowed, json);
-        }
-        if (unproven.verdict() instanceof Pending pending) {
-            return Reply.json(
-                    202,
-                    json.put("awaiting", pending.text())
-                            .put(
-                                    "deadlineInMs",
-                                    Records.deadlineInMs(
-                                            gate, request.progress().cell(), pending)));
-        }
-        Refuse refusal = (Refuse) unproven.verdict();
-        Reply reply = Reply.problem(409, refusal.code(), refusal.reason().title(), refusal.text(), true);
-        reply.body().mergeIn(json).put("wouldChange", refusal.reason().wouldChange());
-        return reply;
+        Verdict unproven = request.shown() instanceof FenceAnswer.Unproven open ? open.verdict() : null;
+        Long deadlineInMs = unproven instanceof Pending pending
+                ? Records.deadlineInMs(gate, request.progress().cell(), pending)
+                : null;
+        String vmName = Optional.ofNullable(request.question().vm())
+                .flatMap(vmNames::find)
+                .orElse(null);
+        return Reply.json(
+                unproven == null ? whenAllowed : unproven instanceof Pending ? 202 : 409,
+                VerdictViews.fence(request, vmName, hooksEnforce, deadlineInMs));
     }
 }

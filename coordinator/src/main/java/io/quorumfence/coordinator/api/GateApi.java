@@ -1,23 +1,26 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellHealth;
-import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.StartRequest;
-import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.shell.TurnedAway;
 import io.quorumfence.coordinator.store.History;
-import io.quorumfence.model.CellId;
+import io.quorumfence.coordinator.view.BatchAnswer;
+import io.quorumfence.coordinator.view.Decisions;
+import io.quorumfence.coordinator.view.FenceVerdict;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,8 +34,6 @@ public final class GateApi {
     /** 500 requests with their siblings. */
     private static final long BATCH_MAX = 512 * 1024;
 
-    private static final int DECISIONS_MAX = 1_000;
-
     private final Vertx vertx;
     private final GateLoop gate;
     private final History history;
@@ -42,11 +43,11 @@ public final class GateApi {
     private final Evacuations evacuations;
     private final ConfirmDead confirmations;
     private final ApiDocument document;
-    private final Function<CellId, Risks> risks;
+    private final CellPictures pictures;
 
     /** For cells without recovery. */
     public GateApi(Vertx vertx, GateLoop gate, History history, Supplier<String> metrics, ApiDocument document) {
-        this(vertx, gate, history, metrics, document, cell -> Risks.NONE);
+        this(vertx, gate, history, metrics, document, new CellPictures(gate, Map.of()));
     }
 
     /**
@@ -59,14 +60,14 @@ public final class GateApi {
             History history,
             Supplier<String> metrics,
             ApiDocument document,
-            Function<CellId, Risks> risks) {
+            CellPictures pictures) {
         this.document = document;
-        this.risks = risks;
+        this.pictures = pictures;
         this.vertx = vertx;
         this.gate = gate;
         this.history = history;
         this.metrics = metrics;
-        decisions = new DecisionReply(gate);
+        decisions = new DecisionReply(gate, pictures.names());
         batches = new BatchReply(gate, decisions);
         evacuations = new Evacuations(batches);
         confirmations = new ConfirmDead(gate, history);
@@ -86,7 +87,7 @@ public final class GateApi {
         router.delete("/v1/start-requests/:id").handler(this::cancel);
         router.get("/v1/start-requests/:id/events")
                 .handler(request -> EventFeed.serve(request, vertx, gate, decisions));
-        new FenceRequests(vertx, gate, history).route(router, BODY_MAX);
+        new FenceRequests(vertx, gate, history, pictures.names()).route(router, BODY_MAX);
         router.get("/v1/hosts").handler(this::hosts);
         router.get("/v1/hosts/:host").handler(this::host);
         router.post("/v1/hosts/:host/release")
@@ -105,7 +106,7 @@ public final class GateApi {
                 .consumes("application/json")
                 .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
                 .handler(request -> Members.change(request, gate));
-        router.get("/v1/vms/classes").handler(request -> VmClasses.list(request, gate));
+        router.get("/v1/vms/classes").handler(request -> VmClasses.list(request, gate, pictures.names()));
         router.post("/v1/vms/:vm/class")
                 .consumes("application/json")
                 .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
@@ -114,7 +115,7 @@ public final class GateApi {
                 .consumes("application/json")
                 .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
                 .handler(request -> PermitEnds.end(request, gate));
-        router.get("/v1/hook").handler(request -> HostPages.hook(request, gate));
+        router.get("/v1/hook").handler(request -> HostPages.hook(request, gate, pictures.names()));
         router.get("/v1/power").handler(request -> HostPages.power(request, gate));
         router.get("/v1/decisions").handler(this::decisions);
         router.get("/health").handler(this::health);
@@ -159,7 +160,7 @@ public final class GateApi {
                             .toList(),
                     body.requests().stream().map(StartRequestBody::question).toList(),
                     body.waitMs(),
-                    new JsonObject());
+                    (counts, results) -> new BatchAnswer(null, null, null, counts, results));
         } catch (BadBody e) {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);
         }
@@ -202,48 +203,31 @@ public final class GateApi {
 
     static Reply turnedAway(TurnedAway away) {
         String text = String.valueOf(away.getMessage());
-        if (away.code().equals("unknown-request")) {
-            return Reply.problem(404, away.code(), "No such request", text, false);
-        }
-        return Reply.problem(
-                away.isRetryable() ? 503 : 409,
-                away.code(),
-                "Not carried out; nothing was changed",
-                text,
-                away.isRetryable());
+        int status = ApiRefusal.UNKNOWN_REQUEST.is(away.code()) ? 404 : away.isRetryable() ? 503 : 409;
+        return Reply.relayed(status, away.code(), text);
     }
 
     static Reply unknown(String id) {
         String shown = StartRequestBody.isRequestId(id) ? id : "of this form";
-        return Reply.problem(404, "unknown-request", "No such request", "no request has id " + shown, false);
+        return Reply.refusal(404, ApiRefusal.UNKNOWN_REQUEST, "no request has id " + shown);
     }
 
     private void hosts(RoutingContext request) {
-        JsonArray cells = new JsonArray();
-        CellHealth.Level worst = CellHealth.Level.HEALTHY;
-        for (CellId id : gate.state().cells().keySet()) {
-            CellView view = Records.view(gate, id).orElseThrow();
-            CellHealth.Level level = CellHealth.of(view).level();
-            worst = level.compareTo(worst) > 0 ? level : worst;
-            cells.add(HostsJson.cell(view, risks.apply(id)));
-        }
+        List<CellPicture> cells = gate.state().cells().keySet().stream()
+                .map(id -> pictures.of(Records.view(gate, id).orElseThrow()))
+                .toList();
         Reply.json(
                         200,
-                        new JsonObject()
-                                .put("verdict", worst.name().toLowerCase(Locale.ROOT))
-                                .put("warnings", new JsonArray(Callers.warnings(request)))
-                                .put("cells", cells))
+                        new Hosts(
+                                StatusApi.worst(cells),
+                                Callers.warnings(request),
+                                cells.stream().map(HostViews::cell).toList()))
                 .send(request);
     }
 
     private void host(RoutingContext request) {
         OneHost.of(request, gate)
-                .ifPresent(one -> Reply.json(
-                                200,
-                                HostsJson.host(
-                                        one.host(),
-                                        one.view(),
-                                        risks.apply(one.view().state().cell())))
+                .ifPresent(one -> Reply.json(200, HostViews.host(one.host(), pictures.of(one.view())))
                         .send(request));
     }
 
@@ -256,54 +240,34 @@ public final class GateApi {
     }
 
     private void decisions(RoutingContext request) {
-        List<String> limits = request.queryParam("limit");
-        String limit = limits.isEmpty() ? "50" : limits.get(0);
-        if (!limit.matches("[1-9][0-9]{0,3}") || Integer.parseInt(limit) > DECISIONS_MAX) {
-            Reply.badRequest("limit must be a whole number from 1 to " + DECISIONS_MAX)
-                    .send(request);
-            return;
-        }
-        int most = Integer.parseInt(limit);
-        history.latest(most)
-                .compose(rows -> history.operators(most)
-                        .map(said -> new JsonObject()
-                                .put("decisions", new JsonArray(rows))
-                                .put("operators", new JsonArray(said))))
-                .compose(
-                        body -> history.fenceVerdicts(most).map(rows -> body.put("fenceRequests", new JsonArray(rows))))
-                .onSuccess(body -> Reply.json(200, body).send(request))
-                .onFailure(why -> Reply.problem(
-                                503,
-                                "history-unavailable",
-                                "The history does not answer",
-                                "the history's disk does not answer; decisions go on without it",
-                                true)
-                        .send(request));
+        VmNames names = pictures.names();
+        HistoryPage.serve(
+                request,
+                limit -> history.latest(limit)
+                        .compose(starts -> history.operators(limit)
+                                .compose(operators -> history.fenceVerdicts(limit)
+                                        .map(fences -> new Decisions(
+                                                Records.rows(starts, Decisions.Decision.class, names),
+                                                Records.rows(operators, Decisions.OperatorAct.class, names),
+                                                Records.rows(fences, FenceVerdict.class, names))))));
     }
 
     private void health(RoutingContext request) {
-        JsonArray cells = new JsonArray();
-        gate.state().cells().keySet().forEach(id -> {
-            CellView view = Records.view(gate, id).orElseThrow();
-            long answering = view.hosts().stream()
-                    .filter(host -> view.recent(host).isPresent())
-                    .count();
-            cells.add(new JsonObject()
-                    .put("cell", id.value())
-                    .put("agents", view.state().agents().size())
-                    .put("answering", answering));
-        });
+        List<Liveness.CellAgents> cells = gate.state().cells().keySet().stream()
+                .map(id -> Records.view(gate, id).orElseThrow())
+                .map(view -> new Liveness.CellAgents(
+                        view.state().cell().value(),
+                        view.state().agents().size(),
+                        view.hosts().stream()
+                                .filter(host -> view.recent(host).isPresent())
+                                .count()))
+                .toList();
         History.Health health = history.health();
-        JsonObject body = new JsonObject()
-                .put("status", gate.isStopped() ? "stopped" : "up")
-                .put("cells", cells)
-                .put(
-                        "history",
-                        new JsonObject()
-                                .put("state", health.isWell() ? "ok" : "failing")
-                                .put("trouble", health.trouble())
-                                .put("queued", health.queued())
-                                .put("lost", health.lost()));
+        Liveness body = new Liveness(
+                gate.isStopped() ? "stopped" : "up",
+                cells,
+                new Liveness.HistoryState(
+                        health.isWell() ? "ok" : "failing", health.trouble(), health.queued(), health.lost()));
         Reply.json(gate.isStopped() ? 503 : 200, body).send(request);
     }
 

@@ -1,10 +1,8 @@
 package io.quorumfence.coordinator.api;
 
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
 
@@ -13,7 +11,7 @@ final class HistoryPage {
     private HistoryPage() {}
 
     /** The query throws {@link IllegalArgumentException} to refuse one of its own parameters. */
-    static void serve(RoutingContext request, String field, IntFunction<Future<List<JsonObject>>> query) {
+    static void serve(RoutingContext request, IntFunction<Future<? extends Record>> query) {
         String limit = Objects.requireNonNullElse(request.queryParams().get("limit"), "50");
         if (!limit.matches("[1-9][0-9]{0,2}|1000")) {
             Reply.badRequest("limit must be a whole number from 1 to 1000").send(request);
@@ -21,13 +19,11 @@ final class HistoryPage {
         }
         try {
             query.apply(Integer.parseInt(limit))
-                    .map(rows -> Reply.json(200, new JsonObject().put(field, new JsonArray(rows))))
-                    .otherwise(why -> Reply.problem(
+                    .map(page -> Reply.json(200, page))
+                    .otherwise(why -> Reply.refusal(
                             503,
-                            "history-unavailable",
-                            "The history does not answer",
-                            "cannot read the history: " + why.getMessage(),
-                            true))
+                            ApiRefusal.HISTORY_UNAVAILABLE,
+                            "the history's disk does not answer; decisions go on without it"))
                     .onSuccess(reply -> reply.send(request));
         } catch (IllegalArgumentException e) {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);

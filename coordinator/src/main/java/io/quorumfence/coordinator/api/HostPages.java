@@ -1,7 +1,10 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.agents.PageAnswer;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.HostReports;
 import io.quorumfence.model.CellId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -10,14 +13,20 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** What every host of a cell tells of itself, asked anew for each reader. */
 final class HostPages {
+    /** The agents' pages are passed on whole, also the fields that {@link HostReports} does not know. */
+    record Pages(@Nullable Object cells) {}
+
     private HostPages() {}
 
     /** The promise that no VM starts twice, whoever starts it, holds once every host enforces. */
-    static void hook(RoutingContext request, GateLoop gate) {
+    static void hook(RoutingContext request, GateLoop gate, VmNames names) {
         serve(request, gate, "/v1/hook", (cell, hosts) -> {
+            hosts.forEach(host -> host.getJsonArray("refusals", new JsonArray())
+                    .forEach(refusal -> Records.withVmName((JsonObject) refusal, names)));
             boolean all =
                     !hosts.isEmpty() && hosts.stream().allMatch(host -> Boolean.TRUE.equals(host.getValue("enforces")));
             return cell.put("inForce", all);
@@ -50,7 +59,7 @@ final class HostPages {
             }
         }
         Future.all(cells)
-                .onSuccess(all -> Reply.json(200, new JsonObject().put("cells", new JsonArray(all.list())))
+                .onSuccess(all -> Reply.json(200, new Pages(ApiJson.plain(new JsonArray(all.list()))))
                         .send(request))
                 .onFailure(request::fail);
     }

@@ -4,15 +4,19 @@ import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.AgentReport.Answered;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.GateEvent;
-import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.live.CellChanges;
+import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.live.LatencySamples;
+import io.quorumfence.coordinator.live.VmChanges;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.store.EventLog;
+import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -22,7 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /** Looks at each cell once a second, records what changed, and updates the open pages. Belongs to the gate's loop. */
 public final class LiveFeed implements GateListener {
@@ -33,20 +36,20 @@ public final class LiveFeed implements GateListener {
     private final GateLoop gate;
     private final EventLog log;
     private final AccessControl access;
-    private final Function<CellId, Risks> risks;
+    private final CellPictures pictures;
     private final Map<CellId, Watched> cells = new LinkedHashMap<>();
     /** Rises with every event and decision, which tells a page to read the history again. */
     private long revision;
 
-    private record Watched(CellChanges changes, LatencySamples latency, List<LiveViewer> viewers) {}
+    private record Watched(CellChanges changes, VmChanges vms, LatencySamples latency, List<LiveViewer> viewers) {}
 
     /** For cells without recovery. */
     public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access) {
-        this(vertx, gate, log, access, cell -> Risks.NONE);
+        this(vertx, gate, log, access, new CellPictures(gate, Map.of()));
     }
 
-    public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access, Function<CellId, Risks> risks) {
-        this.risks = risks;
+    public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access, CellPictures pictures) {
+        this.pictures = pictures;
         this.vertx = vertx;
         this.gate = gate;
         this.log = log;
@@ -74,7 +77,8 @@ public final class LiveFeed implements GateListener {
 
     private Watched watched(CellView view) {
         return cells.computeIfAbsent(
-                view.state().cell(), cell -> new Watched(new CellChanges(), new LatencySamples(), new ArrayList<>()));
+                view.state().cell(),
+                cell -> new Watched(new CellChanges(), new VmChanges(), new LatencySamples(), new ArrayList<>()));
     }
 
     private void update(CellView view) {
@@ -82,13 +86,15 @@ public final class LiveFeed implements GateListener {
         long wallMs = System.currentTimeMillis();
         cell.latency().sample(view, wallMs);
         recordChanges(view);
+        CellPicture picture = pictures.of(view);
+        record(view, cell.vms().next(picture, pictures.planner(view.state().cell())));
         if (cell.viewers().isEmpty()) {
             return;
         }
-        String state = state(view);
+        String state = state(picture);
         for (LiveViewer viewer : List.copyOf(cell.viewers())) {
             if (access.stillAdmits(viewer.request())) {
-                viewer.update(view, cell.latency().newest(), state);
+                viewer.update(picture, cell.latency().newest(), state);
             } else {
                 cell.viewers().remove(viewer);
                 viewer.request().response().end();
@@ -108,18 +114,22 @@ public final class LiveFeed implements GateListener {
     }
 
     private void recordChanges(CellView view) {
-        for (EventLog.Event event : watched(view).changes().next(view)) {
+        record(view, watched(view).changes().next(view));
+    }
+
+    private void record(CellView view, List<EventLog.Event> events) {
+        for (EventLog.Event event : events) {
             log.add(view.state().cell(), event, System.currentTimeMillis());
             revision++;
         }
     }
 
-    private String state(CellView view) {
+    private String state(CellPicture picture) {
+        CellView view = picture.view();
         long waiting = gate.state().active().values().stream()
                 .filter(request -> view.state().cell().equals(request.cell()) && !request.isClosed())
                 .count();
-        return LiveCellJson.of(
-                        view, watched(view).changes(), risks.apply(view.state().cell()))
+        return LiveCellJson.of(picture, watched(view).changes())
                 .put(
                         "cells",
                         gate.state().cells().keySet().stream()
@@ -141,35 +151,33 @@ public final class LiveFeed implements GateListener {
         CellView view = named.get(0);
         Watched cell = watched(view);
         if (cell.viewers().size() >= VIEWERS_MAX) {
-            Reply.problem(
-                            503,
-                            "too-many-viewers",
-                            "Too many open pages",
-                            VIEWERS_MAX + " pages already show this cell",
-                            true)
+            Reply.refusal(503, ApiRefusal.TOO_MANY_VIEWERS, VIEWERS_MAX + " pages already show this cell")
                     .send(request);
             return;
         }
         LiveViewer viewer = new LiveViewer(request);
         cell.viewers().add(viewer);
         request.addEndHandler(ended -> cell.viewers().remove(viewer));
-        viewer.update(view, cell.latency().all(), state(view));
+        CellPicture picture = pictures.of(view);
+        viewer.update(picture, cell.latency().all(), state(picture));
     }
 
     private void events(RoutingContext request) {
         MultiMap query = request.queryParams();
         HistoryPage.serve(
                 request,
-                "events",
-                limit -> log.events(
-                        new EventLog.Filter(
-                                query.get("cell"),
-                                query.get("host"),
-                                query.get("vm"),
-                                query.get("kind"),
-                                time(query, "sinceMs", 0),
-                                time(query, "untilMs", Long.MAX_VALUE)),
-                        limit));
+                limit -> log.events(filter(query), limit)
+                        .map(rows -> new Event.Events(Records.rows(rows, Event.class, pictures.names()))));
+    }
+
+    private static EventLog.Filter filter(MultiMap query) {
+        return new EventLog.Filter(
+                query.get("cell"),
+                query.get("host"),
+                query.get("vm"),
+                query.get("kind"),
+                time(query, "sinceMs", 0),
+                time(query, "untilMs", Long.MAX_VALUE));
     }
 
     private static long time(MultiMap query, String name, long fallback) {

@@ -1,23 +1,28 @@
 package io.quorumfence.coordinator.api;
 
-import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.status.OwnVms.OwnVm;
-import io.quorumfence.coordinator.live.VmInventory;
+import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.HostId;
 import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** One open event stream of {@code GET /v1/live}. Remembers what it has sent, and sends a VM list only on change. */
 final class LiveViewer {
     private static final int SKIPS_MAX = 10;
 
     private final RoutingContext request;
-    private final Map<HostId, List<OwnVm>> sent = new HashMap<>();
+    private final Map<HostId, List<VmCondition>> sent = new HashMap<>();
     private int skips;
+
+    /** One VM in a {@code vms} event, which maps each host whose list has changed to all its rows. */
+    record Row(String vm, String name, VmState state, VmCondition condition) {}
 
     LiveViewer(RoutingContext request) {
         this.request = request;
@@ -33,7 +38,7 @@ final class LiveViewer {
     }
 
     /** Nothing queues up for a reader that has stalled: it misses updates, and then loses its connection. */
-    void update(CellView view, JsonArray latency, String state) {
+    void update(CellPicture picture, JsonArray latency, String state) {
         if (request.response().writeQueueFull()) {
             if (++skips > SKIPS_MAX) {
                 request.request().connection().close();
@@ -41,20 +46,21 @@ final class LiveViewer {
             return;
         }
         skips = 0;
-        JsonObject changed = new JsonObject();
-        for (HostId host : view.hosts()) {
-            List<OwnVm> vms = VmInventory.of(host, view);
+        Map<String, List<Row>> changed = new LinkedHashMap<>();
+        Map<String, List<VmCondition>> byHost =
+                picture.vms().values().stream().collect(Collectors.groupingBy(VmCondition::host));
+        for (HostId host : picture.hosts().keySet()) {
+            List<VmCondition> vms = byHost.getOrDefault(host.value(), List.of());
             if (!vms.equals(sent.put(host, vms))) {
                 changed.put(
                         host.value(),
                         vms.stream()
-                                .map(vm ->
-                                        JsonObject.of("vm", vm.vm().toString(), "name", vm.name(), "state", vm.state()))
+                                .map(vm -> new Row(vm.vm(), vm.name(), vm.state(), vm))
                                 .toList());
             }
         }
         if (!changed.isEmpty()) {
-            send("vms", changed.encode());
+            send("vms", ApiJson.text(changed));
         }
         send("latency", latency.encode());
         send("state", state);

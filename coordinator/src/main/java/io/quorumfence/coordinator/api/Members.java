@@ -6,8 +6,14 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.quorum.Quorum;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -20,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Hosts that join a running cell or leave it: takes an operator's wish to an agent that answers (decision 0120). */
 final class Members {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
-    private static final Set<String> FIELDS = Set.of("wish", "off", "by", "why");
+    private static final Set<String> FIELDS = ApiJson.fields(Requests.MemberChange.class);
     private static final String FORM =
             "the body must be {\"wish\": add or remove, \"by\": who, \"why\": the reason}, with \"off\": true when a"
                     + " host that is removed is switched off";
@@ -62,8 +68,7 @@ final class Members {
     /** An agent that does not list the new host could decide nothing from then on, so all are asked before one is. */
     private static Optional<Reply> refusal(MemberWish wish, CellView view, List<HostId> answering) {
         if (answering.isEmpty()) {
-            return Optional.of(Reply.problem(
-                    503, "no-agents", "The cell was not changed", "no other agent of the cell answers", true));
+            return Optional.of(Reply.refusal(503, ApiRefusal.NO_AGENTS, "no other agent of the cell answers"));
         }
         List<HostId> unaware = answering.stream()
                 .filter(host -> view.answering(host)
@@ -71,13 +76,12 @@ final class Members {
                         .isEmpty())
                 .toList();
         return wish.add() && !unaware.isEmpty()
-                ? Optional.of(Reply.problem(
-                        409,
-                        "not-configured",
-                        "The cell was not changed",
-                        "agent.yaml of hosts " + unaware + " does not list " + wish.host()
-                                + " right behind the cell's members; add it there on every host, reload, and ask again",
-                        false))
+                ? Optional.of(
+                        Reply.refusal(
+                                409,
+                                CellRefusal.NOT_CONFIGURED,
+                                "agent.yaml on " + Phrases.some(unaware) + " does not list " + wish.host()
+                                        + " directly after the cell's members; add it there on every host, reload, and try again"))
                 : Optional.empty();
     }
 
@@ -99,7 +103,7 @@ final class Members {
         }
         boolean off = Boolean.TRUE.equals(body.getBoolean("off"));
         if (off && wish.equals("add")) {
-            throw new BadBody("off is said of a host that is removed");
+            throw new BadBody("off applies only to remove");
         }
         return new MemberWish(
                 names.host("host", request.pathParam("host")),
@@ -111,20 +115,10 @@ final class Members {
 
     private static Reply form(HostId host, MemberAnswer answer) {
         if (!answer.isDone()) {
-            return Reply.problem(
-                    answer.status(),
-                    answer.code(),
-                    "The cell was not changed",
-                    answer.detail(),
-                    answer.status() == 503);
+            return Reply.relayed(answer.status(), answer.code(), answer.detail());
         }
         int hosts = answer.hosts();
         return Reply.json(
-                200,
-                new JsonObject()
-                        .put("host", host.value())
-                        .put("state", answer.state())
-                        .put("hosts", hosts)
-                        .put("survivesAtOnce", hosts - Quorum.blocking(hosts)));
+                200, new Receipts.Membership(host.value(), answer.state(), hosts, hosts - Quorum.blocking(hosts)));
     }
 }

@@ -2,14 +2,17 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.agents.ReleaseAnswer;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** The host that a path names, in its cell. */
 record OneHost(HostId host, CellView view, Names names) {
@@ -32,19 +35,19 @@ record OneHost(HostId host, CellView view, Names names) {
                     host, views.get(0), Names.of(gate).in(views.get(0).state().cell())));
         }
         Reply refusal = views.isEmpty()
-                ? Reply.problem(404, "unknown-host", "No such host", "no cell here has host " + host, false)
+                ? Reply.refusal(404, ApiRefusal.UNKNOWN_HOST, "no cell here has host " + host)
                 : Reply.badRequest("host " + host + " is in several cells; add ?cell=");
         refusal.send(request);
         return Optional.empty();
     }
 
-    /** {@code {"by": who, "why": text}}: lets the host's agent have an operator's word. */
+    /** {@code {"by": who, "why": text}}: passes an operator's release to the host's agent. */
     static void release(RoutingContext request, GateLoop gate, OneHost one) {
         String by;
         String why;
         try {
             JsonObject body = request.body().asJsonObject();
-            if (body == null || !Set.of("by", "why").containsAll(body.fieldNames())) {
+            if (body == null || !ApiJson.fields(Requests.Release.class).containsAll(body.fieldNames())) {
                 throw new BadBody("the body must be {\"by\": who releases it, \"why\": the reason}");
             }
             by = Callers.by(request, body);
@@ -63,9 +66,8 @@ record OneHost(HostId host, CellView view, Names names) {
 
     private static Reply form(HostId host, ReleaseAnswer answer) {
         return answer.isDone()
-                ? Reply.json(200, new JsonObject().put("host", host.value()).put("released", true))
-                : Reply.problem(
-                        answer.status(), answer.code(), "Not released", answer.detail(), answer.status() == 503);
+                ? Reply.json(200, new Receipts.Released(host.value(), true))
+                : Reply.relayed(answer.status(), answer.code(), answer.detail());
     }
 
     static String text(JsonObject body, String name) throws BadBody {

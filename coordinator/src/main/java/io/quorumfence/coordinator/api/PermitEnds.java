@@ -3,8 +3,12 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
-import io.quorumfence.coordinator.render.VerdictJson;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
@@ -15,9 +19,9 @@ import org.slf4j.LoggerFactory;
 /** Ends a permit whose VM did not start: takes the wish to the destination's agent, which alone may end it. */
 final class PermitEnds {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
-    private static final Set<String> FIELDS = Set.of("by", "idle");
+    private static final Set<String> FIELDS = ApiJson.fields(Requests.PermitEnd.class);
     private static final String FORM =
-            "the body must be {\"by\": who}, with \"idle\": true when nobody starts the VM on its destination";
+            "the body must be {\"by\": who}, with \"idle\": true if nothing is starting the VM on its destination";
 
     private PermitEnds() {}
 
@@ -35,8 +39,8 @@ final class PermitEnds {
                 .filter(permit -> permit.id() == wish.permit())
                 .findFirst();
         if (known.isEmpty()) {
-            String text = "the record has no permit " + wish.permit() + ": it has ended, or never was";
-            Reply.problem(404, "unknown-permit", "No such permit", text, false).send(request);
+            String text = "the cell record has no permit " + wish.permit() + ": it has ended or never existed";
+            Reply.refusal(404, ApiRefusal.UNKNOWN_PERMIT, text).send(request);
             return;
         }
         String reason = "by " + wish.by();
@@ -65,22 +69,18 @@ final class PermitEnds {
 
     private static Reply form(long permit, PermitAnswer answer) {
         if (answer instanceof PermitAnswer.Decided done) {
-            return Reply.json(200, new JsonObject().put("permit", VerdictJson.permit(done.permit())));
+            return Reply.json(200, new Receipts.PermitChanged(VerdictViews.permit(done.permit())));
         }
         if (answer instanceof PermitAnswer.Rejected no) {
             // An agent says so when it has taken the wish; one of an earlier release with another status.
             return no.isEnding()
-                    ? Reply.json(202, new JsonObject().put("id", permit).put("detail", no.detail()))
-                    : refusal(no.retryable() ? 503 : 409, no.code(), no.detail());
+                    ? Reply.json(202, new Receipts.PermitEnding(permit, no.detail()))
+                    : Reply.relayed(no.retryable() ? 503 : 409, no.code(), no.detail());
         }
         if (answer instanceof PermitAnswer.NoAnswer none) {
-            String doubt = none.mayHaveBeenDone() ? "; it may end all the same" : "";
-            return refusal(503, "agent-silent", none.why() + doubt);
+            String doubt = none.mayHaveBeenDone() ? "; the permit may have ended anyway" : "";
+            return Reply.refusal(503, ApiRefusal.AGENT_SILENT, none.why() + doubt);
         }
-        return refusal(409, "agent-too-old", ((PermitAnswer.NotKnown) answer).why());
-    }
-
-    private static Reply refusal(int status, String code, String detail) {
-        return Reply.problem(status, code, "The permit was not ended", detail, status == 503);
+        return Reply.refusal(409, ApiRefusal.AGENT_TOO_OLD, ((PermitAnswer.NotKnown) answer).why());
     }
 }

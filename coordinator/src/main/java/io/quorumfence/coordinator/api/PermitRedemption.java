@@ -5,18 +5,21 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
-import io.quorumfence.coordinator.render.VerdictJson;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Redeems a permit at its destination's agent, for a caller that holds no certificate of the cell. */
@@ -49,7 +52,7 @@ public final class PermitRedemption {
         }
         WishBody.read(
                         request,
-                        Set.of("vm"),
+                        ApiJson.fields(Requests.Redemption.class),
                         FORM,
                         body -> Names.of(request, gate).vm("vm", OneHost.text(body, "vm")))
                 .ifPresent(vm -> redeem(Records.named(request, gate), Long.parseLong(id), vm)
@@ -67,13 +70,13 @@ public final class PermitRedemption {
                 return gate.address(view.state().cell(), found.get().destination())
                         .map(agent -> calls.redeem(agent, id, vm).map(PermitRedemption::reply))
                         .orElseGet(() -> Future.succeededFuture(
-                                refusal(503, "agent-silent", "the destination is not configured here")));
+                                Reply.refusal(503, ApiRefusal.AGENT_SILENT, "the destination is not configured here")));
             }
         }
         // Another coordinator may have granted it since the last poll.
         boolean mayBeNew = cells.stream().anyMatch(view -> recorded(view).allMatch(permit -> permit.id() < id));
         String detail = "this coordinator knows no permit " + id + " for VM " + vm + (mayBeNew ? " yet" : "");
-        return Future.succeededFuture(refusal(mayBeNew ? 503 : 409, "unknown-permit", detail));
+        return Future.succeededFuture(Reply.refusal(mayBeNew ? 503 : 409, ApiRefusal.UNKNOWN_PERMIT, detail));
     }
 
     /** Includes permits that this coordinator has just granted, which no polled record shows yet. */
@@ -93,18 +96,14 @@ public final class PermitRedemption {
     private static Reply reply(PermitAnswer answer) {
         if (answer instanceof PermitAnswer.Decided decided) {
             return decided.permit().stage() == PermitStage.REDEEMED
-                    ? Reply.json(200, JsonObject.of("permit", VerdictJson.permit(decided.permit())))
-                    : refusal(409, "permit-ended", "the permit has ended");
+                    ? Reply.json(200, new Receipts.PermitChanged(VerdictViews.permit(decided.permit())))
+                    : Reply.refusal(409, StartRefusal.PERMIT_ENDED, "the permit has ended");
         }
         if (answer instanceof PermitAnswer.NoAnswer none) {
-            return refusal(503, "agent-silent", none.why() + "; redeeming again is safe");
+            return Reply.refusal(503, ApiRefusal.AGENT_SILENT, none.why() + "; redeeming again is safe");
         }
         return answer instanceof PermitAnswer.Rejected no
-                ? refusal(no.retryable() ? 503 : 409, no.code(), no.detail())
-                : refusal(409, "agent-too-old", ((PermitAnswer.NotKnown) answer).why());
-    }
-
-    private static Reply refusal(int status, String code, String detail) {
-        return Reply.problem(status, code, "Not redeemed; do not start the VM", detail, status == 503);
+                ? Reply.relayed(no.retryable() ? 503 : 409, no.code(), no.detail())
+                : Reply.refusal(409, ApiRefusal.AGENT_TOO_OLD, ((PermitAnswer.NotKnown) answer).why());
     }
 }

@@ -2,11 +2,15 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.Verdict.Pending;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.VmUuid;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Comparator;
 import java.util.List;
@@ -57,6 +61,21 @@ final class Records {
 
     static Optional<RecordView> newest(GateLoop gate, @Nullable CellId cell) {
         return view(gate, cell).flatMap(CellView::record);
+    }
+
+    /** Adds {@code vmName} to a row of the history or of an agent's page that has a {@code vm}. */
+    static JsonObject withVmName(JsonObject row, VmNames names) {
+        Optional.ofNullable(row.getString("vm"))
+                .flatMap(VmUuid::parse)
+                .flatMap(names::find)
+                .ifPresent(name -> row.put("vmName", name));
+        return row;
+    }
+
+    static <T extends Record> List<T> rows(List<JsonObject> rows, Class<T> type, VmNames names) {
+        return rows.stream()
+                .map(row -> ApiJson.read(withVmName(row, names), type))
+                .toList();
     }
 
     /** The time until a pending request is refused, at the present storage latency. */

@@ -2,13 +2,18 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.VmUuid;
+import io.quorumfence.coordinator.core.condition.PlannedVms;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls.Edit;
 import io.quorumfence.model.recovery.VmEntry;
@@ -18,7 +23,6 @@ import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -28,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The routes of automatic recovery. Belongs to the gate's loop. */
 public final class RecoveryApi {
@@ -36,10 +39,6 @@ public final class RecoveryApi {
 
     private final GateLoop gate;
     private final Map<CellId, RecoveryLoop> loops;
-
-    record DrainBody(@Nullable String by, @Nullable String why) {}
-
-    record RetryBody(@Nullable Boolean force) {}
 
     record ForgetBody() {}
 
@@ -79,13 +78,11 @@ public final class RecoveryApi {
     private void run(RoutingContext request, CellView view, Action action) {
         RecoveryLoop loop = loops.get(view.state().cell());
         if (loop == null) {
-            Reply.problem(
+            Reply.refusal(
                             409,
-                            "recovery-off",
-                            "Recovery is off",
+                            ApiRefusal.RECOVERY_OFF,
                             "set recovery.mode of cell " + view.state().cell()
-                                    + " to restart or manual in coordinator.yaml",
-                            false)
+                                    + " to restart or manual in coordinator.yaml")
                     .send(request);
         } else if (!loop.planner().isCurrent() || view.record().isEmpty()) {
             unavailable("the agents have not sent the cell record and their VM catalogs yet")
@@ -100,11 +97,10 @@ public final class RecoveryApi {
     }
 
     private void status(RoutingContext request) {
-        List<JsonObject> cells = Records.named(request, gate).stream()
-                .map(view -> RecoveryJson.cell(
-                        view, Optional.ofNullable(loops.get(view.state().cell()))))
+        List<Recovery.CellRecovery> cells = Records.named(request, gate).stream()
+                .map(view -> RecoveryViews.cell(view, loops.get(view.state().cell())))
                 .toList();
-        Reply.json(200, JsonObject.of("cells", new JsonArray(cells))).send(request);
+        Reply.json(200, new Recovery(cells)).send(request);
     }
 
     private void plan(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
@@ -114,7 +110,7 @@ public final class RecoveryApi {
         HostId lost =
                 Names.of(request, gate).host("lose", request.queryParam("lose").get(0));
         if (!view.hosts().contains(lost)) {
-            Reply.problem(404, "unknown-host", "No such host", "the cell has no host " + lost, false)
+            Reply.refusal(404, ApiRefusal.UNKNOWN_HOST, "the cell has no host " + lost)
                     .send(request);
             return;
         }
@@ -123,20 +119,17 @@ public final class RecoveryApi {
                 plan.stream().allMatch(vm -> vm.destination() != null || vm.phase() == VmOutlook.Phase.LEFT_ALONE);
         Reply.json(
                         200,
-                        JsonObject.of(
-                                "lose",
+                        new Recovery.LossPlan(
                                 lost.value(),
-                                "fits",
                                 fits,
-                                "vms",
-                                RecoveryJson.vms(plan, loop.planner().catalog())))
+                                PlannedVms.of(plan, loop.planner().catalog())))
                 .send(request);
     }
 
     private void drain(RoutingContext call, boolean drained) {
         OneHost.of(call, gate)
                 .ifPresent(one -> run(call, one.view(), (request, view, loop) -> {
-                    DrainBody body = body(request, DrainBody.class);
+                    Requests.DrainChange body = body(request, Requests.DrainChange.class);
                     String by =
                             Callers.by(request, JsonObject.of("by", Objects.requireNonNullElse(body.by(), "unknown")));
                     String why = body.why() == null || body.why().isBlank()
@@ -159,13 +152,8 @@ public final class RecoveryApi {
                     answer(
                             request,
                             loop.edit(new Edit(List.of(), List.of(drain), failed)),
-                            () -> JsonObject.of(
-                                    "cell",
-                                    view.state().cell().value(),
-                                    "host",
-                                    one.host().value(),
-                                    "drained",
-                                    drained));
+                            () -> new Receipts.DrainState(
+                                    view.state().cell().value(), one.host().value(), drained));
                 }));
     }
 
@@ -180,7 +168,7 @@ public final class RecoveryApi {
     }
 
     private void retry(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
-        boolean force = Boolean.TRUE.equals(body(request, RetryBody.class).force());
+        boolean force = Boolean.TRUE.equals(body(request, Requests.Retry.class).force());
         VmId vm = vm(request, loop);
         down(view, loop)
                 .retryRefusal(vm, force)
@@ -189,7 +177,7 @@ public final class RecoveryApi {
                         () -> answer(
                                 request,
                                 force ? loop.force(vm) : loop.edit(new Edit(List.of(), List.of(), List.of(vm))),
-                                () -> JsonObject.of("vm", vm.toString())));
+                                () -> new Receipts.VmWithPolicy(vm.toString(), null)));
     }
 
     private void forget(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
@@ -199,7 +187,7 @@ public final class RecoveryApi {
                 .forgetRefusal(vm)
                 .ifPresentOrElse(
                         refusal -> refusal.send(request),
-                        () -> answer(request, loop.forget(vm), () -> JsonObject.of("vm", vm.toString())));
+                        () -> answer(request, loop.forget(vm), () -> new Receipts.VmWithPolicy(vm.toString(), null)));
     }
 
     private static DownVms down(CellView view, RecoveryLoop loop) {
@@ -234,13 +222,13 @@ public final class RecoveryApi {
                 .toList();
     }
 
-    private static JsonObject policy(VmId vm, RecoveryLoop loop) {
+    private static Receipts.VmWithPolicy policy(VmId vm, RecoveryLoop loop) {
         Catalog catalog = loop.planner().catalog();
         VmPolicy policy = catalog.vm(vm)
                 .map(catalog::policy)
                 .or(() -> catalog.operatorPolicy(vm).map(Catalog.Policy::policy))
                 .orElse(VmPolicy.UNSET);
-        return JsonObject.of("vm", vm.toString(), "policy", RecoveryJson.policy(policy, catalog));
+        return new Receipts.VmWithPolicy(vm.toString(), PlannedVms.policy(policy, catalog));
     }
 
     /** The wall clock only orders edits whose coordinators did not know of each other's. */
@@ -256,13 +244,13 @@ public final class RecoveryApi {
                 type);
     }
 
-    private static void answer(RoutingContext request, Future<?> edit, Supplier<JsonObject> answer) {
+    private static void answer(RoutingContext request, Future<?> edit, Supplier<Record> answer) {
         edit.onSuccess(done -> Reply.json(200, answer.get()).send(request))
                 .onFailure(cause -> unavailable("no agent confirmed the change: " + cause.getMessage())
                         .send(request));
     }
 
     private static Reply unavailable(String detail) {
-        return Reply.problem(503, "no-agents", "The agents do not answer", detail, true);
+        return Reply.refusal(503, ApiRefusal.NO_AGENTS, detail);
     }
 }

@@ -1,43 +1,61 @@
 package io.quorumfence.coordinator.api;
 
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.Problem;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.RefusalCode;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Map;
 
-/** What goes back to a caller. */
-record Reply(int status, String contentType, JsonObject body, Map<String, String> headers) {
-    private static final String TYPES = "https://quorumfence.io/problems/";
-    private static final String JSON = "application/json";
-    private static final String PROBLEM = "application/problem+json";
-
-    static Reply json(int status, JsonObject body) {
-        return new Reply(status, JSON, body, Map.of());
+/**
+ * What goes back to a caller.
+ *
+ * @param body a record of the package {@code view}
+ */
+record Reply(int status, Record body, Map<String, String> headers) {
+    static Reply json(int status, Record body) {
+        return new Reply(status, body, Map.of());
     }
 
     Reply with(String header, String value) {
-        return new Reply(status, contentType, body, Map.of(header, value));
+        return new Reply(status, body, Map.of(header, value));
     }
 
-    /** An error as RFC 9457 has it; the code is stable and ends the type URI. */
-    static Reply problem(int status, String code, String title, String detail, boolean retryable) {
-        JsonObject body = new JsonObject()
-                .put("type", TYPES + code)
-                .put("title", title)
-                .put("status", status)
-                .put("code", code)
-                .put("detail", detail)
-                .put("retryable", retryable);
-        Reply reply = new Reply(status, PROBLEM, body, Map.of());
-        return status == 503 ? reply.with("Retry-After", "1") : reply;
+    /** Retryable if the status says that the coordinator is unavailable or busy. */
+    static Reply refusal(int status, RefusalCode code, String detail) {
+        return refusal(status, code, detail, status == 503 || status == 429);
+    }
+
+    static Reply refusal(int status, RefusalCode code, String detail, boolean retryable) {
+        return of(new Problem(
+                Problem.typeOf(code.code()), code.sentence(), status, code.code(), detail, retryable, code.remedy()));
+    }
+
+    /** For a code that came from an agent or the gate as text, and may be of a newer release. */
+    static Reply relayed(int status, String code, String detail, boolean retryable) {
+        return RefusalCode.of(code)
+                .map(known -> refusal(status, known, detail, retryable))
+                .orElseGet(() -> of(new Problem(
+                        Problem.typeOf(code), "The request was refused.", status, code, detail, retryable, null)));
+    }
+
+    static Reply relayed(int status, String code, String detail) {
+        return relayed(status, code, detail, status == 503);
+    }
+
+    private static Reply of(Problem problem) {
+        Reply reply = json(problem.status(), problem);
+        return problem.status() == 503 ? reply.with("Retry-After", "1") : reply;
     }
 
     static Reply badRequest(String detail) {
-        return problem(400, "bad-request", "The request is not what the contract says", detail, false);
+        return refusal(400, ApiRefusal.BAD_REQUEST, detail);
     }
 
     static Reply notFound(String what) {
-        return problem(404, "not-found", "No such resource", what, false);
+        return refusal(404, ApiRefusal.NOT_FOUND, what);
     }
 
     /** For the router's own refusals. */
@@ -45,18 +63,11 @@ record Reply(int status, String contentType, JsonObject body, Map<String, String
         return switch (status) {
             case 400 -> badRequest("the request cannot be read");
             case 404 -> notFound("this coordinator does not serve the path");
-            case 405 ->
-                problem(405, "method-not-allowed", "Wrong method", "the path is served, this method is not", false);
-            case 406 -> problem(406, "not-acceptable", "Wrong Accept", "answers are application/json", false);
-            case 413 ->
-                problem(
-                        413,
-                        "body-too-large",
-                        "Body too large",
-                        "a body has at most 16 KiB, one with many VMs 512 KiB",
-                        false);
-            case 415 -> problem(415, "unsupported-media-type", "Wrong type", "send application/json", false);
-            default -> problem(500, "internal", "A fault in the coordinator", "its log has the details", false);
+            case 405 -> refusal(405, ApiRefusal.METHOD_NOT_ALLOWED, "the path does not support this method");
+            case 406 -> refusal(406, ApiRefusal.NOT_ACCEPTABLE, "answers are application/json");
+            case 413 -> refusal(413, ApiRefusal.BODY_TOO_LARGE, "a body has at most 16 KiB, one with many VMs 512 KiB");
+            case 415 -> refusal(415, ApiRefusal.UNSUPPORTED_MEDIA_TYPE, "send application/json");
+            default -> refusal(500, ApiRefusal.INTERNAL, "the coordinator's log has the details");
         };
     }
 
@@ -65,8 +76,11 @@ record Reply(int status, String contentType, JsonObject body, Map<String, String
         if (response.ended() || response.closed()) {
             return;
         }
-        response.setStatusCode(status).putHeader("Content-Type", contentType).putHeader("Cache-Control", "no-store");
+        boolean isProblem = status >= 400 && !(body instanceof Liveness);
+        response.setStatusCode(status)
+                .putHeader("Content-Type", isProblem ? "application/problem+json" : "application/json")
+                .putHeader("Cache-Control", "no-store");
         headers.forEach(response::putHeader);
-        response.end(body.toBuffer());
+        response.end(ApiJson.text(body));
     }
 }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.core.StartQuestion;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
@@ -28,8 +30,7 @@ record StartRequestBody(@Nullable String requestId, StartQuestion question, long
     static final long WAIT_MAX_MS = 60_000;
     private static final int SIBLINGS_MAX = 64;
     private static final Pattern REQUEST_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:-]{0,63}");
-    private static final Set<String> KNOWN =
-            Set.of("vm", "lastHost", "destination", "siblings", "requestId", "wait", "cell", "priority");
+    private static final Set<String> KNOWN = ApiJson.fields(Requests.Start.class);
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

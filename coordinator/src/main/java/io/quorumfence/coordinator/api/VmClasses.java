@@ -2,14 +2,19 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.agents.ClassAnswer;
 import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.status.RecordView.Exempt;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.ClassList;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.Exemption;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
-import io.vertx.core.json.JsonArray;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class VmClasses {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
     private static final Set<String> CLASSES = Set.of("ignore", "protected");
-    private static final Set<String> FIELDS = Set.of("class", "by", "why");
+    private static final Set<String> FIELDS = ApiJson.fields(Requests.ClassChange.class);
     private static final String FORM =
             "the body must be {\"class\": ignore or protected, \"by\": who, \"why\": the reason}";
 
@@ -28,39 +33,40 @@ final class VmClasses {
 
     private record Wish(VmId vm, String vmClass, String by, String why) {}
 
-    static void list(RoutingContext request, GateLoop gate) {
-        JsonArray cells = new JsonArray();
-        for (CellView view : Records.named(request, gate)) {
-            JsonArray vms = new JsonArray();
-            view.record().ifPresent(record -> record.exempt().forEach(entry -> vms.add(json(entry))));
-            cells.add(new JsonObject()
-                    .put("cell", view.state().cell().value())
-                    .put("known", view.record().isPresent())
-                    .put("notProtected", vms)
-                    .put("bestEffort", bestEffort(view)));
-        }
-        Reply.json(200, new JsonObject().put("cells", cells)).send(request);
+    static void list(RoutingContext request, GateLoop gate, VmNames names) {
+        List<ClassList.CellClasses> cells = Records.named(request, gate).stream()
+                .map(view -> new ClassList.CellClasses(
+                        view.state().cell().value(),
+                        view.record().isPresent(),
+                        notProtected(view, names),
+                        bestEffort(view, names)))
+                .toList();
+        Reply.json(200, new ClassList(cells)).send(request);
+    }
+
+    private static List<ClassList.Unprotected> notProtected(CellView view, VmNames names) {
+        return view.record().stream()
+                .flatMap(record -> record.exempt().stream())
+                .map(entry -> new ClassList.Unprotected(
+                        entry.vm().toString(),
+                        names.find(entry.vm()).orElse(null),
+                        entry.vmClass(),
+                        entry.by(),
+                        entry.why(),
+                        entry.awaited()))
+                .toList();
     }
 
     /** As this coordinator last saw their definitions. */
-    private static JsonArray bestEffort(CellView view) {
-        JsonArray vms = new JsonArray();
-        view.state().lastKnown().entrySet().stream()
+    private static List<ClassList.BestEffort> bestEffort(CellView view, VmNames names) {
+        return view.state().lastKnown().entrySet().stream()
                 .filter(known -> known.getValue().isBestEffort())
                 .sorted(Map.Entry.comparingByKey())
-                .forEach(known -> vms.add(new JsonObject()
-                        .put("vm", known.getKey().toString())
-                        .put("host", known.getValue().host().value())));
-        return vms;
-    }
-
-    private static JsonObject json(Exempt entry) {
-        return new JsonObject()
-                .put("vm", entry.vm().toString())
-                .put("class", entry.vmClass())
-                .put("by", entry.by())
-                .put("why", entry.why())
-                .put("awaited", entry.awaited());
+                .map(known -> new ClassList.BestEffort(
+                        known.getKey().toString(),
+                        names.find(known.getKey()).orElse(null),
+                        known.getValue().host().value()))
+                .toList();
     }
 
     static void change(RoutingContext request, GateLoop gate) {
@@ -74,7 +80,7 @@ final class VmClasses {
         CellView view = only.get();
         Optional<HostId> agent = Records.answering(view).stream().findFirst();
         if (agent.isEmpty()) {
-            Reply.problem(503, "no-agents", "The class was not changed", "no agent of the cell answers", true)
+            Reply.refusal(503, ApiRefusal.NO_AGENTS, "no agent of the cell answers")
                     .send(request);
             return;
         }
@@ -96,24 +102,14 @@ final class VmClasses {
         }
         if (by.length() > Exemption.BY_MAX || why.length() > Exemption.WHY_MAX) {
             throw new BadBody("by has at most " + Exemption.BY_MAX + " characters and why " + Exemption.WHY_MAX
-                    + ": both stand in the cell record");
+                    + ": both are stored in the cell record");
         }
         return new Wish(names.vm("vm", request.pathParam("vm")), vmClass, by, why);
     }
 
     private static Reply form(VmId vm, ClassAnswer answer) {
         return answer.isDone()
-                ? Reply.json(
-                        200,
-                        new JsonObject()
-                                .put("vm", vm.toString())
-                                .put("class", answer.vmClass())
-                                .put("awaited", new JsonArray(answer.awaited())))
-                : Reply.problem(
-                        answer.status(),
-                        answer.code(),
-                        "The class was not changed",
-                        answer.detail(),
-                        answer.status() == 503);
+                ? Reply.json(200, new Receipts.VmClass(vm.toString(), answer.vmClass(), answer.awaited()))
+                : Reply.relayed(answer.status(), answer.code(), answer.detail());
     }
 }

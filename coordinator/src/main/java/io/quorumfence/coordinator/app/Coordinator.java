@@ -12,6 +12,7 @@ import io.quorumfence.coordinator.api.LiveFeed;
 import io.quorumfence.coordinator.api.PageFiles;
 import io.quorumfence.coordinator.api.PermitRedemption;
 import io.quorumfence.coordinator.api.RecoveryApi;
+import io.quorumfence.coordinator.api.StatusApi;
 import io.quorumfence.coordinator.cloudstack.CloudStackLoops;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.Spans;
@@ -19,7 +20,10 @@ import io.quorumfence.coordinator.config.TlsCheck;
 import io.quorumfence.coordinator.core.GatePolicy;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.StartRequest;
+import io.quorumfence.coordinator.live.CellPictures;
+import io.quorumfence.coordinator.live.ConditionMetrics;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.DecisionLog;
 import io.quorumfence.coordinator.shell.FailoverMetrics;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -96,6 +100,7 @@ public final class Coordinator implements AutoCloseable {
      */
     public static Coordinator start(CoordinatorConfig config) {
         Messages.prepare();
+        ApiJson.prepare();
         int kept = GatePolicy.standard().requestsMax();
         Coordinator coordinator = new Coordinator(config, SqliteHistory.open(config.history(), kept, OPEN_LIMIT_MS));
         try {
@@ -149,12 +154,15 @@ public final class Coordinator implements AutoCloseable {
             gate.listen(new DecisionLog());
             gate.listen(new GateMetrics(registry, history, gate::state));
             Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, config, registry);
-            FailoverMetrics.bind(registry, gate, RecoveryLoop.risks(recovery));
-            GateApi api = new GateApi(vertx, gate, history, registry::scrape, document, RecoveryLoop.risks(recovery));
+            CellPictures pictures = new CellPictures(gate, recovery);
+            FailoverMetrics.bind(registry, gate, pictures::risks);
+            config.cells().keySet().forEach(cell -> ConditionMetrics.bind(registry, pictures, cell));
+            GateApi api = new GateApi(vertx, gate, history, registry::scrape, document, pictures);
             Router router = api.router();
             new PermitRedemption(gate, calls).mount(router);
             new RecoveryApi(gate, recovery).mount(router);
-            new LiveFeed(vertx, gate, history, access, RecoveryLoop.risks(recovery)).mount(router);
+            new LiveFeed(vertx, gate, history, access, pictures).mount(router);
+            new StatusApi(gate, pictures, history).mount(router);
             new CloudStackApi(CloudStackLoops.startAll(vertx, gate, config, history, registry)).mount(router);
             page.mount(router);
             HttpServerOptions options = new HttpServerOptions()

@@ -1,9 +1,14 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.BatchAnswer;
+import io.quorumfence.coordinator.view.Outcome;
+import io.quorumfence.coordinator.view.Problem;
+import io.quorumfence.coordinator.view.StartAnswer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** The answers of many requests: a count first, then a line each. */
 final class BatchScreen {
@@ -13,54 +18,44 @@ final class BatchScreen {
 
     /** Prints them and says how to exit: refused outweighs pending, pending outweighs allowed. */
     static int print(Qf qf, Answer answer) {
-        if (answer.status() == 409) {
-            throw new CliFault(Exit.REFUSED, answer.text("code") + ": " + answer.text("detail"));
-        }
         if (answer.status() != MULTI_STATUS) {
-            throw CoordinatorClient.fault(answer);
+            throw Received.fault(answer, "");
         }
-        if (qf.wantsJson()) {
-            qf.out().println(answer.body().encodePrettily());
-        } else {
-            lines(answer.body()).forEach(qf.out()::println);
-        }
-        qf.out().flush();
-        JsonObject counts = answer.body().getJsonObject("counts");
-        long open = counts.getLong("PENDING", 0L);
-        long all = Screens.objects(answer.body(), "results").size();
-        if (counts.getLong("ALLOW", 0L) + open < all) {
+        Received<BatchAnswer> batch = Received.of(answer.body(), BatchAnswer.class);
+        batch.print(qf, lines(batch.value()));
+        Map<String, Integer> counts = batch.value().counts();
+        int open = counts.getOrDefault("PENDING", 0);
+        if (counts.getOrDefault("ALLOW", 0) + open < batch.value().results().size()) {
             return Exit.REFUSED;
         }
         return open > 0 ? Exit.PENDING : Exit.OK;
     }
 
-    static List<String> lines(JsonObject body) {
+    private static List<String> lines(BatchAnswer batch) {
         List<String> lines = new ArrayList<>();
         List<String> counts = new ArrayList<>();
-        body.getJsonObject("counts").forEach(count -> counts.add(count.getValue() + " " + count.getKey()));
+        batch.counts().forEach((verdict, count) -> counts.add(count + " " + verdict));
         lines.add(counts.isEmpty() ? "no VMs" : String.join(", ", counts));
-        for (JsonObject result : Screens.objects(body, "results")) {
-            lines.add("  " + line(result.getString("id"), result.getJsonObject("answer")));
-        }
-        String id = body.getString("id");
-        if (id != null) {
-            lines.add("ask again with --request-id " + id);
+        batch.results().forEach(result -> lines.add("  " + line(result.answer()) + " [" + result.id() + "]"));
+        if (batch.id() != null) {
+            lines.add("ask again with --request-id " + batch.id());
         }
         return lines;
     }
 
-    private static String line(String id, JsonObject answer) {
-        String verdict = answer.getString("verdict", "NOT ASKED");
-        String code = answer.getString("reason", answer.getString("code", ""));
-        JsonObject permit = answer.getJsonObject("permit");
-        if (permit != null) {
-            return "ALLOW (" + code + ") VM " + permit.getString("vm") + " on " + permit.getString("destination")
-                    + ", permit " + permit.getLong("id") + ", " + permit.getString("stage") + ", redeem at "
-                    + permit.getString("redeemUrl", "its agent") + " [" + id + "]";
+    private static String line(Outcome outcome) {
+        if (!(outcome instanceof StartAnswer answer)) {
+            Problem problem = (Problem) outcome;
+            return "NOT ASKED (" + problem.code() + "): " + problem.detail();
         }
-        Long place = answer.getLong("place");
-        String queue = place == null ? "" : ", place " + place + " in the queue";
-        String detail = answer.getString("awaiting", answer.getString("detail", ""));
-        return verdict + " (" + code + ")" + queue + ": " + detail + " [" + id + "]";
+        String head = answer.verdict() + " (" + answer.reason() + ") VM "
+                + Text.vm(answer.request().vm(), answer.vmName());
+        StartAnswer.Grant permit = answer.permit();
+        if (permit != null) {
+            return head + " on " + permit.destination() + ", permit " + permit.id() + ", " + permit.stage()
+                    + ", redeem at " + Objects.requireNonNullElse(permit.redeemUrl(), "its agent");
+        }
+        return head + (answer.place() == null ? "" : ", place " + answer.place() + " in the queue") + ": "
+                + Text.naming(DecisionScreen.detail(answer), answer.request().vm(), answer.vmName());
     }
 }

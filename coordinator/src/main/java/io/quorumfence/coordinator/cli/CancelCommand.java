@@ -1,13 +1,15 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
+import io.quorumfence.coordinator.view.StartAnswer;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code qf cancel}. */
-@Command(name = "cancel", description = "Takes a start request back and ends its permit, unless that is redeemed.")
+@Command(name = "cancel", description = "Cancels a start request and ends its permit, unless that is redeemed.")
 final class CancelCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -26,8 +28,8 @@ final class CancelCommand implements Callable<Integer> {
         if (answer.status() != 200) {
             throw CoordinatorClient.fault(answer);
         }
-        qf.out().println(qf.wantsJson() ? answer.body().encodePrettily() : answer.text("detail"));
-        qf.out().flush();
+        Received<StartAnswer> cancelled = Received.of(answer.body(), StartAnswer.class);
+        cancelled.print(qf, List.of(DecisionScreen.detail(cancelled.value())));
         return Exit.OK;
     }
 }

@@ -1,8 +1,10 @@
 package io.quorumfence.coordinator.cli;
 
-import static io.quorumfence.coordinator.cli.Screens.objects;
-
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.live.VmStories;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,18 +22,23 @@ final class CellChanges {
     private Map<String, Fact> known = Map.of();
 
     /** The first snapshot yields only the state of the cell and its hosts, not every VM and old claim. */
-    List<String> next(JsonObject cell) {
+    List<String> next(Hosts.CellHosts cell, List<VmCondition> vms) {
         Map<String, Fact> now = new LinkedHashMap<>();
-        add(now, "Cell " + cell.getString("cell") + " is " + cell.getString("verdict") + ".", "");
-        cell.getJsonArray("problems").forEach(problem -> add(now, "Problem: " + problem, "Cleared: " + problem));
-        objects(cell, "hosts").forEach(host -> add(now, Explanations.hostState(host), ""));
-        ClusterLines.of(objects(cell, "hosts")).forEach(line -> add(now, line, ""));
+        add(now, "Cell " + cell.cell() + " is " + cell.verdict().word() + ".", "");
+        List<String> hosts = cell.hosts().stream().map(Explanations::hostState).toList();
+        hosts.forEach(text -> add(now, text, ""));
+        cell.problems().stream()
+                .filter(problem -> !hosts.contains(problem))
+                .forEach(problem -> add(now, "Problem: " + problem, "Cleared: " + problem));
+        ClusterLines.of(cell.hosts()).forEach(line -> add(now, line, ""));
         int overview = now.size();
-        objects(cell, "claims").forEach(claim -> add(now, Explanations.claim(claim), ""));
-        for (VmInventory.Row vm :
-                VmInventory.of(List.of(cell), new JsonObject()).rows()) {
-            now.put(vm.vm() + vm.host(), new Fact("", vm.label() + " is no longer on host " + vm.host() + "."));
-            add(now, vm.whereabouts(), "");
+        cell.claims().forEach(claim -> add(now, Explanations.claim(claim), ""));
+        for (VmCondition vm : vms) {
+            now.put(vm.vm(), new Fact("", vm.name() + " has stopped."));
+            now.put(
+                    vm.vm() + vm.state() + vm.host(),
+                    new Fact(
+                            Phrases.joined(VmStories.headline(vm), vm.state() == VmState.DOWN ? vm.reason() : ""), ""));
         }
         List<String> lines = new ArrayList<>();
         missingFrom(now, known).forEach(fact -> lines.add(fact.ends));

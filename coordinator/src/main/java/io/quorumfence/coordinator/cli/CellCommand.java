@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "cell",
-        description = "A whole cell.",
+        description = "Changes a cell's members, and arms or disarms its hosts.",
         footer = "With the agent's package also: init, enforce, rejoin.",
         subcommands = {
             CellCommand.Disarm.class,
@@ -83,7 +83,7 @@ final class CellCommand implements Runnable {
     /** Off. */
     @Command(
             name = "disarm",
-            description = "Switches the self-fence of a cell's hosts off. Exit code 0 all did it, 1 some did not.")
+            description = "Turns self-fencing off on a cell's hosts. Exit code 0 if all hosts did, else 1.")
     static final class Disarm implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -101,7 +101,7 @@ final class CellCommand implements Runnable {
     /** On. */
     @Command(
             name = "arm",
-            description = "Switches the self-fence of a cell's hosts on again. Exit code 0 all did it, 1 some did not.")
+            description = "Turns self-fencing on again on a cell's hosts. Exit code 0 if all hosts did, else 1.")
     static final class Arm implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")

@@ -1,56 +1,47 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.VmListing;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Asks for a page about every host and prints it, cell by cell. */
+/** Prints an answer that has a part for each cell. */
 final class CellPages {
     private CellPages() {}
 
-    /** The lines of one cell. */
-    interface Form {
-        List<String> lines(JsonObject cell);
-    }
-
-    static String query(@Nullable String cell) {
-        return cell == null ? "" : "?cell=" + URLEncoder.encode(cell, StandardCharsets.UTF_8);
-    }
-
     /** The named cell with its hosts, or all cells. */
-    static List<JsonObject> cells(CoordinatorClient client, @Nullable String cell) {
-        List<JsonObject> cells = Screens.objects(client.get("/v1/hosts"), "cells").stream()
-                .filter(one -> cell == null || cell.equals(one.getString("cell")))
-                .toList();
+    static List<Hosts.CellHosts> cells(CoordinatorClient client, @Nullable String cell) {
+        return some(
+                Received.of(client.get("/v1/hosts"), Hosts.class).value().cells().stream()
+                        .filter(one -> cell == null || cell.equals(one.cell()))
+                        .toList(),
+                cell);
+    }
+
+    /** The conditions of all VMs; none from a coordinator of an earlier release. */
+    static List<VmListing.CellVms> conditions(CoordinatorClient client) {
+        CoordinatorClient.Answer answer = client.look("/v1/vms");
+        if (answer.status() != 200 && answer.status() != 404) {
+            throw CoordinatorClient.fault(answer);
+        }
+        return answer.status() == 404
+                ? List.of()
+                : Received.of(answer.body(), VmListing.class).value().cells();
+    }
+
+    /** Refuses a name that selected no cell. */
+    static <C> List<C> some(List<C> cells, @Nullable String named) {
         if (cells.isEmpty()) {
-            throw new CliFault(Exit.USAGE, "this coordinator has no cell '" + cell + "'");
+            throw new CliFault(Exit.USAGE, "this coordinator has no cell '" + named + "'");
         }
         return cells;
     }
 
     /** Returns the exit code: 0 when all cells are well. */
-    static int show(Qf qf, String path, @Nullable String cell, Predicate<JsonObject> well, Form form) {
-        JsonObject page = qf.client().get(path + query(cell));
-        if (Screens.objects(page, "cells").isEmpty()) {
-            throw new CliFault(Exit.USAGE, "this coordinator has no cell '" + cell + "'");
-        }
-        return show(qf, page, well, form);
-    }
-
-    static int show(Qf qf, JsonObject page, Predicate<JsonObject> well, Form form) {
-        List<JsonObject> cells = Screens.objects(page, "cells");
-        List<String> lines = new ArrayList<>();
-        cells.forEach(one -> lines.addAll(form.lines(one)));
-        if (qf.wantsJson()) {
-            qf.out().println(page.encodePrettily());
-        } else {
-            lines.forEach(qf.out()::println);
-        }
-        qf.out().flush();
+    static <C> int show(Qf qf, Received<?> page, List<C> cells, Predicate<C> well, Function<C, List<String>> form) {
+        page.print(qf, cells.stream().flatMap(cell -> form.apply(cell).stream()).toList());
         return cells.stream().allMatch(well) ? Exit.OK : Exit.DEGRADED;
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.CloudStackReport;
+import io.quorumfence.coordinator.view.Event;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,36 +26,34 @@ final class CloudStackCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        JsonObject page = qf.client().get("/v1/cloudstack" + CellPages.query(cell));
-        if (Screens.objects(page, "cells").isEmpty()) {
+        Received<CloudStackReport> page =
+                Received.get(qf, "/v1/cloudstack" + Text.inCell(cell), CloudStackReport.class);
+        if (page.value().cells().isEmpty()) {
             throw new CliFault(
                     Exit.USAGE,
                     "this coordinator runs with no cloudstack section" + (cell == null ? "" : " for cell " + cell));
         }
-        return CellPages.show(qf, page, CloudStackCommand::isWell, this::lines);
+        return CellPages.show(qf, page, page.value().cells(), CloudStackCommand::isWell, this::lines);
     }
 
-    private static boolean isWell(JsonObject cell) {
-        return Screens.objects(cell, "findings").stream()
-                .allMatch(finding -> Set.of("OK", "NOTE").contains(finding.getString("level")));
+    private static boolean isWell(CloudStackReport.CellFindings cell) {
+        return cell.findings().stream().allMatch(finding -> Set.of("OK", "NOTE").contains(finding.level()));
     }
 
-    private List<String> lines(JsonObject checked) {
-        String name = checked.getString("cell");
-        List<String> lines = new ArrayList<>(List.of("cell " + name));
-        for (JsonObject finding : Screens.objects(checked, "findings")) {
-            lines.add("  %-4s  %s".formatted(finding.getString("level"), finding.getString("text")));
-            if (!finding.getString("remedy").isEmpty()) {
-                lines.add("        Remedy: " + finding.getString("remedy"));
+    private List<String> lines(CloudStackReport.CellFindings checked) {
+        List<String> lines = new ArrayList<>(List.of("cell " + checked.cell()));
+        for (CloudStackReport.CheckResult finding : checked.findings()) {
+            lines.add("  %-4s  %s".formatted(finding.level(), finding.text()));
+            if (!finding.remedy().isEmpty()) {
+                lines.add("        Remedy: " + finding.remedy());
             }
         }
-        JsonObject history = qf.client().get("/v1/events" + CellPages.query(name) + "&kind=cloudstack&limit=20");
-        List<JsonObject> events = Screens.objects(history, "events");
+        String path = "/v1/events" + Text.inCell(checked.cell()) + "&kind=cloudstack&limit=20";
+        List<Event> events = Received.get(qf, path, Event.Events.class).value().events();
         lines.add(events.isEmpty() ? "no calls so far" : "latest calls, newest first");
-        for (JsonObject event : events) {
-            String vm = event.getString("vm") == null ? "" : "VM " + event.getString("vm") + ": ";
-            lines.add("  " + Instant.ofEpochMilli(event.getLong("atMs")) + "  " + event.getString("host") + "  " + vm
-                    + event.getString("text"));
+        for (Event event : events) {
+            String vm = event.vm() == null ? "" : "VM " + Text.vm(event.vm(), event.vmName()) + ": ";
+            lines.add("  " + Instant.ofEpochMilli(event.atMs()) + "  " + event.host() + "  " + vm + event.text());
         }
         return lines.stream().map(line -> line.replaceAll("\\p{Cc}", " ")).toList();
     }

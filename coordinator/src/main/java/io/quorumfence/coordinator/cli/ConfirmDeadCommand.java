@@ -1,14 +1,26 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Claim;
+import io.quorumfence.coordinator.view.Failover;
+import io.quorumfence.coordinator.view.Host;
+import io.quorumfence.coordinator.view.HostDetail;
+import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.view.VmCondition;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -21,9 +33,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code qf host confirm-dead HOST}: says what it will allow, asks for the host's name, and waits for the proof. */
 @Command(
         name = "confirm-dead",
-        description = "Tells the cell that a host is dead, so that its VMs may start elsewhere. Go and look first: its"
-                + " power is off, or its VMs cannot reach their disks. "
-                + "Exit code 0 proven, 3 refused, 4 not proven yet.")
+        description = "Confirms that a host is dead, so that its VMs may start elsewhere. First make sure that it is"
+                + " powered off or cannot reach the VMs' disks. Exit code 0 fenced, 3 refused, 4 not fenced yet.")
 final class ConfirmDeadCommand implements Callable<Integer> {
     private static final int ROUNDS_PER_PROOF = 48;
     private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -36,7 +47,7 @@ final class ConfirmDeadCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private NamedHost host;
 
-    @Option(names = "--by", paramLabel = "NAME", description = "who says so; default: the user of this shell")
+    @Option(names = "--by", paramLabel = "NAME", description = "who confirms it; default: the current user")
     private String by = System.getProperty("user.name", "unknown");
 
     @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the record and the journals")
@@ -49,66 +60,66 @@ final class ConfirmDeadCommand implements Callable<Integer> {
             description = "for scripts: the host's name, instead of typing it")
     private @Nullable String confirmed;
 
-    @Option(
-            names = "--override-storm",
-            description = "claim the host although more hosts are claimed already than the storm guard allows")
+    @Option(names = "--override-storm", description = "fence the host although the storm guard's limit is reached")
     private boolean overrideStorm;
 
     @Option(
             names = "--limit",
             paramLabel = "SECONDS",
-            description = "wait so long for the proof; default 45, more on slow storage")
+            description = "how long to wait until it is fenced; default 45, more on slow storage")
     private @Nullable Integer limit;
 
     @Override
     public Integer call() {
-        JsonObject shown = parent.qf().client().get(host.path(""));
-        JsonObject life = shown.getJsonObject("life");
+        HostDetail shown = look().value();
+        HostDetail.Incarnation life = shown.life();
         if (life == null) {
-            throw new CliFault(Exit.REFUSED, "NOT confirmed: the record knows no life of host " + host.name());
+            throw new CliFault(Exit.REFUSED, "NOT confirmed: " + host.name() + " has never joined the cell");
         }
         if (!parent.qf().wantsJson()) {
-            statement(shown, life).forEach(parent.qf().out()::println);
+            statement(shown).forEach(line -> parent.qf().out().println(Text.printable(line)));
             parent.qf().out().flush();
         }
         if (!host.name().equals(confirmed == null ? typed() : confirmed)) {
             throw new CliFault(Exit.USAGE, "NOT confirmed: the host's name was not given; nothing was changed");
         }
-        JsonObject body = new JsonObject()
-                .put("host", host.name())
-                .put("counter", life.getLong("counter"))
-                .put("bootId", life.getString("bootId"))
-                .put("by", by)
-                .put("why", why)
-                .put("overrideStorm", overrideStorm);
-        Answer answer = parent.qf().client().post(host.path("/confirm-dead"), body, Duration.ZERO);
-        if (answer.status() == 409) {
-            throw new CliFault(Exit.REFUSED, "NOT confirmed: " + answer.text("code") + ": " + answer.text("detail"));
-        }
+        Requests.Confirmation body = new Requests.Confirmation(
+                host.name(), life.counter(), String.valueOf(life.bootId()), by, why, overrideStorm);
+        Answer answer = parent.qf().client().post(host.path("/confirm-dead"), ApiJson.object(body), Duration.ZERO);
         if (answer.status() != 202) {
-            throw CoordinatorClient.fault(answer);
+            throw Received.fault(answer, "NOT confirmed: ");
         }
-        return awaitProof(life.getLong("counter"));
+        return awaitProof(life.counter());
     }
 
-    private List<String> statement(JsonObject shown, JsonObject life) {
-        List<String> lines = Screens.host(shown);
-        JsonObject lost = shown.getJsonObject("lost", new JsonObject());
-        List<Object> vms = List.copyOf(lost.getJsonArray("vms").getList());
-        lines.add("");
-        lines.add("You are about to say that life " + life.getLong("counter") + " of host " + host.name()
-                + " is dead. The cell may then let these VMs start elsewhere:");
-        vms.forEach(vm -> lines.add("  " + vm));
-        if (vms.isEmpty()) {
-            lines.add("  whatever it had: " + lost.getString("detail", "no VM is known of it"));
+    private Received<HostDetail> look() {
+        return Received.get(parent.qf(), host.path(""), HostDetail.class);
+    }
+
+    private List<String> statement(HostDetail shown) {
+        Host summary = shown.summary();
+        List<String> lines = new ArrayList<>(List.of(Explanations.hostState(summary)));
+        summary.seenBy().forEach(seen -> lines.add(Explanations.observer(seen)));
+        Map<String, String> names = new HashMap<>(Objects.requireNonNullElse(summary.lastVmNames(), Map.of()));
+        Set<String> vms =
+                new TreeSet<>(shown.lost() == null ? List.of() : shown.lost().vms());
+        for (VmCondition vm : Text.orNone(shown.vmConditions())) {
+            names.put(vm.vm(), vm.name());
+            vms.add(vm.vm());
         }
-        lines.add("If it is not dead they run twice and damage their disks. "
-                + (overrideStorm ? "The storm guard will not stand in the way." : "The storm guard stays in force."));
+        lines.add("");
+        lines.add("You are confirming that " + host.name() + " is powered off. These VMs may then start elsewhere:");
+        vms.stream().map(vm -> "  " + Text.vm(vm, names.get(vm))).sorted().forEach(lines::add);
+        if (vms.isEmpty() || shown.lost() == null || !shown.lost().code().isEmpty()) {
+            lines.add("  any VM that it has; its list is empty or not known in full");
+        }
+        lines.add("If it is still running, they run twice and damage their disks."
+                + (overrideStorm ? " The storm guard is overridden." : ""));
         return lines;
     }
 
     private String typed() {
-        parent.qf().out().print("Type the name of the host to go on: ");
+        parent.qf().out().print("Type the host's name to confirm: ");
         parent.qf().out().flush();
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
@@ -119,42 +130,38 @@ final class ConfirmDeadCommand implements Callable<Integer> {
     }
 
     private int awaitProof(long counter) {
-        JsonObject shown = parent.qf().client().get(host.path(""));
-        long roundMs = shown.getJsonObject("failover", new JsonObject()).getLong("storageRoundMs", 0L);
+        Received<HostDetail> shown = look();
+        long roundMs = Optional.ofNullable(shown.value().failover())
+                .map(Failover::storageRoundMs)
+                .orElse(0L);
         long limitMs = limit == null ? 45_000 + ROUNDS_PER_PROOF * roundMs : TimeUnit.SECONDS.toMillis(limit);
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
-        while (proof(shown, counter) == null && System.nanoTime() < endNs) {
+        while (proof(shown.value(), counter).isEmpty() && System.nanoTime() < endNs) {
             LockSupport.parkNanos(LOOK_AGAIN_NS);
-            shown = parent.qf().client().get(host.path(""));
+            shown = look();
         }
-        JsonObject proof = proof(shown, counter);
-        if (parent.qf().wantsJson()) {
-            parent.qf().out().println(shown.encodePrettily());
-        } else if (proof != null) {
-            parent.qf()
-                    .out()
-                    .println("PROVEN by " + proof.getString("rung") + " (" + proof.getString("level") + "), token "
-                            + proof.getLong("token") + ": " + proof.getString("evidence"));
-        } else {
-            parent.qf().out().println("NOT PROVEN yet: " + refusals(shown));
-        }
-        parent.qf().out().flush();
-        return proof == null ? Exit.PENDING : Exit.OK;
+        Optional<Claim> proof = proof(shown.value(), counter);
+        shown.print(
+                parent.qf(),
+                List.of(proof.map(claim -> "PROVEN by " + claim.rung() + " (" + claim.level() + "), token "
+                                + claim.token() + ": " + claim.evidence())
+                        .orElse("NOT PROVEN yet: " + refusals(shown.value().summary()))));
+        return proof.isEmpty() ? Exit.PENDING : Exit.OK;
     }
 
-    private static @Nullable JsonObject proof(JsonObject shown, long counter) {
-        return Screens.objects(shown, "claims").stream()
-                .filter(claim ->
-                        "PROVEN".equals(claim.getString("stage")) && Objects.equals(claim.getLong("counter"), counter))
-                .findFirst()
-                .orElse(null);
+    private static Optional<Claim> proof(HostDetail shown, long counter) {
+        return shown.claims().stream()
+                .filter(claim -> claim.stage().equals("PROVEN") && claim.counter() == counter)
+                .findFirst();
     }
 
-    private static String refusals(JsonObject shown) {
-        List<String> said = Screens.objects(shown, "seenBy").stream()
-                .filter(sight -> sight.getString("lastRefusal") != null)
-                .map(sight -> sight.getString("who") + " says " + sight.getString("lastRefusal"))
+    private static String refusals(Host shown) {
+        List<String> said = shown.seenBy().stream()
+                .filter(sight -> sight.lastRefusal() != null)
+                .map(sight -> sight.who() + " reports " + sight.lastRefusal())
                 .toList();
-        return said.isEmpty() ? "the agents work on it; qf host show tells how far they are" : String.join("; ", said);
+        return said.isEmpty()
+                ? "the agents are still fencing it; qf host show gives their progress"
+                : String.join("; ", said);
     }
 }

@@ -1,90 +1,118 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.Decisions;
+import io.quorumfence.coordinator.view.FenceVerdict;
+import io.quorumfence.coordinator.view.Observation;
+import io.quorumfence.coordinator.view.StartAnswer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** One answer of the start gate as lines for people. Pure. */
+/** Verdicts as lines for people. Pure. */
 final class DecisionScreen {
     private DecisionScreen() {}
 
-    static List<String> of(JsonObject answer) {
+    static List<String> of(StartAnswer answer) {
         List<String> lines = new ArrayList<>();
-        String verdict = answer.getString("verdict");
-        switch (verdict) {
-            case "ALLOW" -> {
-                if (answer.containsKey("permit")) {
-                    allow(answer, lines);
-                } else {
-                    gone(answer, lines);
-                }
+        String vm = answer.request().vm();
+        StartAnswer.Grant permit = answer.permit();
+        if (permit != null) {
+            lines.add("ALLOW (" + answer.reason() + ")" + after(answer.decidedInMs()) + ": VM "
+                    + Text.vm(vm, answer.vmName()) + " may start once on host " + permit.destination());
+            lines.add("  permit " + permit.id() + " is " + Text.words(permit.stage()) + ", and expires in "
+                    + Text.span(permit.expiresInMs()));
+            if (permit.redeemUrl() != null) {
+                lines.add("  redeem it right before the start:");
+                lines.add("    qf redeem " + permit.redeemUrl() + " --host " + permit.destination() + " --vm " + vm
+                        + " --ca FILE --certificate FILE --key FILE");
             }
-            case "PENDING" -> pending(answer, lines);
-            default -> refuse(answer, verdict, lines);
+        } else {
+            lines.add(notAllowed(answer.verdict(), answer.reason(), answer.title(), answer.deadlineInMs()));
+            lines.add("  " + Text.naming(detail(answer), vm, answer.vmName()));
+        }
+        lines.addAll(ending(answer.id(), answer.verdict(), answer.evidence(), answer.wouldChange()));
+        return lines;
+    }
+
+    static String detail(StartAnswer answer) {
+        return answer.awaiting() != null ? answer.awaiting() : Objects.requireNonNullElse(answer.detail(), "");
+    }
+
+    static List<String> of(FenceVerdict answer) {
+        List<String> lines = new ArrayList<>();
+        String detail = Text.naming(answer.detail(), answer.vm(), answer.vmName());
+        if (answer.verdict().equals("ALLOW")) {
+            lines.add("ALLOW (" + answer.reason() + ", " + answer.level() + ")" + after(answer.decidedInMs()) + ": "
+                    + detail);
+            lines.add(
+                    Boolean.TRUE.equals(answer.hooksEnforce())
+                            ? "  the libvirt hooks enforce a single start of each VM"
+                            : "  not every libvirt hook enforces: the caller must start each VM only once");
+        } else {
+            lines.add(notAllowed(answer.verdict(), answer.reason(), answer.title(), answer.deadlineInMs()));
+            lines.add("  " + detail);
+        }
+        lines.addAll(ending(answer.id(), answer.verdict(), answer.evidence(), answer.wouldChange()));
+        return lines;
+    }
+
+    private static String notAllowed(
+            String verdict, String reason, @Nullable String title, @Nullable Long deadlineInMs) {
+        return verdict + " (" + reason + ")"
+                + (deadlineInMs == null ? Text.after(": ", title) : ", at most " + Text.span(deadlineInMs) + " more");
+    }
+
+    private static String after(@Nullable Long tookMs) {
+        return tookMs == null ? "" : ", after " + Text.span(tookMs);
+    }
+
+    private static List<String> ending(
+            String id, String verdict, List<Observation> evidence, @Nullable String wouldChange) {
+        List<String> lines = new ArrayList<>();
+        if (!evidence.isEmpty()) {
+            lines.add("Evidence:");
+        }
+        evidence.forEach(seen -> lines.add("  " + evidence(seen)));
+        if (wouldChange != null) {
+            lines.add("Next: " + wouldChange);
+        }
+        switch (verdict) {
+            case "ALLOW" -> lines.add("request id " + id);
+            case "PENDING" ->
+                lines.add("ask again with --request-id " + id + ", and add --wait to wait for the verdict");
+            case "REFUSE" -> lines.add("ask again with --request-id " + id);
+            default -> {}
         }
         return lines;
     }
 
-    private static void allow(JsonObject answer, List<String> lines) {
-        JsonObject permit = answer.getJsonObject("permit");
-        lines.add("ALLOW (" + answer.getString("reason") + ")" + after(answer) + ": VM " + permit.getString("vm")
-                + " may start once on host " + permit.getString("destination"));
-        lines.add("  permit " + permit.getValue("id") + ", " + permit.getString("stage") + ", worth redeeming for "
-                + Screens.span(permit.getLong("expiresInMs")));
-        String url = permit.getString("redeemUrl");
-        if (url != null) {
-            lines.add("  redeem it right before the start:");
-            lines.add("    qf redeem " + url + " --host " + permit.getString("destination") + " --vm "
-                    + permit.getString("vm") + " --ca FILE --certificate FILE --key FILE");
+    static String evidence(Observation seen) {
+        return seen.who() + (seen.who().equals(seen.host()) ? "" : ", about " + seen.host()) + ": " + seen.saw()
+                + Text.after(" on ", seen.plane())
+                + (seen.ageMs() == null ? "" : ", " + Text.span(seen.ageMs()) + " earlier");
+    }
+
+    /** {@code qf decisions}. */
+    static List<String> history(Decisions listed) {
+        List<String> lines = new ArrayList<>();
+        for (Decisions.Decision row : listed.decisions()) {
+            lines.add(row.at() + "  " + row.verdict() + " " + row.reason() + "  VM " + Text.vm(row.vm(), row.vmName())
+                    + "  " + row.lastHost() + " -> " + row.destination() + "  " + Text.span(row.tookMs()) + "  request "
+                    + row.id());
+            lines.add("    " + Text.naming(row.detail(), row.vm(), row.vmName()));
         }
-        evidence(answer, lines);
-        lines.add("request id " + answer.getString("id"));
-    }
-
-    private static void gone(JsonObject answer, List<String> lines) {
-        lines.add("ALLOW (" + answer.getString("reason") + ", " + answer.getString("level") + ")" + after(answer) + ": "
-                + answer.getString("detail"));
-        lines.add(
-                answer.getBoolean("hooksEnforce")
-                        ? "  the libvirt hooks enforce a single start of each VM"
-                        : "  not every libvirt hook enforces: the caller must start each VM only once");
-        evidence(answer, lines);
-        lines.add("request id " + answer.getString("id"));
-    }
-
-    private static void pending(JsonObject answer, List<String> lines) {
-        lines.add("PENDING (" + answer.getString("reason") + "), at most "
-                + Screens.span(answer.getLong("deadlineInMs")) + " more");
-        lines.add("  " + answer.getString("awaiting"));
-        evidence(answer, lines);
-        lines.add("ask again with --request-id " + answer.getString("id") + ", with --wait to see it through");
-    }
-
-    private static void refuse(JsonObject answer, String verdict, List<String> lines) {
-        lines.add(verdict + " (" + answer.getString("reason") + "): " + answer.getString("title") + after(answer));
-        lines.add("  " + answer.getString("detail"));
-        evidence(answer, lines);
-        if (answer.getString("wouldChange") != null) {
-            lines.add("what would change it: " + answer.getString("wouldChange"));
-            lines.add("ask again with --request-id " + answer.getString("id"));
+        for (FenceVerdict row : Text.orNone(listed.fenceRequests())) {
+            lines.add(row.at() + "  " + row.verdict() + " " + row.reason() + "  host " + row.host()
+                    + (row.vm() == null ? "" : "  VM " + Text.vm(row.vm(), row.vmName())) + "  fence request "
+                    + row.id());
+            lines.add("    " + Text.naming(row.detail(), row.vm(), row.vmName()));
         }
-    }
-
-    private static String after(JsonObject answer) {
-        Long took = answer.getLong("decidedInMs");
-        return took == null ? "" : ", after " + Screens.span(took);
-    }
-
-    private static void evidence(JsonObject answer, List<String> lines) {
-        List<JsonObject> seen = Screens.objects(answer, "evidence");
-        if (!seen.isEmpty()) {
-            lines.add("what was seen");
+        for (Decisions.OperatorAct act : listed.operators()) {
+            lines.add(act.at() + "  operator " + act.by() + ": " + act.what() + "  host " + act.host() + " incarnation "
+                    + act.counter() + "  " + act.result());
+            lines.add("    " + act.why() + "; " + act.detail());
         }
-        for (JsonObject one : seen) {
-            String plane = one.getString("plane") == null ? "" : " on " + one.getString("plane");
-            String age = one.getLong("ageMs") == null ? "" : ", " + Screens.span(one.getLong("ageMs")) + " before";
-            lines.add("  " + one.getString("who") + " of " + one.getString("host") + ": " + one.getString("saw") + plane
-                    + age);
-        }
+        return lines.isEmpty() ? List.of("no decisions yet") : lines;
     }
 }

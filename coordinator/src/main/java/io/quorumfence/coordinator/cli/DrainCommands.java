@@ -1,14 +1,17 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.config.Spans;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,14 +28,15 @@ final class DrainCommands {
         @SuppressWarnings("NullAway.Init")
         private NamedHost host;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who does it; default: the user of this shell")
+        @Option(names = "--by", paramLabel = "NAME", description = "who does it; default: the current user")
         private String by = System.getProperty("user.name", "unknown");
 
         @Option(names = "--why", paramLabel = "TEXT", description = "shown by qf recovery")
         private String why = "";
 
-        JsonObject send(Qf qf, String action) {
-            return RecoveryScreens.post(qf, host.path(action), JsonObject.of("by", by, "why", why));
+        Received<Receipts.DrainState> send(Qf qf, String action) {
+            return Received.change(
+                    qf, host.path(action), new Requests.DrainChange(by, why), Receipts.DrainState.class, "");
         }
     }
 
@@ -67,58 +71,57 @@ final class DrainCommands {
                     + Spans.parse(wait)
                             .orElseThrow(() -> new CliFault(Exit.USAGE, "--wait must be a time such as 0s or 10m"))
                             .toNanos();
-            JsonObject answer = change.send(qf, "/drain");
-            String host = answer.getString("host");
+            Received<Receipts.DrainState> answer = change.send(qf, "/drain");
+            String host = answer.value().host();
             for (int stuck = 0; ; Thread.sleep(LOOK_MS)) {
-                JsonObject cell = Screens.objects(
-                                qf.client().get("/v1/recovery" + CellPages.query(answer.getString("cell"))), "cells")
+                Recovery.CellRecovery cell = Received.get(
+                                qf, "/v1/recovery" + Text.inCell(answer.value().cell()), Recovery.class)
+                        .value()
+                        .cells()
                         .get(0);
-                List<JsonObject> left = Screens.objects(cell, "vms").stream()
-                        .filter(vm -> occupies(vm, host))
-                        .toList();
-                boolean current = cell.getBoolean("current");
+                List<PlannedVm> left =
+                        cell.vms().stream().filter(vm -> occupies(vm, host)).toList();
+                boolean current = cell.current();
                 stuck = current && left.stream().allMatch(Drain::stays) ? stuck + 1 : 0;
                 boolean empty = left.isEmpty() && current;
-                Optional<JsonArray> shutOff = shutOff(cell, host);
+                Optional<List<String>> shutOff = shutOff(cell, host);
                 if ((empty && shutOff.isPresent()) || stuck >= STUCK_LOOKS || System.nanoTime() >= endNs) {
                     List<String> lines = new ArrayList<>(RecoveryScreens.table(left));
                     lines.addAll(shutOffLines(shutOff, host));
                     lines.add((empty ? "DRAINED" : "NOT EMPTY") + ": host " + host
                             + " takes no VM until qf host resume " + host);
-                    shutOff.ifPresent(names -> answer.put("shutOff", names));
-                    RecoveryScreens.print(qf, answer.put("vms", new JsonArray(left)), lines);
+                    shutOff.ifPresent(names -> answer.json().put("shutOff", names));
+                    answer.json().put("vms", left.stream().map(ApiJson::object).toList());
+                    answer.print(qf, lines);
                     return empty ? Exit.OK : stuck >= STUCK_LOOKS ? Exit.REFUSED : Exit.PENDING;
                 }
             }
         }
 
         /** Empty until the host's agent knows of the drain. An older agent never says. */
-        private static Optional<JsonArray> shutOff(JsonObject cell, String host) {
-            return Screens.objects(cell, "drained").stream()
-                    .filter(drain -> host.equals(drain.getString("host")))
+        private static Optional<List<String>> shutOff(Recovery.CellRecovery cell, String host) {
+            return cell.drained().stream()
+                    .filter(drain -> host.equals(drain.host()))
                     .findFirst()
-                    .map(drain -> drain.getJsonArray("shutOff"));
+                    .map(Recovery.DrainedHost::shutOff);
         }
 
-        private static List<String> shutOffLines(Optional<JsonArray> shutOff, String host) {
+        private static List<String> shutOffLines(Optional<List<String>> shutOff, String host) {
             if (shutOff.isEmpty()) {
                 return List.of("the agent of " + host + " has not listed its shut-off VMs; any there stay behind");
             }
-            String names = shutOff.get().stream().map(String::valueOf).collect(Collectors.joining(", "));
-            return names.isEmpty()
-                    ? List.of()
-                    : List.of("shut-off VMs that stay on " + host + ": " + Screens.printable(names));
+            String names = String.join(", ", shutOff.get());
+            return names.isEmpty() ? List.of() : List.of("shut-off VMs that stay on " + host + ": " + names);
         }
 
         /** A VM that still shows as running on a drained host has no entry from which it could be moved. */
-        private static boolean stays(JsonObject vm) {
-            return RecoveryScreens.isStuck(vm) || vm.getString("state").equals("running");
+        private static boolean stays(PlannedVm vm) {
+            return vm.isStuck() || vm.state().equals("running");
         }
 
-        private static boolean occupies(JsonObject vm, String host) {
-            boolean down = Set.of("held", "left-alone").contains(vm.getString("state"))
-                    || vm.getString("code").equals("no-host");
-            return host.equals(vm.getString("destination")) || (host.equals(vm.getString("host")) && !down);
+        private static boolean occupies(PlannedVm vm, String host) {
+            boolean down = Set.of("held", "left-alone").contains(vm.state()) || RecoveryRefusal.NO_HOST.is(vm.code());
+            return host.equals(vm.destination()) || (host.equals(vm.host()) && !down);
         }
     }
 
@@ -135,9 +138,8 @@ final class DrainCommands {
         @Override
         public void run() {
             Qf qf = RecoveryScreens.root(spec);
-            JsonObject answer = change.send(qf, "/resume");
-            RecoveryScreens.print(
-                    qf, answer, List.of("RESUMED: host " + answer.getString("host") + " takes VMs again"));
+            Received<Receipts.DrainState> answer = change.send(qf, "/resume");
+            answer.print(qf, List.of("RESUMED: host " + answer.value().host() + " takes VMs again"));
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.config.Spans;
-import io.vertx.core.json.JsonArray;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Requests;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,8 +19,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code qf host evacuate HOST}: start requests for all VMs of a lost host. */
 @Command(
         name = "evacuate",
-        description = "Asks for a permit for every VM of a lost host. Give the same --request-id again to see how it"
-                + " goes on. Exit code 0 all allowed, 3 one was refused, 4 one is pending.")
+        description = "Requests a permit for every VM of a failed host. Repeat it with the same --request-id to follow"
+                + " the requests. Exit code 0 all allowed, 3 one was refused, 4 one is pending.")
 final class EvacuateCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -34,7 +35,7 @@ final class EvacuateCommand implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "HOST",
-            description = "where the VMs shall start: one or more hosts; they are spread by their ids")
+            description = "destination hosts; the VMs are spread over them by their UUIDs")
     private List<String> destinations = new ArrayList<>();
 
     @Option(names = "--place", paramLabel = "UUID=HOST", description = "one VM goes there instead; several times")
@@ -52,7 +53,7 @@ final class EvacuateCommand implements Callable<Integer> {
     @Option(names = "--first", paramLabel = "UUID", description = "this VM before the others; several times")
     private List<String> first = new ArrayList<>();
 
-    @Option(names = "--sibling", paramLabel = "HOST", description = "a vetted host; may be given several times")
+    @Option(names = "--sibling", paramLabel = "HOST", description = "a peer that the caller trusts; several times")
     private List<String> siblings = new ArrayList<>();
 
     @Option(names = "--request-id", paramLabel = "ID", description = "at most 27 characters; the VM's id is added")
@@ -63,29 +64,17 @@ final class EvacuateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        JsonObject body = new JsonObject()
-                .put("destinations", new JsonArray(destinations))
-                .put("priority", priority);
-        if (!places.isEmpty()) {
-            body.put("places", new JsonObject(new LinkedHashMap<>(places)));
-        }
-        if (!vms.isEmpty()) {
-            body.put("vms", new JsonArray(vms));
-        }
-        if (!first.isEmpty()) {
-            JsonObject priorities = new JsonObject();
-            first.forEach(vm -> priorities.put(vm, Math.min(priority + 1, 1_000)));
-            body.put("priorities", priorities);
-        }
-        if (!siblings.isEmpty()) {
-            body.put("siblings", new JsonArray(siblings));
-        }
-        if (requestId != null) {
-            body.put("requestId", requestId);
-        }
-        if (wait != null) {
-            body.put("wait", wait);
-        }
+        Map<String, Integer> priorities = new LinkedHashMap<>();
+        first.forEach(vm -> priorities.put(vm, Math.min(priority + 1, 1_000)));
+        JsonObject body = ApiJson.object(new Requests.Evacuation(
+                requestId,
+                destinations,
+                places.isEmpty() ? null : places,
+                vms.isEmpty() ? null : vms,
+                priority,
+                priorities.isEmpty() ? null : priorities,
+                siblings.isEmpty() ? null : siblings,
+                wait));
         String path = host.path("/evacuations");
         Duration limit = wait == null ? Duration.ZERO : Spans.parse(wait).orElse(Duration.ZERO);
         return BatchScreen.print(parent.qf(), parent.qf().client().post(path, body, limit));

@@ -1,14 +1,15 @@
 package io.quorumfence.coordinator.cli;
 
-import static io.quorumfence.coordinator.cli.Screens.objects;
-
-import io.vertx.core.json.JsonArray;
+import io.quorumfence.coordinator.view.Decisions;
+import io.quorumfence.coordinator.view.FenceVerdict;
+import io.quorumfence.coordinator.view.HostDetail;
+import io.quorumfence.coordinator.view.StartAnswer;
+import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.json.JsonObject;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,57 +28,58 @@ final class ExplainCommand {
 
     @Command(name = "host", description = "The host's state, who sees it, and whether it can be fenced.")
     void host(@Mixin NamedHost host) {
-        print(Explanations.host(qf.client().get(host.path(""))));
+        print(Explanations.host(
+                Received.get(qf, host.path(""), HostDetail.class).value()));
     }
 
-    @Command(name = "vm", description = "Where the VM is, how it is protected, and why it was last refused or moved.")
+    @Command(name = "vm", description = "The VM's state, the reason and next step if it is down, and its history.")
     void vm(
             @Parameters(paramLabel = "VM", description = "UUID or name") String named,
             @Option(names = "--cell", paramLabel = "CELL") @Nullable String cell) {
-        CoordinatorClient client = qf.client();
-        List<JsonObject> cells = CellPages.cells(client, cell);
-        List<VmInventory.Row> rows = VmInventory.of(cells, client.get("/v1/vms/classes")).rows().stream()
-                .filter(row -> row.vm().equalsIgnoreCase(named) || row.name().equals(named))
-                .toList();
-        List<String> ids = rows.stream().map(VmInventory.Row::vm).distinct().toList();
-        if (ids.size() > 1) {
-            throw new CliFault(Exit.USAGE, "several VMs are named '" + named + "': " + String.join(", ", ids));
+        CoordinatorClient.Answer answer = qf.client().look("/v1/vms/" + Text.encoded(named) + Text.inCell(cell));
+        if (ApiRefusal.NOT_FOUND.is(answer.text("code"))) {
+            throw new CliFault(
+                    Exit.UNAVAILABLE, "this coordinator is of an earlier release; use its own qf, or qf decisions");
         }
-        String id = ids.isEmpty() ? named : ids.get(0);
-        List<String> lines = new ArrayList<>();
-        rows.forEach(row -> lines.addAll(placement(row, cells)));
-        List<JsonObject> verdicts = history(client, lines).stream()
-                .filter(row -> id.equalsIgnoreCase(row.getString("vm")))
-                .toList();
-        if (rows.isEmpty()) {
-            if (verdicts.isEmpty()) {
-                throw new CliFault(Exit.USAGE, "no VM '" + named + "' is known; see qf vm list --all");
-            }
-            lines.add("VM " + id + " is not listed by any host.");
+        if (answer.status() != 200) {
+            throw CoordinatorClient.fault(answer);
         }
-        if (!verdicts.isEmpty()) {
-            lines.addAll(course(verdicts.subList(verdicts.size() - 1, verdicts.size())));
-        }
-        print(lines);
+        List<String> lines =
+                Explanations.vm(Received.of(answer.body(), VmStory.class).value(), ZoneId.systemDefault());
+        Text.print(qf, explanation(lines).put("story", answer.body()), lines);
     }
 
     @Command(name = "request", description = "How a start or fence request was decided, and on what evidence.")
     void request(@Parameters(paramLabel = "ID") String id) {
         CoordinatorClient client = qf.client();
         List<String> lines = new ArrayList<>();
-        List<JsonObject> verdicts = history(client, lines).stream()
-                .filter(row -> id.equals(row.getString("id")))
-                .toList();
-        lines.addAll(course(verdicts.isEmpty() ? List.of(current(client, id)) : verdicts));
+        CoordinatorClient.Answer history = client.look(HISTORY);
+        List<Judged> verdicts = new ArrayList<>();
+        if (history.status() == 200) {
+            Judged.all(Received.of(history.body(), Decisions.class).value()).stream()
+                    .filter(row -> row.id().equals(id))
+                    .forEach(verdicts::add);
+        } else {
+            lines.add("The history could not be read: " + history.text("detail") + ".");
+        }
+        if (verdicts.isEmpty()) {
+            verdicts.add(current(client, id));
+        }
+        verdicts.forEach(verdict -> lines.add(verdict.sentence()));
+        lines.addAll(verdicts.get(verdicts.size() - 1).grounds());
         print(lines);
     }
 
     /** Only for what the history lacks: the gate counts a look at a request as the delivery of its verdict. */
-    private static JsonObject current(CoordinatorClient client, String id) {
+    private static Judged current(CoordinatorClient client, String id) {
         for (String path : List.of("/v1/start-requests/", "/v1/fence-requests/")) {
-            CoordinatorClient.Answer answer = client.look(path + URLEncoder.encode(id, StandardCharsets.UTF_8));
-            if (answer.body().containsKey("verdict")) {
-                return answer.body().mergeIn(answer.body().getJsonObject("request", new JsonObject()));
+            CoordinatorClient.Answer answer = client.look(path + Text.encoded(id));
+            if (!answer.text("verdict").isEmpty()) {
+                return path.contains("fence")
+                        ? Judged.of(
+                                Received.of(answer.body(), FenceVerdict.class).value())
+                        : Judged.of(
+                                Received.of(answer.body(), StartAnswer.class).value());
             }
             if (answer.status() != 404) {
                 throw CoordinatorClient.fault(answer);
@@ -86,42 +88,16 @@ final class ExplainCommand {
         throw new CliFault(Exit.USAGE, "this coordinator knows no request '" + id + "'; see qf decisions");
     }
 
-    private static List<JsonObject> history(CoordinatorClient client, List<String> lines) {
-        CoordinatorClient.Answer answer = client.look(HISTORY);
-        if (answer.status() != 200) {
-            lines.add("The history could not be read: " + answer.text("detail") + ".");
-        }
-        return Explanations.verdicts(answer.body());
+    private void print(List<String> lines) {
+        Text.print(qf, explanation(lines), lines);
     }
 
-    private static List<String> placement(VmInventory.Row row, List<JsonObject> cells) {
-        List<String> lines = new ArrayList<>(List.of(row.whereabouts(), Explanations.vmClass(row.vmClass())));
-        cells.stream()
-                .filter(cell -> cell.getString("cell").equals(row.cell()))
-                .flatMap(cell -> objects(cell, "hosts").stream())
-                .filter(host -> host.getString("host").equals(row.host()))
-                .forEach(host -> {
-                    lines.add(Explanations.hostState(host));
-                    Explanations.outlook(host).ifPresent(lines::add);
-                });
-        return lines;
-    }
-
-    private static List<String> course(List<JsonObject> verdicts) {
-        return Stream.concat(
-                        verdicts.stream().map(Explanations::verdict),
-                        Explanations.grounds(verdicts.get(verdicts.size() - 1)).stream())
-                .toList();
-    }
-
-    private void print(List<String> sentences) {
-        if (qf.wantsJson()) {
-            qf.out()
-                    .println(JsonObject.of("explanation", new JsonArray(sentences))
-                            .encodePrettily());
-        } else {
-            sentences.forEach(sentence -> qf.out().println(Screens.printable(sentence)));
-        }
-        qf.out().flush();
+    private static JsonObject explanation(List<String> lines) {
+        return JsonObject.of(
+                "explanation",
+                lines.stream()
+                        .filter(line -> !line.isEmpty())
+                        .map(String::strip)
+                        .toList());
     }
 }

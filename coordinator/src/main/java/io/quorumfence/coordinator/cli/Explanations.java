@@ -1,13 +1,21 @@
 package io.quorumfence.coordinator.cli;
 
-import static io.quorumfence.coordinator.cli.Screens.objects;
-
-import io.quorumfence.coordinator.core.Reason;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.Claim;
+import io.quorumfence.coordinator.view.Host;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.HostDetail;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.SelfFencing;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.view.VmStory;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -15,144 +23,147 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The coordinator's answers as plain sentences. Pure. */
+/** A host and a VM in plain sentences. Pure. */
 final class Explanations {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+    private static final int OBSERVERS_MAX = 5;
+
     private Explanations() {}
 
-    static String hostState(JsonObject host) {
-        String state = host.getString("state");
-        String meaning = switch (state) {
-            case "joined" -> "is a member of the cell";
-            case "starting", "joining" -> "is joining the cell and cannot take VMs yet";
-            case "latched" -> "has lost its lease and must join again before it takes VMs";
-            case "silent" -> "does not answer the coordinator, and no host reports it as failed";
-            case "suspected" -> "is suspected: another host no longer sees it on storage or network";
-            case "claimed" -> "is being fenced; its VMs must wait for the proof";
-            case "proven-gone" -> "is fenced; its protected VMs may start elsewhere";
-            case "shut-down" -> "was shut down in an orderly way";
-            case "expected" -> "was added to the cell and has not joined yet";
-            case "leaving" -> "is being removed from the cell";
-            case "removed" -> "was removed from the cell";
-            default -> "is " + state;
-        };
-        return "Host " + host.getString("host") + " " + meaning + ".";
-    }
-
-    static List<String> host(JsonObject host) {
-        List<String> lines = new ArrayList<>(List.of(hostState(host)));
-        JsonObject own = host.getJsonObject("own");
-        if (own == null) {
-            lines.add("Its agent gives no usable answer: " + host.getString("agentDetail", "not asked yet") + ".");
-        } else {
-            int vms = host.getJsonArray("vms").size();
-            lines.add("It has " + (host.getBoolean("vmsComplete") ? "" : "at least ") + vms
-                    + (vms == 1 ? " VM." : " VMs."));
-            lines.add(
-                    host.getBoolean("leaseLive")
-                            ? "Its lease has " + Screens.span(host.getLong("leaseRemainingMs")) + " left."
-                            : "It holds no lease.");
-            objects(own, "storages").stream()
-                    .filter(lane -> !lane.getString("state").equals("ok"))
-                    .forEach(lane -> lines.add("Its storage " + lane.getString("id") + " is in state "
-                            + lane.getString("state") + Screens.text(lane, "detail", ": ") + "."));
-            objects(own, "alerts")
-                    .forEach(alert -> lines.add(
-                            "It raises alert " + alert.getString("code") + ": " + alert.getString("text") + "."));
+    static List<String> vm(VmStory story, ZoneId zone) {
+        VmCondition vm = story.condition();
+        List<String> lines = new ArrayList<>(List.of(story.headline()));
+        if (!vm.reason().isEmpty()) {
+            lines.add((VmOutlook.isAboutRisk(vm.code()) ? "Risk: " : "Reason: ") + vm.reason());
         }
-        objects(host, "seenBy").forEach(seen -> lines.add(observer(seen)));
-        outlook(host).ifPresent(lines::add);
-        objects(host, "claims").forEach(claim -> lines.add(claim(claim)));
+        lines.addAll(next(vm.nextStep()));
+        lines.addAll(alerts(vm.alerts()));
+        HostCondition host = story.host();
+        if (host != null && host.state() != HostState.UP) {
+            lines.add(host.text());
+        }
+        if (!story.failedStarts().isEmpty() && !story.historyTrouble().isEmpty()) {
+            story.failedStarts()
+                    .forEach(failed -> lines.add("It failed " + Phrases.count(failed.count(), "time") + " on "
+                            + failed.host() + ": " + failed.reason()));
+        }
+        if (!story.steps().isEmpty()) {
+            lines.addAll(List.of("", "What happened:"));
+            story.steps()
+                    .forEach(step -> lines.add(
+                            "  " + TIME.format(Instant.ofEpochMilli(step.atMs()).atZone(zone)) + "  " + step.text()));
+        }
+        if (!story.historyTrouble().isEmpty()) {
+            lines.add("The history could not be read: " + story.historyTrouble() + ".");
+        }
+        lines.add("");
+        lines.add("Its UUID is " + vm.vm() + ". " + vmClass(story.vmClass()));
+        if (host != null && vm.state() == VmState.RUNNING && host.selfFencing() == SelfFencing.UNAVAILABLE) {
+            lines.add(cannotFenceItself(host.host(), ""));
+        }
         return lines;
     }
 
-    private static String observer(JsonObject seen) {
-        return "Host " + seen.getString("who") + " " + sighting(seen.getLong("storageAgeMs"), "storage") + " and "
-                + sighting(seen.getLong("networkAgeMs"), "the network")
-                + (seen.getBoolean("suspected")
-                        ? ", and suspects it"
-                                + Screens.text(seen, "lastRefusal", "; its last fencing attempt ended with ")
+    private static List<String> next(String step) {
+        return step.isEmpty() ? List.of() : List.of("Next: " + step);
+    }
+
+    private static List<String> alerts(List<Alert> alerts) {
+        List<String> lines = new ArrayList<>();
+        for (Alert alert : alerts) {
+            lines.add("Alert " + alert.code() + ": " + alert.line());
+            lines.addAll(StatusScreen.next(alert.nextStep()));
+        }
+        return lines;
+    }
+
+    private static String vmClass(String vmClass) {
+        return switch (vmClass) {
+            case "ignore" -> "Its class is ignore: fencing does not stop it, and it gets no permit to start elsewhere.";
+            case "leaving" -> "It is becoming protected again, and gets no permit until every host knows that.";
+            case "best-effort" -> "Its class is best-effort: it is protected, and restarts after the other VMs.";
+            default -> "It is protected: it starts elsewhere only once it is proven to have stopped.";
+        };
+    }
+
+    static String hostState(Host host) {
+        return host.condition() == null
+                ? host.host() + " is in state " + host.state() + "."
+                : host.condition().text();
+    }
+
+    static List<String> host(HostDetail detail) {
+        Host host = detail.summary();
+        HostCondition condition = host.condition();
+        List<String> lines = new ArrayList<>();
+        Optional.ofNullable(detail.incident()).ifPresent(incident -> lines.add(incident.headline()));
+        lines.add(hostState(host));
+        if (condition != null) {
+            lines.addAll(next(condition.nextStep()));
+            lines.addAll(alerts(condition.alerts()));
+        }
+        if (host.presentVms().isPresent()) {
+            lines.add("It has " + (Boolean.TRUE.equals(host.vmsComplete()) ? "" : "at least ")
+                    + Phrases.count(host.presentVms().get().size(), "VM") + ". Its lease: " + HostScreens.lease(host)
+                    + ".");
+        }
+        Text.orNone(detail.vmConditions()).stream()
+                .filter(vm -> vm.state() == VmState.DOWN)
+                .forEach(vm -> lines.add(vm.name() + " is down: " + vm.reason()));
+        host.seenBy().stream()
+                .sorted(Comparator.comparing(seen -> !seen.suspected()))
+                .limit(OBSERVERS_MAX)
+                .forEach(seen -> lines.add(observer(seen)));
+        if (host.seenBy().size() > OBSERVERS_MAX) {
+            lines.add("qf host show " + host.host() + " lists all "
+                    + host.seenBy().size() + " peers.");
+        }
+        selfFencing(host).ifPresent(lines::add);
+        detail.claims().forEach(claim -> lines.add(claim(claim)));
+        return lines;
+    }
+
+    static String observer(Host.Sighting seen) {
+        return seen.who() + " " + sighting(seen.storageAgeMs(), "storage") + " and "
+                + sighting(seen.networkAgeMs(), "the network")
+                + (seen.suspected()
+                        ? ", and suspects it" + Text.after("; its last fencing attempt ended with ", seen.lastRefusal())
                         : "")
                 + ".";
     }
 
     private static String sighting(@Nullable Long ageMs, String where) {
-        return ageMs == null ? "never saw it on " + where : "saw it on " + where + " " + Screens.span(ageMs) + " ago";
+        return ageMs == null ? "never saw it on " + where : "saw it on " + where + " " + Text.age(ageMs);
     }
 
-    /** Whether the host's self-fencing can be relied on; empty where there is nothing left to fence. */
-    static Optional<String> outlook(JsonObject host) {
-        List<JsonObject> rungs = objects(host, "seenBy").stream()
-                .map(seen -> seen.getJsonObject("timeRung"))
-                .toList();
-        if (rungs.isEmpty()
-                || Set.of("proven-gone", "shut-down", "removed", "expected").contains(host.getString("state"))) {
+    /** Empty where there is nothing left to fence. */
+    private static Optional<String> selfFencing(Host host) {
+        HostCondition condition = host.condition();
+        if (condition == null
+                || Set.of(HostState.FENCED, HostState.SHUT_DOWN, HostState.REMOVED, HostState.EXPECTED)
+                        .contains(condition.state())) {
             return Optional.empty();
         }
-        String subject = "Host " + host.getString("host");
-        if (Screens.isIdle(host)) {
-            return Optional.of(subject + " is idle. Self-fencing arms with its first protected VM.");
-        }
-        return Optional.of(
-                rungs.stream().anyMatch(rung -> rung.getBoolean("possible"))
-                        ? subject + " fences itself if its lease expires, so a failover does not need to reach it."
-                        : subject + " cannot be proven fenced by waiting ("
-                                + rungs.get(0).getString("reason")
-                                + "). A failover needs SSH fencing, power fencing or qf host confirm-dead.");
-    }
-
-    static String claim(JsonObject claim) {
-        return "Fence claim " + claim.getValue("token") + " on host " + claim.getString("suspect") + " (incarnation "
-                + claim.getValue("counter") + ") is "
-                + claim.getString("stage").toLowerCase(Locale.ROOT).replace('_', ' ')
-                + Screens.text(claim, "rung", " by ") + Screens.text(claim, "evidence", ": ") + ".";
-    }
-
-    static String vmClass(String vmClass) {
-        return switch (vmClass) {
-            case "ignore" -> "It is not protected: fencing does not stop it, and it gets no permit to start elsewhere.";
-            case "leaving" -> "It is returning to protection, and gets no permit until every host knows that.";
-            case "best-effort" -> "Its class is best-effort: it is protected, and restarts after the other VMs.";
-            default -> "Its class is protected: it gets a permit elsewhere only once it has provably stopped.";
+        return switch (condition.selfFencing()) {
+            case READY ->
+                Optional.of("It fences itself if its lease expires, so a failover does not need to reach it.");
+            case IDLE -> Optional.of("It is idle. Self-fencing arms with its first protected VM.");
+            case UNAVAILABLE ->
+                Optional.of(cannotFenceItself(
+                        host.host(), " (" + host.seenBy().get(0).timeRung().reason() + ")"));
+            case UNKNOWN -> Optional.empty();
         };
     }
 
-    /** The start and fence verdicts of {@code /v1/decisions}, oldest first. */
-    static List<JsonObject> verdicts(JsonObject history) {
-        List<JsonObject> rows = new ArrayList<>(objects(history, "decisions"));
-        rows.addAll(objects(history, "fenceRequests"));
-        Collections.reverse(rows);
-        rows.sort(Comparator.comparing(row -> Instant.parse(row.getString("at"))));
-        return rows;
+    private static String cannotFenceItself(String host, String why) {
+        return host + " cannot fence itself" + why
+                + ". A failover needs SSH fencing, power fencing or qf host confirm-dead.";
     }
 
-    static String verdict(JsonObject row) {
-        String wish = row.containsKey("destination")
-                ? "start VM " + row.getString("vm") + " of host " + row.getString("lastHost") + " on host "
-                        + row.getString("destination")
-                : "fence host " + row.getString("host");
-        String outcome = switch (row.getString("verdict")) {
-            case "ALLOW" -> "was allowed";
-            case "REFUSE" -> "was refused";
-            case "PENDING" -> "had to wait";
-            default -> "was cancelled";
-        };
-        return "Request " + row.getString("id") + " to " + wish + " " + outcome + Screens.text(row, "at", " at ") + " ("
-                + row.getString("reason") + "): " + row.getString("detail", row.getString("awaiting")) + ".";
-    }
-
-    /** The evidence behind a verdict, and for a refusal the remedy. */
-    static List<String> grounds(JsonObject row) {
-        List<String> lines = new ArrayList<>();
-        for (JsonObject seen : objects(row, "evidence")) {
-            Long ageMs = seen.getLong("ageMs");
-            lines.add("Evidence from " + seen.getString("who") + " about host " + seen.getString("host") + ": "
-                    + seen.getString("saw") + Screens.text(seen, "plane", " on ")
-                    + (ageMs == null ? "" : ", " + Screens.span(ageMs) + " earlier") + ".");
-        }
-        Arrays.stream(Reason.values())
-                .filter(reason -> row.getString("verdict").equals("REFUSE")
-                        && reason.code().equals(row.getString("reason")))
-                .forEach(reason -> lines.add("What would change the answer: " + reason.wouldChange() + "."));
-        return lines;
+    static String claim(Claim claim) {
+        return "Fence claim " + claim.token() + " on " + claim.suspect() + " (incarnation " + claim.counter() + ")"
+                + Text.after(" by ", claim.claimer()) + " is " + Text.words(claim.stage())
+                + Text.after(", method ", claim.rung()) + Phrases.ended(Text.after(": ", claim.evidence()))
+                + (claim.evidence().isEmpty() ? "." : "");
     }
 }

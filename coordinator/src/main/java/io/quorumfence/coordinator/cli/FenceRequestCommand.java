@@ -1,8 +1,11 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.config.Spans;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.FenceVerdict;
+import io.quorumfence.coordinator.view.Requests;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -13,7 +16,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code qf fence-request}. */
 @Command(
         name = "fence-request",
-        description = "Are this host's VMs proven stopped? Harms no host. Exit code 0 ALLOW, 3 REFUSE, 4 PENDING.")
+        description =
+                "Asks whether a host's VMs are proven stopped. Starts no fencing. Exit code 0 ALLOW, 3 REFUSE, 4 PENDING.")
 final class FenceRequestCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -42,14 +46,16 @@ final class FenceRequestCommand implements Callable<Integer> {
         if ((host == null) == (hostOption == null)) {
             throw new CliFault(Exit.USAGE, "name exactly one host: qf fence-request HOST");
         }
-        JsonObject body = new JsonObject()
-                .put("host", host == null ? hostOption : host)
-                .put("vm", vm)
-                .put("cell", cell)
-                .put("requestId", requestId)
-                .put("wait", wait);
+        Requests.Fence body = new Requests.Fence(
+                Objects.requireNonNullElse(host, String.valueOf(hostOption)), vm, cell, requestId, wait);
         return StartRequestCommand.print(
                 qf,
-                qf.client().post("/v1/fence-requests", body, Spans.parse(wait).orElse(Duration.ZERO)));
+                qf.client()
+                        .post(
+                                "/v1/fence-requests",
+                                ApiJson.object(body),
+                                Spans.parse(wait).orElse(Duration.ZERO)),
+                FenceVerdict.class,
+                DecisionScreen::of);
     }
 }

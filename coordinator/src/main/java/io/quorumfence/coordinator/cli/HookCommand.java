@@ -1,8 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.HostReports;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -13,7 +14,7 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code qf hook status}: whether libvirt starts VMs under claims only, on every host. */
-@Command(name = "hook", description = "Libvirt's hook on the hosts.", subcommands = HookCommand.Status.class)
+@Command(name = "hook", description = "The libvirt hook on the hosts.", subcommands = HookCommand.Status.class)
 final class HookCommand implements Runnable {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -31,8 +32,8 @@ final class HookCommand implements Runnable {
     /** One line a host, what it refused last, and the verdict. */
     @Command(
             name = "status",
-            description = "Mode and answers of the hook on each host. Exit code 0 once every host enforces: only then"
-                    + " no VM starts twice, whoever starts it.")
+            description = "Shows the hook's mode and refusals on each host. Exit code 0 if every host enforces, so that"
+                    + " no VM can be started twice, by hand or otherwise.")
     static final class Status implements Callable<Integer> {
         private static final int REFUSALS_SHOWN = 10;
 
@@ -45,41 +46,45 @@ final class HookCommand implements Runnable {
 
         @Override
         public Integer call() {
-            return CellPages.show(parent.qf, "/v1/hook", cell, one -> one.getBoolean("inForce"), Status::lines);
+            Received<HostReports.HookPage> page =
+                    Received.get(parent.qf, "/v1/hook" + Text.inCell(cell), HostReports.HookPage.class);
+            return CellPages.show(
+                    parent.qf,
+                    page,
+                    CellPages.some(page.value().cells(), cell),
+                    HostReports.CellHooks::inForce,
+                    Status::lines);
         }
 
-        private static List<String> lines(JsonObject cell) {
+        private static List<String> lines(HostReports.CellHooks cell) {
             Table table = new Table().row("CELL", "HOST", "HOOK", "ALLOWED", "REFUSED", "");
             List<String> refusals = new ArrayList<>();
             List<String> open = new ArrayList<>();
-            for (JsonObject host : Screens.objects(cell, "hosts")) {
-                String name = host.getString("host");
+            for (HostReports.HostHook host : cell.hosts()) {
                 table.row(
-                        cell.getString("cell"),
-                        name,
-                        host.getString("mode", "?"),
-                        host.getValue("allowed", "?").toString(),
-                        host.getValue("refused", "?").toString(),
-                        host.getString("trouble", ""));
-                if (!host.getBoolean("enforces", false)) {
-                    open.add(name);
+                        cell.cell(),
+                        host.host(),
+                        Objects.toString(host.mode(), "?"),
+                        Objects.toString(host.allowed(), "?"),
+                        Objects.toString(host.refused(), "?"),
+                        Objects.toString(host.trouble(), ""));
+                if (!Boolean.TRUE.equals(host.enforces())) {
+                    open.add(host.host());
                 }
-                for (JsonObject refusal : Screens.objects(host, "refusals").stream()
+                Text.orNone(host.refusals()).stream()
                         .limit(REFUSALS_SHOWN)
-                        .toList()) {
-                    refusals.add("  " + name + ", " + Screens.span(refusal.getLong("agoMs")) + " ago: VM "
-                            + refusal.getString("vm") + ": " + refusal.getString("why"));
-                }
+                        .forEach(refusal -> refusals.add("  " + host.host() + ", " + Text.age(refusal.agoMs()) + ": VM "
+                                + Text.vm(refusal.vm(), refusal.vmName()) + ": " + refusal.why()));
             }
             List<String> lines = new ArrayList<>(table.lines());
             if (!refusals.isEmpty()) {
-                lines.add("not allowed lately:");
+                lines.add("latest refusals:");
                 lines.addAll(refusals);
             }
             lines.add(
                     open.isEmpty()
-                            ? "IN FORCE: every host of " + cell.getString("cell") + " enforces"
-                            : "NOT in force in " + cell.getString("cell") + ": a VM can be started behind its back on "
+                            ? "IN FORCE: every host of " + cell.cell() + " enforces"
+                            : "NOT in force in " + cell.cell() + ": a VM can be started without a permit on "
                                     + String.join(", ", open));
             return lines;
         }

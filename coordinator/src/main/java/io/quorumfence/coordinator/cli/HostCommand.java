@@ -1,7 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
-import java.time.Duration;
+import io.quorumfence.coordinator.view.HostDetail;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** {@code qf host show|release|confirm-dead|evacuate HOST}. */
 @Command(
         name = "host",
-        description = "One host.",
+        description = "Shows, drains, releases or confirms dead one host.",
         subcommands = {
             HostCommand.Show.class,
             HostCommand.Release.class,
@@ -39,7 +41,7 @@ final class HostCommand implements Runnable {
     }
 
     /** Everything that is known of one host, and who knows it. */
-    @Command(name = "show", description = "Everything that is known of a host, and who knows it.")
+    @Command(name = "show", description = "Shows a host's lease, storages and VMs, and how each peer sees it.")
     static final class Show implements Runnable {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -51,13 +53,8 @@ final class HostCommand implements Runnable {
 
         @Override
         public void run() {
-            JsonObject shown = parent.qf.client().get(host.path(""));
-            if (parent.qf.wantsJson()) {
-                parent.qf.out().println(shown.encodePrettily());
-            } else {
-                Screens.host(shown).forEach(parent.qf.out()::println);
-            }
-            parent.qf.out().flush();
+            Received<HostDetail> shown = Received.get(parent.qf, host.path(""), HostDetail.class);
+            shown.print(parent.qf, HostScreens.show(shown.value()));
         }
     }
 
@@ -65,7 +62,7 @@ final class HostCommand implements Runnable {
         return qf;
     }
 
-    /** An operator's word to a fenced host. */
+    /** Ends the quarantine of a fenced host. */
     @Command(
             name = "release",
             description = "Lets a fenced host that waits for an operator (rejoin: operator) take VMs again.")
@@ -78,7 +75,7 @@ final class HostCommand implements Runnable {
         @SuppressWarnings("NullAway.Init")
         private NamedHost host;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who releases it; default: the user of this shell")
+        @Option(names = "--by", paramLabel = "NAME", description = "who releases it; default: the current user")
         private String by = System.getProperty("user.name", "unknown");
 
         @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the host's journal")
@@ -87,22 +84,13 @@ final class HostCommand implements Runnable {
 
         @Override
         public void run() {
-            CoordinatorClient.Answer answer = parent.qf
-                    .client()
-                    .post(host.path("/release"), new JsonObject().put("by", by).put("why", why), Duration.ZERO);
-            if (answer.status() == 409) {
-                throw new CliFault(Exit.REFUSED, "NOT released: " + answer.text("code") + ": " + answer.text("detail"));
-            }
-            if (answer.status() != 200) {
-                throw CoordinatorClient.fault(answer);
-            }
-            parent.qf
-                    .out()
-                    .println(
-                            parent.qf.wantsJson()
-                                    ? answer.body().encodePrettily()
-                                    : "RELEASED host " + host.name() + ": it takes VMs again");
-            parent.qf.out().flush();
+            Received.change(
+                            parent.qf,
+                            host.path("/release"),
+                            new Requests.Release(by, why),
+                            Receipts.Released.class,
+                            "NOT released: ")
+                    .print(parent.qf, List.of("RELEASED host " + host.name() + ": it takes VMs again"));
         }
     }
 }

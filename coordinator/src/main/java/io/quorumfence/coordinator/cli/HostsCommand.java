@@ -1,11 +1,13 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.Hosts;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code qf hosts}. */
-@Command(name = "hosts", description = "All hosts of all cells.")
+@Command(name = "hosts", description = "Lists the hosts of all cells.")
 final class HostsCommand implements Runnable {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -13,12 +15,12 @@ final class HostsCommand implements Runnable {
 
     @Override
     public void run() {
-        JsonObject hosts = qf.client().get("/v1/hosts");
-        if (qf.wantsJson()) {
-            qf.out().println(hosts.encodePrettily());
-        } else {
-            Screens.hosts(hosts).forEach(qf.out()::println);
+        Received<Hosts> hosts = Received.get(qf, "/v1/hosts", Hosts.class);
+        List<String> lines = new ArrayList<>();
+        for (Hosts.CellHosts cell : hosts.value().cells()) {
+            lines.add("cell " + cell.cell());
+            lines.addAll(Text.indented(HostScreens.table(cell.hosts())));
         }
-        qf.out().flush();
+        hosts.print(qf, lines);
     }
 }

@@ -1,9 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,42 +23,34 @@ final class MemberCommands {
         @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
         private @Nullable String cell;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who wants it; default: the user of this shell")
+        @Option(names = "--by", paramLabel = "NAME", description = "who changes it; default: the current user")
         private String by = System.getProperty("user.name", "unknown");
 
         @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the journal")
         private String why = "";
 
         private void send(Qf qf, String what, boolean off) {
-            String path = "/v1/members/" + URLEncoder.encode(host, StandardCharsets.UTF_8) + CellPages.query(cell);
-            JsonObject body = new JsonObject().put("wish", what).put("by", by).put("why", why);
-            CoordinatorClient.Answer answer = qf.client().post(path, off ? body.put("off", true) : body, Duration.ZERO);
-            if (answer.status() == 409) {
-                throw new CliFault(Exit.REFUSED, "NOT changed: " + answer.text("code") + ": " + answer.text("detail"));
-            }
-            if (answer.status() != 200) {
-                throw CoordinatorClient.fault(answer);
-            }
-            qf.out().println(qf.wantsJson() ? answer.body().encodePrettily() : line(answer.body()));
-            qf.out().flush();
+            Received<Receipts.Membership> now = Received.change(
+                    qf,
+                    "/v1/members/" + Text.encoded(host) + Text.inCell(cell),
+                    new Requests.MemberChange(what, off ? true : null, by, why),
+                    Receipts.Membership.class,
+                    "NOT changed: ");
+            now.print(qf, List.of(line(now.value())));
         }
 
-        private String line(JsonObject now) {
-            String then = "the cell %s " + count(now.getInteger("hosts"), "host") + " and survives the loss of "
-                    + now.getInteger("survivesAtOnce") + " at the same instant";
-            return switch (String.valueOf(now.getString("state"))) {
+        private String line(Receipts.Membership now) {
+            String size = Phrases.count(now.hosts(), "host") + " and survives the loss of " + now.survivesAtOnce()
+                    + " at the same instant";
+            return switch (now.state()) {
                 case "expected" ->
-                    "EXPECTED: host " + host + " may join, and counts from then on; " + then.formatted("then has");
-                case "member" -> "MEMBER: host " + host + " has joined; " + then.formatted("has");
+                    "EXPECTED: host " + host + " may join, and counts from then on; the cell then has " + size;
+                case "member" -> "MEMBER: host " + host + " has joined; the cell has " + size;
                 case "leaving" ->
-                    "LEAVING: host " + host + " gets no VM any more, and is out once its agent says that it has none; "
-                            + then.formatted("then has");
-                default -> "REMOVED: host " + host + " is out of every count; " + then.formatted("has");
+                    "LEAVING: host " + host + " gets no VM any more, and leaves once it has none; the cell then has "
+                            + size;
+                default -> "REMOVED: host " + host + " has left; the cell has " + size;
             };
-        }
-
-        private static String count(int number, String what) {
-            return number + " " + what + (number == 1 ? "" : "s");
         }
     }
 
@@ -93,10 +85,7 @@ final class MemberCommands {
         @Mixin
         private Wish wish = new Wish();
 
-        @Option(
-                names = "--off",
-                description = "you say that it is switched off and will not come back; for a host that died, and whose"
-                        + " power nobody could prove off")
+        @Option(names = "--off", description = "confirms that a failed host is switched off and will not come back")
         private boolean off;
 
         @Override

@@ -1,7 +1,5 @@
 package io.quorumfence.coordinator.cli;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,10 +19,6 @@ final class NamedHost {
 
     /** The host's path, with what lies below it. */
     String path(String below) {
-        return "/v1/hosts/" + encoded(host) + below + (cell == null ? "" : "?cell=" + encoded(cell));
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+        return "/v1/hosts/" + Text.encoded(host) + below + Text.inCell(cell);
     }
 }

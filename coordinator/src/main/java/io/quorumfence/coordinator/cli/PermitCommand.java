@@ -1,7 +1,10 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -31,8 +34,8 @@ final class PermitCommand implements Runnable {
     /** For a start that has failed. */
     @Command(
             name = "end",
-            description = "Ends a permit, so that its VM can get another one. A redeemed one ends only with --idle, and"
-                    + " when its destination sees that the VM is not there. Exit code 0 ended, 4 it ends soon.")
+            description = "Ends a permit, so that its VM can get another. A redeemed permit needs --idle, and ends once"
+                    + " its destination sees that the VM is not there. Exit code 0 ended, 4 it ends soon.")
     static final class End implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -41,30 +44,34 @@ final class PermitCommand implements Runnable {
         @Parameters(paramLabel = "ID", description = "the number of the permit")
         private long id;
 
-        @Option(names = "--idle", description = "you know that nobody starts the VM on its destination any more")
+        @Option(names = "--idle", description = "confirms that nothing is starting the VM on its destination")
         private boolean idle;
 
         @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
         private @Nullable String cell;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who ends it; default: the user of this shell")
+        @Option(names = "--by", paramLabel = "NAME", description = "who ends it; default: the current user")
         private String by = System.getProperty("user.name", "unknown");
 
         @Override
         public Integer call() {
-            JsonObject body = new JsonObject().put("by", by).put("idle", idle);
-            CoordinatorClient.Answer answer =
-                    parent.qf.client().post("/v1/permits/" + id + "/end" + CellPages.query(cell), body, Duration.ZERO);
-            if (answer.status() == 409) {
-                throw new CliFault(Exit.REFUSED, "NOT ended: " + answer.text("code") + ": " + answer.text("detail"));
-            }
+            CoordinatorClient.Answer answer = parent.qf
+                    .client()
+                    .post(
+                            "/v1/permits/" + id + "/end" + Text.inCell(cell),
+                            ApiJson.object(new Requests.PermitEnd(by, idle)),
+                            Duration.ZERO);
             if (answer.status() != 200 && answer.status() != 202) {
-                throw CoordinatorClient.fault(answer);
+                throw Received.fault(answer, "NOT ended: ");
             }
             boolean ended = answer.status() == 200;
-            String line = ended ? "ENDED permit " + id : "ENDS SOON: " + answer.text("detail");
-            parent.qf.out().println(parent.qf.wantsJson() ? answer.body().encodePrettily() : line);
-            parent.qf.out().flush();
+            String line = ended
+                    ? "ENDED permit " + id
+                    : "ENDS SOON: "
+                            + Received.of(answer.body(), Receipts.PermitEnding.class)
+                                    .value()
+                                    .detail();
+            Text.print(parent.qf, answer.body(), List.of(line));
             return ended ? Exit.OK : Exit.PENDING;
         }
     }

@@ -1,8 +1,10 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Recovery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,21 +28,22 @@ final class PlanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        JsonObject plan = qf.client()
-                .get("/v1/plan?lose=" + RecoveryScreens.encoded(host)
-                        + CellPages.query(cell).replace('?', '&'));
-        List<JsonObject> vms = Screens.objects(plan, "vms");
+        Received<Recovery.LossPlan> plan = Received.get(
+                qf,
+                "/v1/plan?lose=" + Text.encoded(host) + Text.inCell(cell).replace('?', '&'),
+                Recovery.LossPlan.class);
+        List<PlannedVm> vms = plan.value().vms();
         Table table = new Table().row("VM", "MIB", "TO", "REASON");
         vms.forEach(vm -> table.row(
-                RecoveryScreens.name(vm),
-                vm.getString("memoryMiB", "?"),
-                vm.getString("destination", "-"),
+                vm.name(),
+                Objects.toString(vm.memoryMiB(), "?"),
+                Objects.toString(vm.destination(), "-"),
                 RecoveryScreens.reason(vm)));
         List<String> lines = new ArrayList<>(vms.isEmpty() ? List.of() : table.lines());
-        lines.add("without " + plan.getString("lose") + ": "
-                + vms.stream().filter(vm -> vm.containsKey("destination")).count() + " would restart, "
-                + vms.stream().filter(RecoveryScreens::isStuck).count() + " would not fit");
-        RecoveryScreens.print(qf, plan, lines);
-        return plan.getBoolean("fits") ? Exit.OK : Exit.DEGRADED;
+        lines.add("without " + plan.value().lose() + ": "
+                + vms.stream().filter(vm -> vm.destination() != null).count() + " would restart, "
+                + vms.stream().filter(PlannedVm::isStuck).count() + " would not fit");
+        plan.print(qf, lines);
+        return plan.value().fits() ? Exit.OK : Exit.DEGRADED;
     }
 }

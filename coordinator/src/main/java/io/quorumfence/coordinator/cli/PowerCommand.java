@@ -1,7 +1,8 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.HostReports;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -30,8 +31,8 @@ final class PowerCommand implements Runnable {
     /** One line for each host and each that asked its devices. */
     @Command(
             name = "status",
-            description = "What the devices of each host said to every other host, which asks them every power.check;"
-                    + " switches nothing. Exit code 0 if all answered all.")
+            description = "Shows the latest check of each fence device from each host. Switches nothing. Exit code 0 if"
+                    + " all checks passed.")
     static final class Status implements Callable<Integer> {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -42,32 +43,37 @@ final class PowerCommand implements Runnable {
 
         @Override
         public Integer call() {
-            return CellPages.show(parent.qf, "/v1/power", cell, Status::isWell, Status::lines);
+            Received<HostReports.PowerPage> page =
+                    Received.get(parent.qf, "/v1/power" + Text.inCell(cell), HostReports.PowerPage.class);
+            return CellPages.show(
+                    parent.qf, page, CellPages.some(page.value().cells(), cell), Status::isWell, Status::lines);
         }
 
-        private static boolean isWell(JsonObject cell) {
-            return Screens.objects(cell, "hosts").stream()
-                    .allMatch(host -> host.getBoolean("answers")
-                            && Screens.objects(host, "devices").stream().allMatch(device -> device.getBoolean("ok")));
+        private static boolean isWell(HostReports.CellPower cell) {
+            return cell.hosts().stream()
+                    .allMatch(host -> host.answers()
+                            && Text.orNone(host.devices()).stream().allMatch(HostReports.DeviceCheck::ok));
         }
 
-        private static List<String> lines(JsonObject cell) {
-            Table table = new Table().row("CELL", "DEVICES OF", "ASKED BY", "POWER", "AGO", "");
-            for (JsonObject host : Screens.objects(cell, "hosts")) {
-                String by = host.getString("host");
-                List<JsonObject> devices = Screens.objects(host, "devices");
-                for (JsonObject device : devices) {
-                    table.row(
-                            cell.getString("cell"),
-                            device.getString("host"),
-                            by,
-                            device.getString("power"),
-                            Screens.span(device.getLong("agoMs")),
-                            (device.getBoolean("ok") ? "" : "NOT OK: ") + device.getString("detail"));
-                }
+        private static List<String> lines(HostReports.CellPower cell) {
+            Table table = new Table().row("CELL", "DEVICES OF", "CHECKED BY", "POWER", "AGO", "");
+            for (HostReports.HostPower host : cell.hosts()) {
+                List<HostReports.DeviceCheck> devices = Text.orNone(host.devices());
+                devices.forEach(device -> table.row(
+                        cell.cell(),
+                        device.host(),
+                        host.host(),
+                        device.power(),
+                        Text.span(device.agoMs()),
+                        (device.ok() ? "" : "NOT OK: ") + device.detail()));
                 if (devices.isEmpty()) {
-                    String why = host.getString("trouble", "has asked no device (power.hosts)");
-                    table.row(cell.getString("cell"), "-", by, "-", "-", why);
+                    table.row(
+                            cell.cell(),
+                            "-",
+                            host.host(),
+                            "-",
+                            "-",
+                            Objects.toString(host.trouble(), "has checked no device (power.hosts)"));
                 }
             }
             return table.lines();

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Recovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,23 +24,23 @@ final class RecoveryStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        Received<Recovery> page = Received.get(qf, "/v1/recovery" + Text.inCell(cell), Recovery.class);
         return CellPages.show(
                 qf,
-                "/v1/recovery",
-                cell,
-                one -> one.getBoolean("current")
-                        && Screens.objects(one, "vms").stream().noneMatch(RecoveryScreens::isStuck),
+                page,
+                CellPages.some(page.value().cells(), cell),
+                one -> one.current() && one.vms().stream().noneMatch(PlannedVm::isStuck),
                 RecoveryStatusCommand::lines);
     }
 
-    private static List<String> lines(JsonObject cell) {
+    private static List<String> lines(Recovery.CellRecovery cell) {
         List<String> lines = new ArrayList<>();
-        lines.add("cell " + cell.getString("cell") + ": recovery mode " + cell.getString("mode")
-                + (cell.getBoolean("current") ? "" : "; waiting for the agents, so this may be out of date"));
-        Screens.objects(cell, "drained")
-                .forEach(host -> lines.add("host " + host.getString("host") + " is drained by " + host.getString("by")
-                        + (host.getString("why").isEmpty() ? "" : ": " + host.getString("why"))));
-        lines.addAll(RecoveryScreens.table(Screens.objects(cell, "vms")));
+        lines.add("cell " + cell.cell() + ": recovery mode " + cell.mode()
+                + (cell.current() ? "" : "; waiting for the agents, so this may be out of date"));
+        cell.drained()
+                .forEach(host -> lines.add(
+                        "host " + host.host() + " is drained by " + host.by() + Text.after(": ", host.why())));
+        lines.addAll(RecoveryScreens.table(cell.vms()));
         return lines;
     }
 }

@@ -9,17 +9,21 @@ import io.quorumfence.coordinator.core.PermitAnswer.Decided;
 import io.quorumfence.coordinator.core.PermitAnswer.NoAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer.Rejected;
 import io.quorumfence.coordinator.core.VmUuid;
-import io.quorumfence.coordinator.render.VerdictJson;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.VerdictViews;
+import io.quorumfence.coordinator.view.Permit;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -83,22 +87,22 @@ final class RedeemCommand implements Callable<Integer> {
                     Exit.USAGE,
                     "a redeemUrl needs --host, --ca, --certificate and --key; a permit's number takes none of them");
         }
-        JsonObject permit = byNumber ? throughCoordinator() : atAgent();
-        qf.out()
-                .println(
-                        qf.wantsJson()
-                                ? permit.encodePrettily()
-                                : "REDEEMED permit " + permit.getLong("id") + ": start VM " + vm + " on host "
-                                        + permit.getString("destination") + " now");
-        qf.out().flush();
+        Permit permit = byNumber ? throughCoordinator() : atAgent();
+        Text.print(
+                qf,
+                ApiJson.object(permit),
+                List.of("REDEEMED permit " + permit.id() + ": start VM " + vm + " on host " + permit.destination()
+                        + " now"));
         return Exit.OK;
     }
 
-    private JsonObject throughCoordinator() {
-        CoordinatorClient.Answer answer =
-                qf.client().post("/v1/permits/" + url + "/redeem", JsonObject.of("vm", vm), Duration.ZERO);
+    private Permit throughCoordinator() {
+        CoordinatorClient.Answer answer = qf.client()
+                .post("/v1/permits/" + url + "/redeem", ApiJson.object(new Requests.Redemption(vm)), Duration.ZERO);
         if (answer.status() == 200) {
-            return answer.body().getJsonObject("permit");
+            return Received.of(answer.body(), Receipts.PermitChanged.class)
+                    .value()
+                    .permit();
         }
         CliFault fault = CoordinatorClient.fault(answer);
         throw new CliFault(
@@ -106,12 +110,12 @@ final class RedeemCommand implements Callable<Integer> {
                 "NOT redeemed, do not start the VM: " + fault.getMessage());
     }
 
-    private JsonObject atAgent() {
+    private Permit atAgent() {
         AgentAddress agent = agent();
         long permit = permit();
         PermitAnswer answer = redeem(agent, permit, vmId(), files());
         if (answer instanceof Decided decided && decided.permit().stage() == PermitStage.REDEEMED) {
-            return VerdictJson.permit(decided.permit());
+            return VerdictViews.permit(decided.permit());
         }
         throw refusal(answer);
     }
@@ -123,7 +127,7 @@ final class RedeemCommand implements Callable<Integer> {
                     "NOT redeemed, do not start the VM: " + no.code() + ": " + no.detail());
         }
         if (answer instanceof NoAnswer none) {
-            String doubt = none.mayHaveBeenDone() ? "; it may be redeemed all the same: redeem again to find out" : "";
+            String doubt = none.mayHaveBeenDone() ? "; it may have been redeemed anyway: redeem again to find out" : "";
             return new CliFault(Exit.UNAVAILABLE, "NOT redeemed, do not start the VM: " + none.why() + doubt);
         }
         if (answer instanceof PermitAnswer.NotKnown old) {

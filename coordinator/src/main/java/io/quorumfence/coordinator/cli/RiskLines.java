@@ -1,52 +1,42 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.RiskSummary;
+import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The lines of {@code qf status} about running VMs that would not come back. Pure. */
 final class RiskLines {
     private static final int NAMED_MAX = 10;
-    /** A reason has a part for each host. */
-    private static final int REASON_MAX = 300;
 
     private RiskLines() {}
 
-    /** An older coordinator sends none. */
-    static List<String> of(@Nullable JsonObject risks) {
+    static List<String> atRisk(RiskSummary risks, boolean all) {
         List<String> lines = new ArrayList<>();
-        if (risks == null) {
-            return lines;
+        risks.vms().stream()
+                .limit(all ? risks.vms().size() : NAMED_MAX)
+                .forEach(vm -> lines.add(vm.name() + " (on " + vm.host() + "): " + Phrases.ended(vm.detail())));
+        if (risks.atRisk() > lines.size()) {
+            lines.add("and " + (risks.atRisk() - lines.size()) + " more; qf recovery lists them");
         }
-        Screens.objects(risks, "vms").stream()
-                .limit(NAMED_MAX)
-                .forEach(vm -> lines.add(Screens.printable("at risk: VM " + vm.getString("name") + " on "
-                        + vm.getString("host") + ": " + shortened(vm.getString("detail")))));
-        int atRisk = risks.getInteger("atRisk");
-        if (atRisk > lines.size()) {
-            lines.add("at risk: " + (atRisk - lines.size()) + " more");
-        }
-        if (atRisk > 0) {
-            lines.add("qf recovery shows all reasons in full; qf vm policy VM --accept-risk accepts one");
-        }
-        int accepted = risks.getInteger("accepted");
-        if (accepted > 0) {
-            lines.add("risk accepted for " + vms(accepted) + " that would not come back");
-        }
-        int older = risks.getInteger("byOlderAgents");
-        if (older > 0) {
-            lines.add("warning: older agents describe " + vms(older) + ": recovery compares files by name only, and"
-                    + " copies no UEFI variables or TPM state; upgrade the agents");
+        if (risks.atRisk() > 0) {
+            lines.addAll(StatusScreen.next(RecoveryRefusal.AT_RISK.remedy()));
         }
         return lines;
     }
 
-    private static String shortened(String reason) {
-        return reason.length() <= REASON_MAX ? reason : reason.substring(0, REASON_MAX) + "...";
-    }
-
-    private static String vms(int count) {
-        return count + (count == 1 ? " VM" : " VMs");
+    static List<String> notes(RiskSummary risks) {
+        List<String> lines = new ArrayList<>();
+        if (risks.accepted() > 0) {
+            lines.add(
+                    "The risk is accepted for " + Phrases.count(risks.accepted(), "VM") + " that would not come back.");
+        }
+        if (risks.byOlderAgents() > 0) {
+            lines.add("Warning: older agents describe " + Phrases.count(risks.byOlderAgents(), "VM")
+                    + ". Recovery compares their files by name only, and copies no UEFI variables or TPM state."
+                    + " Upgrade the agents.");
+        }
+        return lines;
     }
 }

@@ -2,6 +2,9 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
 import io.quorumfence.coordinator.config.Spans;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.view.StartAnswer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,19 +28,19 @@ import picocli.CommandLine.Spec;
 /** {@code qf start-request}. */
 @Command(
         name = "start-request",
-        description = "May this VM, last on that host, start on this one? Exit code 0 ALLOW, 3 REFUSE, 4 PENDING.")
+        description = "Requests a permit to start a VM on another host. Exit code 0 ALLOW, 3 REFUSE, 4 PENDING.")
 final class StartRequestCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
-    @Option(names = "--vm", paramLabel = "UUID", description = "libvirt UUID of the VM")
+    @Option(names = "--vm", paramLabel = "VM", description = "UUID or libvirt name")
     private @Nullable String vm;
 
     @Option(names = "--last-host", paramLabel = "HOST", description = "where it ran last")
     private @Nullable String lastHost;
 
-    @Option(names = "--destination", paramLabel = "HOST", description = "where it shall start")
+    @Option(names = "--destination", paramLabel = "HOST", description = "where it is to start")
     private @Nullable String destination;
 
     @Option(
@@ -53,7 +57,7 @@ final class StartRequestCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    @Option(names = "--sibling", paramLabel = "HOST", description = "a vetted host; may be given several times")
+    @Option(names = "--sibling", paramLabel = "HOST", description = "a peer that the caller trusts; several times")
     private List<String> siblings = new ArrayList<>();
 
     @Option(names = "--cell", paramLabel = "CELL", description = "needed when the hosts' names fit several cells")
@@ -78,24 +82,19 @@ final class StartRequestCommand implements Callable<Integer> {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "Missing required options: --vm, --last-host and --destination, or --batch");
         }
-        JsonObject body = new JsonObject()
-                .put("vm", vm)
-                .put("lastHost", lastHost)
-                .put("destination", destination)
-                .put("priority", priority);
-        if (!siblings.isEmpty()) {
-            body.put("siblings", new JsonArray(siblings));
-        }
-        put(body, "cell", cell);
-        put(body, "requestId", requestId);
-        put(body, "wait", wait);
-        return print(qf, qf.client().post("/v1/start-requests", body, limit));
+        Requests.Start body = new Requests.Start(
+                vm, lastHost, destination, siblings.isEmpty() ? null : siblings, priority, cell, requestId, wait);
+        return print(
+                qf,
+                qf.client().post("/v1/start-requests", ApiJson.object(body), limit),
+                StartAnswer.class,
+                DecisionScreen::of);
     }
 
     private int many(Path file, Duration limit) {
         if (vm != null || lastHost != null || destination != null || requestId != null) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(), "--batch goes with --wait only: the rest stands in the file");
+                    spec.commandLine(), "--batch goes with --wait only: the rest belongs in the file");
         }
         JsonObject body = new JsonObject();
         try {
@@ -108,28 +107,20 @@ final class StartRequestCommand implements Callable<Integer> {
         } catch (DecodeException e) {
             throw new CliFault(Exit.USAGE, "--batch " + file + " is not a JSON list of start requests");
         }
-        put(body, "wait", wait);
+        if (wait != null) {
+            body.put("wait", wait);
+        }
         return BatchScreen.print(qf, qf.client().post("/v1/start-requests/batch", body, limit));
     }
 
-    private static void put(JsonObject body, String name, @Nullable String value) {
-        if (value != null) {
-            body.put(name, value);
-        }
-    }
-
     /** Prints an answer of the gate and says how to exit. */
-    static int print(Qf qf, Answer answer) {
+    static <T extends Record> int print(Qf qf, Answer answer, Class<T> type, Function<T, List<String>> form) {
         String verdict = answer.text("verdict");
         if (verdict.isEmpty()) {
             throw CoordinatorClient.fault(answer);
         }
-        if (qf.wantsJson()) {
-            qf.out().println(answer.body().encodePrettily());
-        } else {
-            DecisionScreen.of(answer.body()).forEach(qf.out()::println);
-        }
-        qf.out().flush();
+        Received<T> judged = Received.of(answer.body(), type);
+        judged.print(qf, form.apply(judged.value()));
         return switch (verdict) {
             case "ALLOW" -> Exit.OK;
             case "PENDING" -> Exit.PENDING;

@@ -1,35 +1,75 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.coordinator.view.Health;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.Status;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code qf status}. */
 @Command(
         name = "status",
-        description = "One screen: is failover possible now? Exit code 0 healthy, 1 degraded, 2 critical.")
+        description = "What is happening, and what to do about it. Exit code 0 healthy, 1 degraded, 2 critical.")
 final class StatusCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
+    @Option(
+            names = {"-a", "--all"},
+            description = "cut no list short, and add the hosts, fence claims and unused permits")
+    private boolean all;
+
     @Override
     public Integer call() {
-        JsonObject hosts = qf.client().get("/v1/hosts");
-        if (qf.wantsJson()) {
-            qf.out().println(hosts.encodePrettily());
-        } else {
-            Screens.status(hosts).forEach(qf.out()::println);
-            hosts.getJsonArray("warnings", new JsonArray())
-                    .forEach(warning -> qf.out().println("warning: " + warning));
-        }
-        qf.out().flush();
-        return switch (hosts.getString("verdict")) {
-            case "healthy" -> Exit.OK;
-            case "degraded" -> Exit.DEGRADED;
-            default -> Exit.CRITICAL;
+        CoordinatorClient.Answer brief =
+                all || qf.wantsJson() ? null : qf.client().look("/v1/status");
+        // A coordinator of an earlier release does not serve the path.
+        Health verdict = brief == null || brief.status() == 404 ? inFull() : inBrief(brief);
+        return switch (verdict) {
+            case HEALTHY -> Exit.OK;
+            case DEGRADED -> Exit.DEGRADED;
+            case CRITICAL -> Exit.CRITICAL;
         };
+    }
+
+    private Health inBrief(CoordinatorClient.Answer answer) {
+        if (answer.status() != 200) {
+            throw CoordinatorClient.fault(answer);
+        }
+        Received<Status> status = Received.of(answer.body(), Status.class);
+        status.print(
+                qf,
+                lines(
+                        status.value().cells().stream().map(cell -> StatusScreen.of(cell, false)),
+                        status.value().warnings()));
+        return status.value().verdict();
+    }
+
+    private Health inFull() {
+        Received<Hosts> hosts = Received.get(qf, "/v1/hosts", Hosts.class);
+        hosts.print(
+                qf,
+                lines(
+                        hosts.value().cells().stream().map(HostScreens::cell),
+                        Text.orNone(hosts.value().warnings())));
+        return hosts.value().verdict();
+    }
+
+    private static List<String> lines(Stream<List<String>> cells, List<String> warnings) {
+        List<String> lines = new ArrayList<>();
+        cells.forEach(cell -> {
+            if (!lines.isEmpty()) {
+                lines.add("");
+            }
+            lines.addAll(cell);
+        });
+        warnings.forEach(warning -> lines.add("warning: " + warning));
+        return lines;
     }
 }

@@ -1,14 +1,20 @@
 package io.quorumfence.coordinator.cli;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Rows of text in aligned columns. */
 final class Table {
     private final List<List<String>> rows = new ArrayList<>();
+    private final Map<Integer, Integer> widths = new HashMap<>();
 
     Table row(String... cells) {
         rows.add(List.of(cells));
+        for (int i = 0; i < cells.length; i++) {
+            widths.merge(i, cells[i].length(), Math::max);
+        }
         return this;
     }
 
@@ -20,19 +26,11 @@ final class Table {
                 String cell = row.get(i);
                 line.append(cell);
                 if (i < row.size() - 1) {
-                    line.append(" ".repeat(width(i) - cell.length() + 2));
+                    line.append(" ".repeat(widths.getOrDefault(i, 0) - cell.length() + 2));
                 }
             }
             lines.add(line.toString().stripTrailing());
         }
         return lines;
-    }
-
-    private int width(int column) {
-        return rows.stream()
-                .filter(row -> column < row.size())
-                .mapToInt(row -> row.get(column).length())
-                .max()
-                .orElse(0);
     }
 }

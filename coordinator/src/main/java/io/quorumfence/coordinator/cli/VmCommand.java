@@ -1,11 +1,15 @@
 package io.quorumfence.coordinator.cli;
 
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.ClassList;
+import io.quorumfence.coordinator.view.Host;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,23 +41,18 @@ final class VmCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do: list, class, policy or retry");
+        throw new CommandLine.ParameterException(
+                spec.commandLine(), "say what to do: list, class, policy, retry or forget");
     }
 
-    private static String awaited(JsonObject entry) {
-        JsonArray hosts = entry.getJsonArray("awaited", new JsonArray());
-        return hosts.isEmpty()
-                ? ""
-                : "waits for "
-                        + String.join(", ", hosts.stream().map(String::valueOf).toList());
+    private static String awaited(List<String> hosts) {
+        return Text.after("waits for ", String.join(", ", hosts));
     }
 
     /** All others are protected. */
     @Command(
             name = "list",
-            description =
-                    "VMs of another class than protected, and where that came from: a person's name, or libvirt for"
-                            + " the VM's own definition.")
+            description = "Lists the VMs whose class is not protected, and who set it. With --all, lists every VM.")
     static final class ListClasses implements Runnable {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -69,57 +68,52 @@ final class VmCommand implements Runnable {
 
         @Override
         public void run() {
-            JsonObject shown = parent.qf.client().get("/v1/vms/classes" + CellPages.query(cell));
-            if (all) {
-                VmInventory vms = VmInventory.of(CellPages.cells(parent.qf.client(), cell), shown);
-                List<String> lines = parent.qf.wantsJson() ? List.of(vms.json().encodePrettily()) : vms.lines();
-                lines.forEach(parent.qf.out()::println);
-            } else if (parent.qf.wantsJson()) {
-                parent.qf.out().println(shown.encodePrettily());
-            } else {
-                lines(shown).forEach(parent.qf.out()::println);
+            Qf qf = parent.qf;
+            Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell), ClassList.class);
+            if (!all) {
+                classes.print(qf, lines(classes.value()));
+                return;
             }
-            parent.qf.out().flush();
+            List<Hosts.CellHosts> cells = CellPages.cells(qf.client(), cell);
+            VmInventory vms = VmInventory.of(cells, classes.value(), CellPages.conditions(qf.client()));
+            Set<String> fenced = cells.stream()
+                    .flatMap(one -> one.hosts().stream())
+                    .filter(host -> host.condition() != null && host.condition().state() == HostState.FENCED)
+                    .map(Host::host)
+                    .collect(Collectors.toSet());
+            Text.print(qf, ApiJson.object(vms), vms.lines(fenced));
         }
 
-        private static List<String> lines(JsonObject shown) {
+        private static List<String> lines(ClassList classes) {
             Table table = new Table().row("CELL", "VM", "CLASS", "BY", "WHY", "");
-            boolean any = false;
-            for (Object one : shown.getJsonArray("cells")) {
-                JsonObject cell = (JsonObject) one;
-                for (Object it : cell.getJsonArray("notProtected")) {
-                    JsonObject entry = (JsonObject) it;
-                    any = true;
-                    table.row(
-                            cell.getString("cell"),
-                            entry.getString("vm"),
-                            entry.getString("class"),
-                            entry.getString("by"),
-                            entry.getString("why"),
-                            awaited(entry));
-                }
-                // A coordinator of an older release does not know them.
-                for (Object it : cell.getJsonArray("bestEffort", new JsonArray())) {
-                    JsonObject known = (JsonObject) it;
-                    any = true;
-                    table.row(
-                            cell.getString("cell"),
-                            known.getString("vm"),
-                            "best-effort",
-                            "libvirt",
-                            "its definition says so",
-                            "seen on " + known.getString("host"));
-                }
+            for (ClassList.CellClasses cell : classes.cells()) {
+                cell.notProtected()
+                        .forEach(vm -> table.row(
+                                cell.cell(),
+                                Text.vm(vm.vm(), vm.vmName()),
+                                vm.vmClass(),
+                                vm.by(),
+                                vm.why(),
+                                awaited(vm.awaited())));
+                Text.orNone(cell.bestEffort())
+                        .forEach(vm -> table.row(
+                                cell.cell(),
+                                Text.vm(vm.vm(), vm.vmName()),
+                                "best-effort",
+                                "libvirt",
+                                "set in its definition",
+                                "seen on " + vm.host()));
             }
-            return any ? table.lines() : List.of("every VM is protected");
+            List<String> lines = table.lines();
+            return lines.size() > 1 ? lines : List.of("every VM is protected");
         }
     }
 
-    /** An operator's wish, decided in the cell record. */
+    /** The change is decided in the cell record. */
     @Command(
             name = "class",
-            description = "Takes a VM out of protection (ignore), or puts it back (protected). An ignored VM is not"
-                    + " stopped when its host ends, and starts nowhere else: the gate refuses it.")
+            description = "Takes a VM out of protection (ignore), or puts it back (protected). Fencing does not"
+                    + " stop an ignored VM, and it gets no permit to start elsewhere.")
     static final class SetClass implements Runnable {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -136,7 +130,7 @@ final class VmCommand implements Runnable {
         @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
         private @Nullable String cell;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "who wants it; default: the user of this shell")
+        @Option(names = "--by", paramLabel = "NAME", description = "who changes it; default: the current user")
         private String by = System.getProperty("user.name", "unknown");
 
         @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the cell record")
@@ -145,26 +139,22 @@ final class VmCommand implements Runnable {
 
         @Override
         public void run() {
-            String path = "/v1/vms/" + URLEncoder.encode(vm, StandardCharsets.UTF_8) + "/class" + CellPages.query(cell);
-            JsonObject body =
-                    new JsonObject().put("class", vmClass).put("by", by).put("why", why);
-            CoordinatorClient.Answer answer = parent.qf.client().post(path, body, Duration.ZERO);
-            if (answer.status() == 409) {
-                throw new CliFault(Exit.REFUSED, "NOT changed: " + answer.text("code") + ": " + answer.text("detail"));
-            }
-            if (answer.status() != 200) {
-                throw CoordinatorClient.fault(answer);
-            }
-            parent.qf.out().println(parent.qf.wantsJson() ? answer.body().encodePrettily() : line(answer.body()));
-            parent.qf.out().flush();
+            String path = "/v1/vms/" + Text.encoded(vm) + "/class" + Text.inCell(cell);
+            Received<Receipts.VmClass> now = Received.change(
+                    parent.qf,
+                    path,
+                    new Requests.ClassChange(vmClass, by, why),
+                    Receipts.VmClass.class,
+                    "NOT changed: ");
+            now.print(parent.qf, List.of(line(now.value())));
         }
 
-        private String line(JsonObject now) {
-            return switch (String.valueOf(now.getString("class"))) {
+        private String line(Receipts.VmClass now) {
+            return switch (now.vmClass()) {
                 case "ignore" -> "IGNORED: VM " + vm + " is left alone from now on, and gets no permit";
                 case "leaving" ->
-                    "LEAVING: hosts that know treat VM " + vm + " as protected; no permit before all do; "
-                            + awaited(now);
+                    "LEAVING: VM " + vm + " is protected again once every host has seen the change; "
+                            + awaited(now.awaited());
                 default -> "PROTECTED: VM " + vm;
             };
         }

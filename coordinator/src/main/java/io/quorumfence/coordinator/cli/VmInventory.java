@@ -1,57 +1,59 @@
 package io.quorumfence.coordinator.cli;
 
-import static io.quorumfence.coordinator.cli.Screens.objects;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorumfence.coordinator.view.ClassList;
+import io.quorumfence.coordinator.view.Host;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmListing;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Every VM that the coordinator knows of, and where it is. A VM in migration has a row on each host. Pure.
  *
  * @param incomplete the hosts that may have VMs which are not listed
  */
-record VmInventory(List<Row> rows, List<String> incomplete) {
+record VmInventory(List<Row> vms, List<String> incomplete) {
     /** The state of a VM that only a silent host's last heartbeat lists. */
-    static final String LAST_SEEN = "last-seen";
+    private static final String LAST_SEEN = "last-seen";
 
-    /** Name and host are empty where they are not known. */
-    record Row(String cell, String vm, String name, String host, String state, String vmClass) {
-        String label() {
-            return "VM " + (name.isEmpty() ? vm : name + " (" + vm + ")");
-        }
+    /**
+     * Name and host are empty where they are not known.
+     *
+     * @param state libvirt's word, {@code last-seen} or {@code unlisted}
+     * @param condition null on a migration's destination, and from a coordinator of an earlier release
+     */
+    record Row(
+            String cell,
+            String vm,
+            String name,
+            String host,
+            String state,
+            @JsonProperty("class") String vmClass,
+            @JsonInclude(NON_NULL) @Nullable VmCondition condition) {}
 
-        String whereabouts() {
-            if (host.isEmpty()) {
-                return label() + " is not listed by any host.";
-            }
-            return state.equals(LAST_SEEN)
-                    ? label() + " was last seen on host " + host + ", whose agent does not answer."
-                    : label() + " is on host " + host + ", in state " + state + ".";
-        }
-
-        JsonObject json() {
-            return JsonObject.of("cell", cell, "vm", vm, "name", name, "host", host, "state", state, "class", vmClass);
-        }
-    }
-
-    /** Takes the cells of {@code /v1/hosts} and the answer of {@code /v1/vms/classes}. */
-    static VmInventory of(List<JsonObject> cells, JsonObject classes) {
+    static VmInventory of(List<Hosts.CellHosts> cells, ClassList classes, List<VmListing.CellVms> conditions) {
         List<Row> rows = new ArrayList<>();
         List<String> incomplete = new ArrayList<>();
-        for (JsonObject cell : cells) {
-            rows.addAll(rowsOf(cell, classesOf(cell.getString("cell"), classes)));
-            objects(cell, "hosts").stream()
-                    .filter(VmInventory::mayHaveMore)
-                    .forEach(host -> incomplete.add(host.getString("host")));
+        for (Hosts.CellHosts cell : cells) {
+            Map<String, VmCondition> byVm = new HashMap<>();
+            conditions.stream()
+                    .filter(one -> one.cell().equals(cell.cell()))
+                    .forEach(one -> one.vms().forEach(vm -> byVm.put(vm.vm(), vm)));
+            rows.addAll(rowsOf(cell, classesOf(cell.cell(), classes), byVm));
+            cell.hosts().stream().filter(VmInventory::mayHaveMore).forEach(host -> incomplete.add(host.host()));
         }
         rows.sort(Comparator.comparing(Row::cell)
                 .thenComparing(Row::host)
@@ -60,66 +62,86 @@ record VmInventory(List<Row> rows, List<String> incomplete) {
         return new VmInventory(rows, incomplete);
     }
 
-    private static boolean mayHaveMore(JsonObject host) {
-        return !Boolean.TRUE.equals(host.getBoolean("vmsComplete"))
-                && !Set.of("removed", "expected", "shut-down").contains(host.getString("state"));
+    private static boolean mayHaveMore(Host host) {
+        return (host.presentVms().isEmpty() || !Boolean.TRUE.equals(host.vmsComplete()))
+                && !Set.of("removed", "expected", "shut-down").contains(host.state());
     }
 
-    private static Set<Row> rowsOf(JsonObject cell, Map<String, String> classes) {
-        String id = cell.getString("cell");
-        UnaryOperator<String> classOf = vm -> classes.getOrDefault(vm, "protected");
+    private static Set<Row> rowsOf(
+            Hosts.CellHosts cell, Map<String, String> classes, Map<String, VmCondition> conditions) {
         Set<Row> rows = new HashSet<>();
-        for (JsonObject host : objects(cell, "hosts")) {
-            for (JsonObject vm : objects(host, "vms")) {
-                String uuid = vm.getString("vm");
-                String name = Screens.printable(vm.getString("name"));
-                rows.add(new Row(id, uuid, name, host.getString("host"), vm.getString("state"), classOf.apply(uuid)));
-            }
-        }
+        RowMaker maker = (vm, name, host, state) -> {
+            VmCondition condition = conditions.get(vm);
+            boolean isHere = condition != null && condition.host().equals(host);
+            rows.add(new Row(
+                    cell.cell(),
+                    vm,
+                    name,
+                    host,
+                    state,
+                    classes.getOrDefault(vm, "protected"),
+                    isHere ? condition : null));
+        };
+        cell.hosts()
+                .forEach(host -> host.presentVms()
+                        .orElse(List.of())
+                        .forEach(vm -> maker.add(vm.vm(), vm.name(), host.host(), vm.state())));
         Set<String> present = rows.stream().map(Row::vm).collect(Collectors.toSet());
-        for (JsonObject host : objects(cell, "hosts")) {
-            if (host.getValue("vms") == null && mayHaveMore(host)) {
-                objects(host, "seenBy").stream()
-                        .flatMap(seen -> seen.getJsonArray("vms").stream())
-                        .map(String::valueOf)
+        for (Host host : cell.hosts()) {
+            if (host.presentVms().isEmpty() && mayHaveMore(host)) {
+                Map<String, String> names = Objects.requireNonNullElse(host.lastVmNames(), Map.of());
+                host.seenBy().stream()
+                        .flatMap(seen -> seen.vms().stream())
                         .filter(vm -> !present.contains(vm))
-                        .forEach(vm -> rows.add(new Row(
-                                id, vm, lastName(host, vm), host.getString("host"), LAST_SEEN, classOf.apply(vm))));
+                        .forEach(vm -> maker.add(vm, names.getOrDefault(vm, ""), host.host(), LAST_SEEN));
             }
         }
-        Map<String, String> unlisted = new HashMap<>(classes);
+        Set<String> unlisted = new HashSet<>(classes.keySet());
+        unlisted.addAll(conditions.keySet());
         rows.forEach(row -> unlisted.remove(row.vm()));
-        unlisted.forEach((vm, vmClass) -> rows.add(new Row(id, vm, "", "", "unlisted", vmClass)));
+        for (String vm : unlisted) {
+            VmCondition condition = conditions.get(vm);
+            maker.add(
+                    vm,
+                    condition == null ? "" : condition.name(),
+                    condition == null ? "" : condition.host(),
+                    "unlisted");
+        }
         return rows;
     }
 
-    private static String lastName(JsonObject host, String vm) {
-        return Screens.printable(
-                host.getJsonObject("lastVmNames", new JsonObject()).getString(vm, ""));
+    private interface RowMaker {
+        void add(String vm, String name, String host, String state);
     }
 
-    private static Map<String, String> classesOf(String id, JsonObject classes) {
+    private static Map<String, String> classesOf(String id, ClassList classes) {
         Map<String, String> byVm = new HashMap<>();
-        for (JsonObject cell : objects(classes, "cells")) {
-            if (cell.getString("cell").equals(id)) {
-                objects(cell, "bestEffort").forEach(vm -> byVm.put(vm.getString("vm"), "best-effort"));
-                objects(cell, "notProtected").forEach(vm -> byVm.put(vm.getString("vm"), vm.getString("class")));
-            }
-        }
+        classes.cells().stream().filter(cell -> cell.cell().equals(id)).forEach(cell -> {
+            Text.orNone(cell.bestEffort()).forEach(vm -> byVm.put(vm.vm(), "best-effort"));
+            cell.notProtected().forEach(vm -> byVm.put(vm.vm(), vm.vmClass()));
+        });
         return byVm;
     }
 
-    List<String> lines() {
+    /** @param fenced hosts that need not list their VMs, because those are proven stopped */
+    List<String> lines(Set<String> fenced) {
         Table table = new Table().row("CELL", "HOST", "NAME", "VM", "STATE", "CLASS");
-        rows.forEach(row -> table.row(row.cell, orDash(row.host), orDash(row.name), row.vm, row.state, row.vmClass));
-        List<String> lines = new ArrayList<>(rows.isEmpty() ? List.of("no host lists a VM") : table.lines());
-        incomplete.forEach(host -> lines.add("! host " + host + " has not reported a complete list of its VMs"));
+        for (Row row : vms) {
+            VmCondition condition = row.condition();
+            String name = condition == null || condition.name().equals(row.vm) ? row.name : condition.name();
+            table.row(
+                    row.cell,
+                    orDash(row.host),
+                    orDash(name),
+                    row.vm,
+                    condition == null ? row.state : condition.state().word(),
+                    row.vmClass);
+        }
+        List<String> lines = new ArrayList<>(vms.isEmpty() ? List.of("no host lists a VM") : table.lines());
+        incomplete.stream()
+                .filter(host -> !fenced.contains(host))
+                .forEach(host -> lines.add("! host " + host + " has not reported a complete list of its VMs"));
         return lines;
-    }
-
-    JsonObject json() {
-        return JsonObject.of(
-                "vms", new JsonArray(rows.stream().map(Row::json).toList()), "incomplete", new JsonArray(incomplete));
     }
 
     private static String orDash(String text) {

@@ -1,5 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Requests;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +26,7 @@ final class VmRecoveryCommands {
         private @Nullable String cell;
 
         String path(String below) {
-            return "/v1/vms/" + RecoveryScreens.encoded(name) + below + CellPages.query(cell);
+            return "/v1/vms/" + Text.encoded(name) + below + Text.inCell(cell);
         }
     }
 
@@ -107,12 +109,15 @@ final class VmRecoveryCommands {
                     .put("ready", ready)
                     .put("resetAfter", resetAfter);
             body.getMap().values().removeIf(Objects::isNull);
-            JsonObject answer = body.isEmpty()
-                    ? qf.client().get(vm.path("/policy"))
-                    : RecoveryScreens.post(qf, vm.path("/policy"), body);
-            Table table = new Table().row("vm", answer.getString("vm"));
-            answer.getJsonObject("policy").getMap().forEach((key, value) -> table.row(key, String.valueOf(value)));
-            RecoveryScreens.print(qf, answer, table.lines());
+            Received<Receipts.VmWithPolicy> answer = body.isEmpty()
+                    ? Received.get(qf, vm.path("/policy"), Receipts.VmWithPolicy.class)
+                    : Received.change(qf, vm.path("/policy"), body, Receipts.VmWithPolicy.class, "");
+            Table table = new Table().row("vm", answer.value().vm());
+            answer.json()
+                    .getJsonObject("policy")
+                    .getMap()
+                    .forEach((key, value) -> table.row(key, String.valueOf(value)));
+            answer.print(qf, table.lines());
         }
 
         private static @Nullable List<String> words(@Nullable List<String> given) {
@@ -137,22 +142,25 @@ final class VmRecoveryCommands {
 
         @Option(
                 names = "--force",
-                description = "start a held VM as the catalog has it, although its disks or definition may have"
-                        + " changed since; this can lose data")
+                description =
+                        "start a held VM from its last known definition, although its disks or definition may have"
+                                + " changed since; this can lose data")
         private boolean force;
 
         @Override
         public void run() {
             Qf qf = RecoveryScreens.root(spec);
             String done = force
-                    ? "VM " + vm.name + " may start as the catalog has it"
+                    ? "VM " + vm.name + " may start from its last known definition"
                     : "the failures of VM " + vm.name + " are cleared";
             // An older coordinator refuses the field.
-            JsonObject body = force ? JsonObject.of("force", true) : new JsonObject();
-            RecoveryScreens.print(
-                    qf,
-                    RecoveryScreens.post(qf, vm.path("/retry"), body),
-                    List.of(done + "; qf recovery shows what follows"));
+            Received.change(
+                            qf,
+                            vm.path("/retry"),
+                            new Requests.Retry(force ? true : null),
+                            Receipts.VmWithPolicy.class,
+                            "")
+                    .print(qf, List.of(done + "; qf status shows what follows"));
         }
     }
 
@@ -169,10 +177,8 @@ final class VmRecoveryCommands {
         @Override
         public void run() {
             Qf qf = RecoveryScreens.root(spec);
-            RecoveryScreens.print(
-                    qf,
-                    RecoveryScreens.post(qf, vm.path("/forget"), new JsonObject()),
-                    List.of("VM " + vm.name + " is forgotten, and stays off until its owner starts it"));
+            Received.change(qf, vm.path("/forget"), new JsonObject(), Receipts.VmWithPolicy.class, "")
+                    .print(qf, List.of("VM " + vm.name + " is forgotten, and stays off until its owner starts it"));
         }
     }
 }

@@ -1,5 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.coordinator.view.Decisions;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmListing;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -33,7 +37,7 @@ final class WatchCommand implements Callable<Integer> {
     private long count = Long.MAX_VALUE;
 
     private final Map<String, CellChanges> changes = new HashMap<>();
-    private @Nullable Set<String> knownVerdicts;
+    private @Nullable Set<List<String>> knownVerdicts;
     private boolean lost;
     private boolean historyLost;
 
@@ -71,14 +75,19 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     private void poll(CoordinatorClient client) {
-        List<JsonObject> cells = CellPages.cells(client, cell);
+        List<Hosts.CellHosts> cells = CellPages.cells(client, cell);
+        List<VmListing.CellVms> vms = CellPages.conditions(client);
         if (lost) {
             print("The coordinator answers again.");
             lost = false;
         }
-        for (JsonObject one : cells) {
-            changes.computeIfAbsent(one.getString("cell"), id -> new CellChanges())
-                    .next(one)
+        for (Hosts.CellHosts one : cells) {
+            List<VmCondition> here = vms.stream()
+                    .filter(of -> of.cell().equals(one.cell()))
+                    .flatMap(of -> of.vms().stream())
+                    .toList();
+            changes.computeIfAbsent(one.cell(), id -> new CellChanges())
+                    .next(one, here)
                     .forEach(this::print);
         }
         printNewVerdicts(client);
@@ -86,30 +95,32 @@ final class WatchCommand implements Callable<Integer> {
 
     /** Reads a short page of the history each time, and the long one only when there is news. */
     private void printNewVerdicts(CoordinatorClient client) {
-        Set<String> before = knownVerdicts;
+        Set<List<String>> before = knownVerdicts;
         if (before != null
                 && verdicts(client, FEW).orElse(List.of()).stream()
-                        .map(Explanations::verdict)
+                        .map(Judged::key)
                         .allMatch(before::contains)) {
             return;
         }
         verdicts(client, MOST).ifPresent(rows -> {
             rows.stream()
-                    .filter(row -> cell == null || cell.equals(row.getString("cell", cell)))
-                    .map(Explanations::verdict)
-                    .filter(line -> before != null && !before.contains(line))
-                    .forEach(this::print);
-            knownVerdicts = rows.stream().map(Explanations::verdict).collect(Collectors.toSet());
+                    .filter(row -> cell == null || row.cell() == null || cell.equals(row.cell()))
+                    .filter(row -> before != null && !before.contains(row.key()))
+                    .forEach(row -> print(row.sentence()));
+            knownVerdicts = rows.stream().map(Judged::key).collect(Collectors.toSet());
         });
     }
 
-    private Optional<List<JsonObject>> verdicts(CoordinatorClient client, int limit) {
+    private Optional<List<Judged>> verdicts(CoordinatorClient client, int limit) {
         CoordinatorClient.Answer answer = client.look("/v1/decisions?limit=" + limit);
         if (answer.status() != 200 && !historyLost) {
             print("Requests cannot be shown: " + answer.text("detail"));
         }
         historyLost = answer.status() != 200;
-        return historyLost ? Optional.empty() : Optional.of(Explanations.verdicts(answer.body()));
+        return historyLost
+                ? Optional.empty()
+                : Optional.of(
+                        Judged.all(Received.of(answer.body(), Decisions.class).value()));
     }
 
     private void print(String text) {
@@ -118,6 +129,6 @@ final class WatchCommand implements Callable<Integer> {
                 .println(
                         qf.wantsJson()
                                 ? JsonObject.of("at", at, "text", text).encode()
-                                : at + "  " + Screens.printable(text));
+                                : at + "  " + Text.printable(text));
     }
 }

@@ -32,6 +32,7 @@ public final class CellView {
     private final Set<HostId> hosts;
     private final Map<HostId, Set<VmId>> listed = new HashMap<>();
     private final Map<HostId, List<Sight>> sights = new HashMap<>();
+    private final Map<HostId, HostAssessment> assessments = new HashMap<>();
 
     private CellView(CellState state, GatePolicy policy, long nowNs) {
         this.state = state;
@@ -68,6 +69,16 @@ public final class CellView {
     /** Configured hosts and members of the record: a host that is only in one of them is not forgotten. */
     public Set<HostId> hosts() {
         return hosts;
+    }
+
+    /** The host's state, and the facts behind it. */
+    public HostAssessment assessment(HostId host) {
+        return assessments.computeIfAbsent(host, of -> HostAssessment.of(of, this));
+    }
+
+    /** In the order of {@link #hosts}. */
+    public List<HostAssessment> assessments() {
+        return hosts.stream().map(this::assessment).toList();
     }
 
     /** The agent's status, if its newest poll was answered. */

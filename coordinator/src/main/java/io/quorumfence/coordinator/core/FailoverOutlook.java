@@ -60,8 +60,7 @@ public record FailoverOutlook(
         if (placed >= survives) {
             return this;
         }
-        String why = "memory or placement is the limit, as a VM would find no host after "
-                + (placed == 0 ? "the next failure" : (placed + 1) + " failures");
+        String why = "a VM would find no host after " + (placed == 0 ? "the next failure" : (placed + 1) + " failures");
         return new FailoverOutlook(placed, Math.min(placed, survivesAtOnce), expectedMs, storageRoundMs, why, warnings);
     }
 
@@ -81,7 +80,8 @@ public record FailoverOutlook(
         String command = record.provenOnNewestLife(host).isPresent()
                 ? "qf cell remove-host " + host + " --off"
                 : "qf host confirm-dead " + host;
-        return "host " + host + " is silent and still counted, which blocks the next failover; boot it, or check that"
-                + " it is off and run: " + command + " --why TEXT";
+        return host
+                + " is silent but still counts as a voter, so no further host could be fenced. Boot it, or make sure"
+                + " that it is off and run " + command + " --why TEXT.";
     }
 }

@@ -188,7 +188,7 @@ final class SilentHost {
                 .findFirst();
     }
 
-    private static boolean stormGuardShut(List<Sight> sights) {
+    static boolean stormGuardShut(List<Sight> sights) {
         String code = Reason.STORM_GUARD.code();
         return sights.stream().anyMatch(sight -> sight.view().lastRefusal().startsWith(code));
     }

@@ -1,14 +1,10 @@
 package io.quorumfence.coordinator.core;
 
-import io.quorumfence.coordinator.core.status.AgentPhase;
-import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
-import io.quorumfence.coordinator.core.status.RecordView.RecordHost;
+import io.quorumfence.coordinator.view.SelfFencing;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.Rung;
 import io.quorumfence.quorum.Quorum;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The hosts that count when the cell fences its next host. Half of them must agree. A failed host stops counting once
@@ -22,25 +18,32 @@ import java.util.stream.Stream;
  */
 record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<HostId> exposed) {
     static Voters of(CellView view, RecordView record) {
-        List<HostId> counted =
-                record.members().stream().filter(host -> counts(host, record)).toList();
-        List<HostId> fit = counted.stream().filter(host -> isFit(host, view)).toList();
-        List<HostId> unprovable = fit.stream()
-                .filter(host -> !isProvable(host, view) && !hasPower(host, view))
+        List<HostAssessment> counted = record.members().stream()
+                .map(view::assessment)
+                .filter(host -> host.belongs() && !host.hasEnded())
+                .toList();
+        List<HostAssessment> fit =
+                counted.stream().filter(HostAssessment::canVote).toList();
+        List<HostAssessment> unprovable = fit.stream()
+                .filter(host -> host.selfFencing() != SelfFencing.READY && !hasPower(host))
                 .toList();
         boolean canProve = !fit.isEmpty() && fit.size() >= Quorum.blocking(counted.size());
         List<HostId> stuck = counted.stream()
-                .filter(host -> isSilent(host, view))
+                .filter(HostAssessment::isSilent)
                 .filter(host -> !canProve
-                        || !isProvable(host, view)
-                        || record.provenOnNewestLife(host).isPresent())
+                        || host.selfFencing() != SelfFencing.READY
+                        || host.proof().isPresent())
+                .map(HostAssessment::host)
                 .toList();
         return new Voters(
                 fit.size(),
                 counted.size() - fit.size(),
                 stuck,
                 unprovable.size(),
-                unprovable.stream().filter(host -> !isIdle(host, view)).toList());
+                unprovable.stream()
+                        .filter(host -> !isIdle(host))
+                        .map(HostAssessment::host)
+                        .toList());
     }
 
     /** The worst order loses the unprovable hosts first, because they keep counting. */
@@ -64,9 +67,9 @@ record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<Host
 
     String limit() {
         if (fit > 1 && !exposed.isEmpty()) {
-            return "a power loss of host " + exposed.get(0) + " could not be proven";
+            return exposed.get(0) + " could not be fenced after a power loss";
         }
-        String votes = fit + " of " + (fit + absent) + " counted hosts can vote, and a proof needs half of them";
+        String votes = fit + " of " + (fit + absent) + " hosts can vote, and fencing needs half of them";
         return unprovable == 0 || survivesInTurn() >= fit - 1
                 ? votes
                 : votes + "; a failed idle host counts until it is confirmed dead";
@@ -76,45 +79,13 @@ record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<Host
         return fit == 0 ? 0 : Math.max(0, fit - Quorum.blocking(fit + absent));
     }
 
-    /** Follows {@link io.quorumfence.record.EndedLives}. */
-    private static boolean counts(HostId host, RecordView record) {
-        boolean ended = record.provenOnNewestLife(host)
-                .filter(claim -> host.equals(claim.claimer())
-                        || Stream.of(Rung.TIME, Rung.PILL, Rung.OPERATOR)
-                                .anyMatch(rung -> rung.code().equals(claim.rung())))
-                .isPresent();
-        return !ended
-                && !record.isOut(host)
-                && !record.expected().contains(host)
-                && record.host(host).filter(RecordHost::gone).isEmpty();
-    }
-
-    /** A host that only the coordinator cannot reach still votes. */
-    private static boolean isFit(HostId host, CellView view) {
-        return view.recent(host)
-                .map(AgentStatus::isFit)
-                .orElseGet(() -> !isSilent(host, view)
-                        && view.sightsOf(host).stream()
-                                .anyMatch(sight -> sight.view().phase() == AgentPhase.JOINED));
-    }
-
-    private static boolean isSilent(HostId host, CellView view) {
-        return view.answering(host).isEmpty()
-                && view.sightsOf(host).stream().anyMatch(sight -> sight.view().suspected());
-    }
-
-    private static boolean isProvable(HostId host, CellView view) {
-        return view.sightsOf(host).stream()
-                .anyMatch(sight -> sight.view().timeRung().possible());
-    }
-
     /** Counted only beforehand: the device of a host that stays unproven has probably lost its power too. */
-    private static boolean hasPower(HostId host, CellView view) {
-        return view.sightsOf(host).stream().anyMatch(sight -> sight.view().hasPower());
+    private static boolean hasPower(HostAssessment host) {
+        return host.sights().stream().anyMatch(sight -> sight.view().hasPower());
     }
 
-    private static boolean isIdle(HostId host, CellView view) {
-        return view.sightsOf(host).stream()
+    private static boolean isIdle(HostAssessment host) {
+        return host.sights().stream()
                 .map(sight -> sight.view().vms())
                 .allMatch(list -> list.complete() && list.vms().isEmpty());
     }

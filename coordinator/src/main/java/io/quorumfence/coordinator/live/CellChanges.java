@@ -1,15 +1,21 @@
 package io.quorumfence.coordinator.live;
 
 import io.quorumfence.coordinator.core.AgentTrack;
+import io.quorumfence.coordinator.core.CellAlerts;
 import io.quorumfence.coordinator.core.CellState.Sighting;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.CellView.Sight;
 import io.quorumfence.coordinator.core.Evidence;
+import io.quorumfence.coordinator.core.HostAssessment;
+import io.quorumfence.coordinator.core.HostSentences;
+import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.store.EventLog.Event;
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -21,7 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +38,7 @@ public final class CellChanges {
 
     private final Set<HostId> down = new HashSet<>();
     private final Set<HostId> suspected = new HashSet<>();
-    private final Map<HostId, Map<String, String>> alerts = new HashMap<>();
+    private Map<List<Object>, Alert> alerts = Map.of();
     private @Nullable RecordView newest;
     private Map<VmId, Sighting> places = Map.of();
 
@@ -41,14 +46,11 @@ public final class CellChanges {
     public List<Event> next(CellView view) {
         List<Event> events = new ArrayList<>();
         view.state().agents().forEach((host, track) -> {
-            boolean absent = view.record()
-                    .filter(record -> record.isOut(host) || record.expected().contains(host))
-                    .isPresent();
-            if (track.latest() != null && !absent) {
-                host(host, view, events);
-                view.answering(host).ifPresent(status -> alerts(status, events));
+            if (track.latest() != null && view.assessment(host).belongs()) {
+                host(view.assessment(host), view, events);
             }
         });
+        alerts(view, events);
         view.record().ifPresent(record -> claims(record, events));
         moves(view.state().lastKnown(), events);
         return events;
@@ -65,46 +67,40 @@ public final class CellChanges {
         return down.contains(host);
     }
 
-    private void host(HostId host, CellView view, List<Event> events) {
-        List<Sight> suspecting = view.sightsOf(host).stream()
-                .filter(sight -> sight.view().suspected())
-                .toList();
-        Optional<String> trouble = trouble(host, view, !suspecting.isEmpty());
-        if (trouble.isPresent() && down.add(host)) {
-            events.add(new Event("host-down", host, trouble.get()));
+    private void host(HostAssessment host, CellView view, List<Event> events) {
+        HostId id = host.host();
+        boolean isDown = isDown(host, view);
+        if (isDown && down.add(id)) {
+            events.add(new Event("host-down", id, HostSentences.text(host, view)));
         }
-        if (suspecting.isEmpty()) {
-            suspected.remove(host);
-        } else if (suspected.add(host)) {
-            List<Evidence> evidence = suspecting.stream()
+        if (host.suspectedBy().isEmpty()) {
+            suspected.remove(id);
+        } else if (suspected.add(id)) {
+            List<Evidence> evidence = host.sights().stream()
+                    .filter(sight -> sight.view().suspected())
                     .limit(WITNESSES_MAX)
                     .flatMap(CellChanges::silence)
                     .toList();
-            events.add(new Event("suspected", host, null, host + " is silent on every storage and network", evidence));
+            String text = "No heartbeat from " + id + " on any storage or network.";
+            events.add(new Event("suspected", id, null, text, evidence));
         }
-        Optional<AgentStatus> fit = view.answering(host).filter(AgentStatus::isFit);
-        if (trouble.isEmpty() && fit.isPresent() && down.remove(host)) {
-            events.add(new Event(
-                    "host-up",
-                    host,
-                    host + " is back, in incarnation " + fit.get().counter()));
+        if (!isDown && host.answers() && host.isFit() && down.remove(id)) {
+            events.add(new Event("host-up", id, id + " is back."));
         }
     }
 
-    /** One lost poll is no incident, nor is an agent that has not started yet. */
-    private static Optional<String> trouble(HostId host, CellView view, boolean isSuspected) {
-        boolean wasUp =
-                view.state().agents().getOrDefault(host, AgentTrack.UNTRIED).lastAnswer() != null;
-        if (view.answering(host).isEmpty()
-                && (isSuspected || (wasUp && view.recent(host).isEmpty()))) {
-            return Optional.of(host + " does not answer the coordinator: " + view.silence(host));
-        }
-        if (isSuspected) {
-            return Optional.of(host + " answers the coordinator, but a peer does not see it");
-        }
-        return view.answering(host)
-                .filter(status -> !status.isFit() && !status.phase().isArriving())
-                .map(status -> host + " has lost its lease");
+    /** An agent that has not started yet is no incident. */
+    private static boolean isDown(HostAssessment host, CellView view) {
+        return switch (host.state()) {
+            case UNREACHABLE ->
+                view.state()
+                                .agents()
+                                .getOrDefault(host.host(), AgentTrack.UNTRIED)
+                                .lastAnswer()
+                        != null;
+            case CUT_OFF -> true;
+            default -> host.state().hasFailed();
+        };
     }
 
     private static Stream<Evidence> silence(Sight sight) {
@@ -118,20 +114,42 @@ public final class CellChanges {
 
     /** Leaves out the alert that every peer of a silent host raises: it concerns that host, which has its own event. */
     public static Stream<AgentStatus.Alert> ownAlerts(AgentStatus status) {
-        return status.alerts().stream().filter(alert -> !alert.code().equals("host-suspected"));
+        return status.alerts().stream().filter(alert -> !CellAlerts.repeatsState(alert.code()));
     }
 
-    private void alerts(AgentStatus status, List<Event> events) {
-        HostId host = status.host();
-        Map<String, String> now = new LinkedHashMap<>();
-        ownAlerts(status).forEach(alert -> now.put(alert.code(), alert.text()));
-        Map<String, String> before = Objects.requireNonNullElse(alerts.put(host, now), Map.of());
-        now.keySet().stream()
-                .filter(code -> !before.containsKey(code))
-                .forEach(code -> events.add(new Event("alert", host, host + ": " + code + ": " + now.get(code))));
-        before.keySet().stream()
-                .filter(code -> !now.containsKey(code))
-                .forEach(code -> events.add(new Event("alert-cleared", host, host + ": " + code)));
+    /** The alerts of an agent that does not answer are not cleared: nothing is known of them. */
+    private void alerts(CellView view, List<Event> events) {
+        Map<List<Object>, Alert> now = new LinkedHashMap<>();
+        alerts.forEach((key, alert) -> {
+            if (alert.raisedBy().stream()
+                    .allMatch(host -> view.answering(new HostId(host)).isEmpty())) {
+                now.put(key, alert);
+            }
+        });
+        CellAlerts.raised(view, VmNames.listed(view.state()))
+                .forEach(alert -> now.put(List.of(alert.code(), String.valueOf(alert.host()), alert.vms()), alert));
+        now.forEach((key, alert) -> {
+            if (!alerts.containsKey(key)) {
+                events.add(event("alert", alert, alert.line() + " [" + alert.code() + "]"));
+            }
+        });
+        alerts.forEach((key, alert) -> {
+            if (!now.containsKey(key)) {
+                events.add(event("alert-cleared", alert, "Cleared: " + alert.line() + " [" + alert.code() + "]"));
+            }
+        });
+        alerts = now;
+    }
+
+    /** An event needs a host, so one about the whole cell is filed under the agent that relays it. */
+    private static Event event(String kind, Alert alert, String text) {
+        return new Event(
+                kind,
+                new HostId(Objects.requireNonNullElse(
+                        alert.host(), alert.raisedBy().get(0))),
+                alert.vms().size() == 1 ? VmId.of(alert.vms().get(0).vm()) : null,
+                text,
+                List.of());
     }
 
     private void claims(RecordView record, List<Event> events) {
@@ -153,7 +171,7 @@ public final class CellChanges {
                     "fenced",
                     host,
                     null,
-                    "The VMs of " + host + " are proven stopped; fencing method: " + claim.rung(),
+                    host + " is fenced: " + Phrases.fencingMethod(String.valueOf(claim.rung())) + ".",
                     List.of(new Evidence(claimer, host, claim.evidence(), null, null)));
         }
         String stage = claim.stage().name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -173,7 +191,7 @@ public final class CellChanges {
                         "vm-moved",
                         before.host(),
                         vm,
-                        "runs on " + now.host() + "; it was on " + before.host(),
+                        "It runs on " + now.host() + ". It was on " + before.host() + ".",
                         List.of()));
             }
         });

@@ -20,6 +20,7 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -102,22 +103,19 @@ public final class RecoveryLoop implements GateListener {
         return outlooks;
     }
 
-    /** The latest risks of each cell. */
-    public static Function<CellId, Risks> risks(Map<CellId, RecoveryLoop> loops) {
-        return cell ->
-                Optional.ofNullable(loops.get(cell)).map(loop -> loop.risks).orElse(Risks.NONE);
+    /** As of the latest step. */
+    public Risks risks() {
+        return risks;
     }
 
     /** Lets a VM that is down start as the catalog has it. */
     public Future<?> force(VmId vm) {
-        RecoveryCalls.Run run = latestRun(vm);
-        return replace(run, new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null));
+        return replace(latestRun(vm), run -> new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null));
     }
 
     /** Ends the wish to restart a VM that is down. */
     public Future<?> forget(VmId vm) {
-        RecoveryCalls.Run run = latestRun(vm);
-        return replace(run, new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run));
+        return replace(latestRun(vm), run -> new RecoveryCalls.Edit(List.of(), List.of(), List.of(), null, run));
     }
 
     private RecoveryCalls.Run latestRun(VmId vm) {
@@ -125,12 +123,32 @@ public final class RecoveryLoop implements GateListener {
     }
 
     /** Each agent that took the edit would publish a run of its own, so the next is asked only if one fails. */
-    private Future<?> replace(RecoveryCalls.Run run, RecoveryCalls.Edit edit) {
+    private Future<?> replace(RecoveryCalls.Run run, Function<RecoveryCalls.Run, RecoveryCalls.Edit> edit) {
         Future<Receipt> receipt = Future.failedFuture(ONLY_OLDER);
         for (HostId host : planner.reportingCurrent()) {
-            receipt = receipt.recover(cause -> call(host, RecoveryCalls.EDIT, edit, Receipt.class));
+            receipt = receipt.recover(cause -> runKnownTo(host, run)
+                    .compose(known -> call(host, RecoveryCalls.EDIT, edit.apply(known), Receipt.class)));
         }
         return receipt.compose(taken -> replaced(run, EFFECT_LOOKS));
+    }
+
+    /** An agent ignores an edit of a run that it lacks, and the latest run may have reached only this coordinator. */
+    private Future<RecoveryCalls.Run> runKnownTo(HostId host, RecoveryCalls.Run latest) {
+        if (planner.catalog().vm(latest.vm()).flatMap(planner::hold).isEmpty()) {
+            return Future.succeededFuture(latest);
+        }
+        RecoveryCalls.Poll all = new RecoveryCalls.Poll(Cursor.START, planner.alertsFor(host));
+        return call(host, RecoveryCalls.POLL, all, RecoveryCalls.Report.class)
+                .compose(
+                        report -> report.feed().changes().vms().stream()
+                                .filter(entry -> entry.vm().equals(latest.vm()))
+                                .filter(entry -> entry.run() == latest.run()
+                                        || (entry.run() < latest.run() && entry.state() != VmEntry.State.STOPPED))
+                                .map(entry -> Future.succeededFuture(new RecoveryCalls.Run(entry.vm(), entry.run())))
+                                .findFirst()
+                                .orElseGet(
+                                        () -> Future.failedFuture(
+                                                "no agent that answers has a definition of the VM; boot its host, or define it again")));
     }
 
     /** An agent also confirms an edit that it ignores because it knows another run. */

@@ -11,26 +11,13 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 
-/** JSON of what a verdict consists of. Pure; any thread. */
+/** The parts of a verdict as the history stores them. Pure; any thread. */
 public final class VerdictJson {
     private VerdictJson() {}
 
     public static JsonArray evidence(List<Evidence> evidence) {
-        JsonArray array = new JsonArray();
-        evidence.forEach(seen -> {
-            JsonObject json = new JsonObject()
-                    .put("who", seen.who())
-                    .put("host", seen.host().value())
-                    .put("saw", seen.saw());
-            if (seen.plane() != null) {
-                json.put("plane", seen.plane());
-            }
-            if (seen.ageMs() != null) {
-                json.put("ageMs", seen.ageMs());
-            }
-            array.add(json);
-        });
-        return array;
+        return JsonArray.of(
+                VerdictViews.evidence(evidence).stream().map(ApiJson::object).toArray());
     }
 
     public static List<Evidence> evidence(JsonArray array) {
@@ -48,15 +35,7 @@ public final class VerdictJson {
     }
 
     public static JsonObject permit(PermitView permit) {
-        return new JsonObject()
-                .put("id", permit.id())
-                .put("requestId", permit.requestId())
-                .put("vm", permit.vm().toString())
-                .put("lastHost", permit.lastHost().value())
-                .put("destination", permit.destination().value())
-                .put("destinationCounter", permit.destinationCounter())
-                .put("stage", permit.stage().name())
-                .put("rung", permit.rung());
+        return ApiJson.object(VerdictViews.permit(permit));
     }
 
     public static PermitView permit(JsonObject json) {
@@ -83,15 +62,6 @@ public final class VerdictJson {
 
     /** The question as it was asked. */
     public static JsonObject question(StartQuestion question) {
-        JsonObject json = new JsonObject()
-                .put("vm", question.vm().toString())
-                .put("lastHost", question.lastHost().value())
-                .put("destination", question.destination().value())
-                .put("siblings", hosts(question.siblings()))
-                .put("priority", question.priority());
-        if (question.cell() != null) {
-            json.put("cell", question.cell().value());
-        }
-        return json;
+        return ApiJson.object(VerdictViews.question(question));
     }
 }

@@ -66,8 +66,10 @@ final class ApiTour {
         Map<String, JsonObject> pages = rig.cell.agent("h2").pages;
         pages.put(
                 "/v1/hook",
-                json("{'v':1,'mode':'enforce','enforces':true,'trouble':'','installed':['/etc/hook'],'allowed':4,"
-                        + "'refused':1,'refusals':[{'vm':'%s','why':'no','agoMs':3}]}", RUNS));
+                json(
+                        "{'v':1,'mode':'enforce','enforces':true,'trouble':'','installed':['/etc/hook'],'allowed':4,"
+                                + "'refused':1,'refusals':[{'vm':'%s','why':'no','agoMs':3}]}",
+                        RUNS));
         pages.put("/v1/power", json("{'devices':[{'host':'h1','ok':true,'power':'on','detail':'','agoMs':9}]}"));
         pages.put("/v1/shadow", json("{'v':1,'withheld':[]}"));
         rig.cell.agent("h2").calls.put("/v1/release", body -> Optional.of(new JsonObject()));
@@ -115,8 +117,10 @@ final class ApiTour {
         post(
                 "refused",
                 "/v1/start-requests/batch",
-                json("{'wait':'30s','requests':[{'vm':'%s','lastHost':'h1','destination':'h2','requestId':'r3'},"
-                        + "{'vm':'%s','lastHost':'h1','destination':'h3','requestId':'r2'}]}", RUNS, RUNS));
+                json(
+                        "{'wait':'30s','requests':[{'vm':'%s','lastHost':'h1','destination':'h2','requestId':'r3'},"
+                                + "{'vm':'%s','lastHost':'h1','destination':'h3','requestId':'r2'}]}",
+                        RUNS, RUNS));
         keep("DELETE /v1/start-requests/r3", rig.delete("/v1/start-requests/r3"));
         get("cancelled", "/v1/start-requests/r3");
     }
@@ -161,8 +165,8 @@ final class ApiTour {
         rig.delete("/v1/start-requests/r4");
         post("pending", "/v1/fence-requests", json("{'host':'h1','requestId':'f3','wait':'1s'}"));
         JsonObject life = new JsonObject(rig.get("/v1/hosts/h1").body()).getJsonObject("life");
-        JsonObject dead = json("{'host':'h1','counter':1,'by':'ann','why':'unplugged'}")
-                .put("bootId", life.getString("bootId"));
+        JsonObject dead =
+                json("{'host':'h1','counter':1,'by':'ann','why':'unplugged'}").put("bootId", life.getString("bootId"));
         post("stale", "/v1/hosts/h1/confirm-dead", dead.copy().put("counter", 2));
         rig.cell.provenByTime("h1", "h2");
         await("/v1/hosts/h1", "proven-gone");

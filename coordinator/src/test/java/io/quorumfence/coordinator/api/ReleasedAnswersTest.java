@@ -41,7 +41,8 @@ class ReleasedAnswersTest {
         if (value instanceof JsonArray array) {
             return SENTENCES.contains(name)
                     ? (array.isEmpty() ? "<none>" : "<texts>")
-                    : new JsonArray(array.stream().map(item -> masked(name, item)).toList());
+                    : new JsonArray(
+                            array.stream().map(item -> masked(name, item)).toList());
         }
         if (value != null && VARIES.matcher(name).matches()) {
             return value instanceof Number ? "<number>" : "<text>";
@@ -77,7 +78,11 @@ class ReleasedAnswersTest {
         List<String> differences = new ArrayList<>();
         for (String line : pinned) {
             String step = line.substring(0, line.indexOf('\t'));
-            compare(step, new JsonObject(line.substring(step.length())), masked("", answers.get(step)), differences);
+            compare(
+                    step,
+                    new JsonObject(line.substring(step.length())),
+                    masked("", answers.getOrDefault(step, new JsonObject())),
+                    differences);
         }
         assertThat(differences).isEmpty();
         assertThat(pinned).hasSameSizeAs(answers.keySet());

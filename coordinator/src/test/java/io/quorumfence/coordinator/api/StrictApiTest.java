@@ -12,6 +12,7 @@ import io.quorumfence.coordinator.core.GatePolicy;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.Reason;
 import io.quorumfence.coordinator.fake.Rig;
+import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.store.SqliteHistory;
 import io.vertx.core.json.JsonObject;
@@ -167,6 +168,7 @@ class StrictApiTest {
             new RecoveryApi(gate, Map.of()).mount(router);
             AccessControl access = new AccessControl(AccessConfig.OPEN, true, document, history);
             new LiveFeed(rig.vertx, gate, history, access).mount(router);
+            new StatusApi(gate, new CellPictures(gate, Map.of()), history).mount(router);
             new CloudStackApi(Map.of()).mount(router);
             new PageFiles().mount(router);
             return GateApi.routes(access.protect(rig.vertx, router));
@@ -193,9 +195,9 @@ class StrictApiTest {
             // LivePageTest reads the page and its endless event stream.
             if (contract.get("paths").get(path).has("get")
                     && !List.of("/", "/assets/{file}", "/v1/live").contains(path)) {
-                String real = path.replace("{id}", "r1").replace("{host}", "h1");
+                String real = path.replace("{id}", "r1").replace("{host}", "h1").replace("{vm}", VM);
                 if (path.equals("/v1/plan") || path.equals("/v1/vms/{vm}/policy")) {
-                    assertThat(rig.get(real.replace("{vm}", VM)).body()).contains("recovery-off");
+                    assertThat(rig.get(real).body()).contains("recovery-off");
                 } else {
                     assertThat(rig.get(real).statusCode()).as(real).isEqualTo(200);
                 }

@@ -140,7 +140,7 @@ class CoordinatorTest {
         JsonObject problem = json(answer);
         assertThat(problem.getString("code")).isEqualTo("unknown-host");
         assertThat(problem.getString("detail")).contains("host h9 is not of cell ");
-        assertThat(problem.getString("wouldChange")).isEqualTo("the request names hosts of one cell");
+        assertThat(problem.getString("wouldChange")).isEqualTo("Check the name with qf hosts.");
         assertThat(rig.cell.record().permits()).isEmpty();
         assertThat(rig.cell.agent("h1").received).noneMatch(seen -> seen.endsWith("/absence"));
     }

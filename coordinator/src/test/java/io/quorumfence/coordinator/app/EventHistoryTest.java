@@ -39,8 +39,7 @@ class EventHistoryTest {
             rig.ask(ask);
             rig.cell.run("h2", VmId.of(VM));
             Waits.until("the VM has moved", () -> kinds(rig, "").contains("vm-moved"));
-            rig.cell.agent("h1").vms().clear();
-            rig.cell.agent("h1").listen();
+            rig.cell.boot("h1");
             Waits.until("h1 is back", () -> kinds(rig, "").contains("host-up"));
             rig.restart();
 

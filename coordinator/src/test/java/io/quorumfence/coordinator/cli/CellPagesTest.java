@@ -102,7 +102,7 @@ class CellPagesTest {
     void devicesAreShownAsEachHostSawThem() {
         agents().forEach(agent -> agent.pages.put("/v1/power", devices()));
         assertThat(run("power", "status")).as(qf.err).isEqualTo(Exit.OK);
-        assertThat(qf.out).contains("has asked no device");
+        assertThat(qf.out).contains("has checked no device");
 
         agents().get(2).pages.put("/v1/power", devices("on", "no answer"));
         assertThat(run("power", "status")).isEqualTo(Exit.DEGRADED);

@@ -28,7 +28,8 @@ class ConfirmDeadTest {
     void aHostWithAVm() {
         rig = new Rig(directory);
         rig.cell.run("h1", vm);
-        Waits.until("healthy", () -> run("status") == 0);
+        Waits.until(
+                "healthy", () -> run("status") == 0 && rig.get("/v1/vms").body().contains("vm-1"));
     }
 
     @AfterEach
@@ -61,8 +62,8 @@ class ConfirmDeadTest {
 
         assertThat(qf.err).contains("NOT confirmed: the host's name was not given; nothing was changed");
         assertThat(qf.out)
-                .contains("You are about to say that life 1 of host h1 is dead")
-                .contains("If it is not dead they run twice");
+                .contains("You are confirming that h1 is powered off. These VMs may then start elsewhere:\n  vm-1\n")
+                .contains("If it is still running, they run twice");
         assertThat(words()).isEmpty();
     }
 
@@ -123,9 +124,9 @@ class ConfirmDeadTest {
 
         assertThat(qf.out)
                 .containsSubsequence(
-                        "operator somebody: confirm-dead  host h1 life 1  taken",
-                        "its plug is out; by [",
-                        "operator somebody: confirm-dead  host h1 life 1  host-seen",
-                        "its plug is out; the agent of host h1 answers");
+                        "operator somebody: confirm-dead  host h1 incarnation 1  taken",
+                        "its plug is out; accepted by h",
+                        "operator somebody: confirm-dead  host h1 incarnation 1  host-seen",
+                        "its plug is out; the agent of h1 answers");
     }
 }

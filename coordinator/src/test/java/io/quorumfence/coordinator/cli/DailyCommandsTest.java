@@ -42,9 +42,9 @@ class DailyCommandsTest {
         ask("r1");
 
         shows("was refused at", "explain", "request", "r1");
-        assertThat(qf.out).contains("(host-alive)", "Evidence from h1", "What would change the answer");
-        shows("Request r1", "explain", "vm", "vm-1");
-        assertThat(qf.out).startsWith("VM vm-1 (" + VM + ") is on host h1, in state running.");
+        assertThat(qf.out).contains("(host-alive)", "Evidence from h1", "Next: Stop the VM");
+        shows("A start on h2 was refused", "explain", "vm", "vm-1");
+        assertThat(qf.out).startsWith("vm-1 is running on h1.");
         shows("It has 1 VM.", "explain", "host", "h1");
         for (String kind : List.of("vm", "host", "request")) {
             assertThat(run("explain", kind, "nothing")).isEqualTo(Exit.USAGE);
@@ -64,15 +64,15 @@ class DailyCommandsTest {
         try {
             Waits.until("first poll", () -> out.toString().contains("Cell lab1 is healthy."));
             rig.cell.powerLoss("h1");
-            shows("last-seen", "vm", "list", "--all");
+            shows("waiting", "vm", "list", "--all");
             assertThat(qf.out).contains("! host h1 has not reported");
             rig.cell.provenByTime("h1", "h2");
-            shows("Host h1 is fenced", "explain", "vm", "vm-1");
+            shows("h1 is fenced", "explain", "vm", "vm-1");
             ask("r2");
             rig.cell.run("h2", VM);
             Waits.until(
                     "the move",
-                    () -> out.toString().contains("is on host h2")
+                    () -> out.toString().contains("vm-1 is running on h2")
                             && out.toString().contains("was allowed"));
             rig.restart(); // On another port.
             Waits.until("the loss", () -> out.toString().contains("CONNECTION LOST"));
@@ -81,9 +81,9 @@ class DailyCommandsTest {
             watch.join();
         }
         assertThat(out.toString())
-                .containsOnlyOnce("Host h1 is fenced")
+                .containsOnlyOnce("h1 is fenced")
                 .containsOnlyOnce("was allowed")
-                .containsOnlyOnce("is no longer on host h1");
+                .containsOnlyOnce("vm-1 is running on h2");
     }
 
     @Test
@@ -91,7 +91,7 @@ class DailyCommandsTest {
         cluster("h1", List.of("h1"), List.of());
         cluster("h2", List.of("h2", "h3"), List.of("h1"));
 
-        shows("Hazelcast members: h2, h3 (as seen by h2)", "status");
+        shows("Hazelcast members: h2, h3 (as seen by h2)", "status", "--all");
         assertThat(qf.out).contains("h2 holds the lock for fencing h1");
     }
 
@@ -101,13 +101,18 @@ class DailyCommandsTest {
         rig.cell
                 .agents()
                 .forEach(agent -> agent.statusEdit = status -> {
-                    Screens.objects(status, "hosts").forEach(host -> host.put("timeRung", unarmed));
+                    status.getJsonArray("hosts").stream()
+                            .map(JsonObject.class::cast)
+                            .filter(host -> !host.getBoolean("self"))
+                            .forEach(host -> host.put("timeRung", unarmed)
+                                    .getJsonObject("terms")
+                                    .put("armed", false));
                     return status;
                 });
 
-        shows("Host h2 is idle", "explain", "host", "h2");
+        shows("It is idle", "explain", "host", "h2");
         shows("no: unarmed", "hosts");
-        assertThat(qf.out).containsPattern("h1 .* no: unarmed").containsPattern("h2 .* idle, arms with its first VM");
+        assertThat(qf.out).containsPattern("h1 .* no: unarmed").containsPattern("h2 .* arms with its first VM");
     }
 
     private void cluster(String host, List<String> members, List<String> locks) {

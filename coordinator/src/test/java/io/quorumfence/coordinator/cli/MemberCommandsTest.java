@@ -62,7 +62,7 @@ class MemberCommandsTest {
     void aHostThatSomeAgentDoesNotListIsNotAdded() {
         assertThat(add("h9")).isEqualTo(Exit.REFUSED);
         assertThat(qf.err)
-                .contains("NOT changed: not-configured: agent.yaml of hosts [")
+                .contains("NOT changed: not-configured: agent.yaml on h")
                 .contains("does not list h9");
         assertThat(words()).isEmpty();
     }
@@ -74,7 +74,7 @@ class MemberCommandsTest {
         rig.cell.agents().get(0).statusEdit = status -> listing(status, "h8", "h9");
         Waits.until("listed", () -> {
             qf.err = "";
-            return add("h9") == Exit.REFUSED && qf.err.contains("agent.yaml of hosts [h1] does not list h9");
+            return add("h9") == Exit.REFUSED && qf.err.contains("agent.yaml on h1 does not list h9");
         });
         assertThat(words()).isEmpty();
     }

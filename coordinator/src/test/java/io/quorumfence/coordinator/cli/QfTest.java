@@ -136,8 +136,9 @@ class QfTest {
     void statusSaysTheVerdictFirst() {
         assertThat(run("status")).isZero();
         assertThat(qf.out.lines().findFirst())
-                .hasValueSatisfying(line -> assertThat(line).matches("HEALTHY  cell lab1, record version [0-9]+"));
-        assertThat(qf.out).containsPattern("h1 +joined +answers +5\\.0 s by storage +[0-9]+ ms ago");
+                .hasValueSatisfying(line -> assertThat(line).startsWith("HEALTHY  cell lab1: All 3 hosts are up."));
+        assertThat(run("status", "--all")).isZero();
+        assertThat(qf.out).containsPattern("h1 +up +[0-9]+ +5\\.0 s +[0-9]+ ms ago");
     }
 
     @Test
@@ -145,7 +146,7 @@ class QfTest {
         rig.cell.agent("h3").leaseLive = false;
         try {
             Waits.until("degraded", () -> run("status") == 1);
-            assertThat(qf.out).startsWith("DEGRADED  cell lab1").contains("! host h3: JOINED, lease not live");
+            assertThat(qf.out).startsWith("DEGRADED  cell lab1").contains("h3 has lost its lease");
         } finally {
             rig.cell.agent("h3").leaseLive = true;
         }
@@ -158,10 +159,9 @@ class QfTest {
         assertThat(qf.out).contains("cell lab1").contains("HOST").contains("h3");
         Waits.until("the VM is listed", () -> run("host", "show", "h1") == 0 && qf.out.contains(vm.toString()));
         assertThat(qf.out)
-                .startsWith("JOINED  host h1 of cell lab1")
-                .contains("promises stop-vms within 6.0 s + 1.0 s, watchdog fifo-lab 2.0 s, armed")
-                .contains("who sees it")
-                .containsPattern("h2: beat [0-9]+ ms ago; acknowledged on management [0-9]+ ms ago, storage");
+                .startsWith("UP  host h1 of cell lab1")
+                .contains("stop-vms within 1.0 s after a lease of 6.0 s; watchdog fifo-lab, 2.0 s, armed")
+                .containsPattern("h2: on storage [0-9]+ ms ago, network management [0-9]+ ms ago, network storage");
     }
 
     @Test
@@ -171,7 +171,7 @@ class QfTest {
                 .startsWith("ALLOW (host-says), after ")
                 .contains("may start once on host h2")
                 .contains("qf redeem https://127.0.0.1:")
-                .contains("h1 of h1: asked for the VM, says absent");
+                .contains("h1: asked for the VM, says absent");
     }
 
     @Test
@@ -179,10 +179,10 @@ class QfTest {
         rig.cell.run("h1", vm);
         assertThat(start("--wait", "30s")).isEqualTo(3);
         assertThat(qf.out)
-                .startsWith("REFUSE (host-alive): the last host is seen, or has the VM")
-                .contains("h1 of h1: lists the VM: running, pid 4711")
+                .startsWith("REFUSE (host-alive): The VM's last host is alive or still has the VM.")
+                .contains("h1: lists the VM: running, pid 4711")
                 .contains("is kept as it was until the suspect recovers or an operator decides")
-                .contains("what would change it: ");
+                .contains("Next: Stop the VM on that host first");
     }
 
     @Test

@@ -85,8 +85,8 @@ class RecoveryCommandsTest {
     void aVmAtRiskIsNamedEverywhereUntilItsRiskIsAccepted() {
         start();
         VmId vm = running("db\u001b", LOCAL_DISK);
-        awaitOutput("survives 0 more host failures (0 at once): memory or placement is the limit", "status");
-        assertThat(qf.out).contains("at risk: VM db? on h1: ", "/local/a.img, is local to h1");
+        awaitOutput("would not recover from another host failure by itself: a VM would find no host", "status");
+        assertThat(qf.out).contains("db? (on h1): ", "/local/a.img, is local to h1");
         assertThat(get("/v1/hosts/h2")).contains("\"survives\":0");
         assertThat(get("/metrics"))
                 .contains(
@@ -97,22 +97,22 @@ class RecoveryCommandsTest {
         assertThat(run("vm", "policy", vm.toString(), "--accept-risk")).isZero();
         assertThat(qf.out).containsPattern("acceptRisk +true");
         awaitOutput("survives 2 more", "status");
-        assertThat(qf.out).contains("HEALTHY", "risk accepted for 1 VM").doesNotContain("at risk");
+        assertThat(qf.out).contains("HEALTHY", "risk is accepted for 1 VM").doesNotContain("At risk");
         assertThat(get("/metrics"))
                 .contains("quorumfence_recovery_vms_at_risk{cell=\"lab1\"} 0.0")
                 .doesNotContain("quorumfence_recovery_vm_at_risk{");
         assertThat(run("plan", "--lose", "h1")).isEqualTo(Exit.DEGRADED);
 
         assertThat(run("vm", "policy", vm.toString(), "--no-accept-risk")).isZero();
-        awaitOutput("at risk: VM db?", "status");
+        awaitOutput("db? (on h1)", "status");
     }
 
     @Test
     void statusNamesTenVmsAndCountsTheRest() {
         start();
         IntStream.range(0, 60).forEach(n -> running("vm" + n, LOCAL_DISK));
-        awaitOutput("at risk: 50 more", "status");
-        assertThat(qf.out.lines().filter(line -> line.contains("at risk: VM"))).hasSize(10);
+        awaitOutput("and 50 more", "status");
+        assertThat(qf.out.lines().filter(line -> line.contains("(on h1)"))).hasSize(10);
         JsonObject risks = new JsonObject(get("/v1/hosts"))
                 .getJsonArray("cells")
                 .getJsonObject(0)
@@ -125,7 +125,7 @@ class RecoveryCommandsTest {
     void vmsOfOlderAgentsGetAWarningAndLeaveTheCellHealthy() {
         start("h1");
         cell.publish("old", "h1", List.of(), entry -> entry.described(entry.profile(), null));
-        awaitOutput("warning: older agents describe 1 VM", "status");
+        awaitOutput("Warning: older agents describe 1 VM", "status");
         assertThat(run("status")).isZero();
     }
 
@@ -178,7 +178,7 @@ class RecoveryCommandsTest {
         for (String code : List.of(Hold.BEHIND, Hold.BLOCK_JOB, Hold.UNDEFINED)) {
             held("vm-" + code, code);
             assertThat(run("vm", "retry", "vm-" + code)).isEqualTo(Exit.REFUSED);
-            assertThat(qf.err).contains(code + ": ", "stays held: the doubt", "qf vm retry --force");
+            assertThat(qf.err).contains(code + ": ", "stays held: the doubt", "qf vm retry vm-" + code + " --force");
         }
         assertThat(cell.edits).isEmpty();
 

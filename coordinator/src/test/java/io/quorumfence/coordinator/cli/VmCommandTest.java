@@ -61,7 +61,7 @@ class VmCommandTest {
         assertThat(classOf(vm.toString(), "protected", "in use again"))
                 .as(qf.err)
                 .isZero();
-        assertThat(qf.out).startsWith("LEAVING: hosts that know").contains("waits for h3");
+        assertThat(qf.out).startsWith("LEAVING: VM " + vm).contains("waits for h3");
     }
 
     /** One without a lease would only refuse it. */

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.core.CellHealth.Level;
+import io.quorumfence.coordinator.core.status.HostTerms;
 import org.junit.jupiter.api.Test;
 
 /** The one word that a person reads first. */
@@ -20,7 +21,7 @@ class CellHealthTest {
     @Test
     void aHostWithVmsThatIsNotArmedIsATrouble() {
         seenAsNotProvableByTime(bench.h1, UNARMED);
-        assertThat(health().problems()).containsExactly("host h1: time would prove nothing: " + UNARMED);
+        assertThat(health().problems()).singleElement().asString().startsWith("h1 cannot fence itself (" + UNARMED);
     }
 
     @Test
@@ -39,7 +40,16 @@ class CellHealthTest {
     private void seenAsNotProvableByTime(HostDouble host, String why) {
         bench.hosts.values().stream()
                 .filter(observer -> observer != host)
-                .forEach(observer -> observer.sees(host).time(false, why, null));
+                .forEach(observer -> observer.sees(host)
+                        .time(false, why, null)
+                        .terms(new HostTerms(
+                                "stop-vms",
+                                6_000,
+                                1_000,
+                                2_000,
+                                why.equals(UNARMED) ? "device" : "none",
+                                false,
+                                2_000)));
     }
 
     private CellHealth health() {

@@ -21,7 +21,7 @@ class FailoverOutlookTest {
     @Test
     void placementLowersTheCountsAndNeverRaisesThem() {
         assertThat(outlook().limitedTo(2)).isEqualTo(outlook());
-        assertThat(outlook().limitedTo(1).limit()).contains("memory or placement", "after 2 failures");
+        assertThat(outlook().limitedTo(1).limit()).contains("no host after 2 failures");
         assertThat(outlook().limitedTo(0))
                 .extracting(FailoverOutlook::survives, FailoverOutlook::survivesAtOnce)
                 .containsExactly(0, 0);
@@ -37,7 +37,7 @@ class FailoverOutlookTest {
     void aHostWithVmsThatTimeCannotProveLeavesNone() {
         unprovable(bench.h1);
         assertThat(outlook().survives()).isZero();
-        assertThat(outlook().limit()).contains("host h1");
+        assertThat(outlook().limit()).contains("h1 could not be fenced");
     }
 
     @Test

@@ -91,6 +91,7 @@ final class HostDouble {
         private HostView.RungView timeRung = new HostView.RungView(true, "armed", null);
         private @Nullable Boolean hasSsh;
         private String lastRefusal = "";
+        private HostTerms terms = FAST;
         private VmList vms;
         private HostView.@Nullable Work work;
 
@@ -135,6 +136,11 @@ final class HostDouble {
             return publish();
         }
 
+        View terms(HostTerms seen) {
+            terms = seen;
+            return publish();
+        }
+
         View ssh(boolean possible) {
             hasSsh = possible;
             return publish();
@@ -171,7 +177,7 @@ final class HostDouble {
                             planes,
                             suspected,
                             suspected ? 500L : null,
-                            FAST,
+                            terms,
                             timeRung,
                             hasSsh,
                             vms,

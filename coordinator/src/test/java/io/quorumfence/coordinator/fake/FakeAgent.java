@@ -42,6 +42,11 @@ public final class FakeAgent implements AutoCloseable {
 
     public volatile String phase = "JOINED";
     public volatile boolean leaseLive = true;
+    volatile long incarnation = 1;
+
+    /** The silence after which its watchdog must have fired. */
+    volatile long takeoverMs = 14_000;
+
     public volatile String answer = "";
     public volatile boolean timePossible = true;
     /** As an agent of an earlier version does. */
@@ -86,7 +91,8 @@ public final class FakeAgent implements AutoCloseable {
     }
 
     public Incarnation life() {
-        return new Incarnation(1, UUID.nameUUIDFromBytes(host.value().getBytes(StandardCharsets.UTF_8)));
+        String boot = host.value() + (incarnation == 1 ? "" : "/" + incarnation);
+        return new Incarnation(incarnation, UUID.nameUUIDFromBytes(boot.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** The largest number of requests that were under way at one moment. */

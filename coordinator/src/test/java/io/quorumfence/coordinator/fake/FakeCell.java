@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * FAKE. A cell of fake agents that share one real cell record: grants, redemptions and claims follow the record's own
@@ -28,6 +29,9 @@ public final class FakeCell implements AutoCloseable {
     public static final CellId CELL = new CellId("lab1");
 
     private final Map<HostId, FakeAgent> agents = new LinkedHashMap<>();
+    /** A VM without an entry is called vm-1. */
+    final Map<VmId, String> names = new ConcurrentHashMap<>();
+
     private CellRecord record;
 
     private FakeCell(List<HostId> hosts) {
@@ -76,6 +80,15 @@ public final class FakeCell implements AutoCloseable {
     public void powerLoss(String host) {
         agent(host).close();
         agent(host).silence();
+    }
+
+    /** The host comes back without VMs, in a new incarnation. */
+    public void boot(String host) {
+        FakeAgent agent = agent(host);
+        agent.vms().clear();
+        agent.incarnation = agent.life().counter() + 1;
+        apply(new RecordChange.Join(agent.host(), agent.life()));
+        agent.listen();
     }
 
     /** A sibling has claimed the host and proven its end by time. */

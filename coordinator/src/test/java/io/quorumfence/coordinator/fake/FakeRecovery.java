@@ -71,6 +71,11 @@ public final class FakeRecovery implements AutoCloseable {
         return entry.vm();
     }
 
+    /** Publishes a change that an agent would make. */
+    public synchronized void change(VmId vm, UnaryOperator<VmEntry> change) {
+        catalog.merge(change.apply(entry(vm)));
+    }
+
     public synchronized VmEntry entry(VmId vm) {
         return catalog.vm(vm).orElseThrow();
     }

@@ -55,7 +55,7 @@ final class FakeStatus {
                                 List.copyOf(agent.vms()),
                                 vm -> new JsonObject()
                                         .put("vm", vm.toString())
-                                        .put("name", "vm-1")
+                                        .put("name", cell.names.getOrDefault(vm, "vm-1"))
                                         .put("pid", 4711)
                                         .put("state", "running")))
                 .put("vmsComplete", true)
@@ -98,7 +98,9 @@ final class FakeStatus {
                         new JsonObject()
                                 .put("possible", other.timePossible)
                                 .put("reason", other.timePossible ? "estimated" : "no-watchdog: promised none")
-                                .put("opensInMs", other.timePossible ? (Object) Math.max(0, 14_000 - ageMs) : null))
+                                .put(
+                                        "opensInMs",
+                                        other.timePossible ? (Object) Math.max(0, other.takeoverMs - ageMs) : null))
                 .put("ssh", false)
                 .put("vms", list(List.copyOf(other.vms()), Object::toString))
                 .put("vmsComplete", true)

@@ -27,7 +27,7 @@ final class DefinitionMutants {
                         .shownBy("recovery-mark-during-start"),
                 model("omitted-marks-ignored", "Catalog", "marks.omitted() == 0", "true")
                         .shownBy("recovery-behind-unnamed"),
-                of(PLANNER, "coordinators-entry-suffices", "Pass", ".or(() -> unshared(entry))", "")
+                of(PLANNER, "coordinators-entry-suffices", "Holds", ".or(() -> unshared(entry))", "")
                         .shownBy("recovery-behind-coordinator"),
                 agent("order-ignores-edit", "VmStarter", "Objects.requireNonNullElse(order.edit(), 0L)", "0")
                         .shownBy("recovery-behind-destination"),

@@ -38,7 +38,7 @@ final class RecoveryObstacles {
             return when(hasUnknownOverlay(), Limit.CHAIN_IN_DOUBT);
         }
         boolean isUnplaced = shown.startsWith("blocked no-host") || shown.startsWith("held start-failed");
-        return when(isUnplaced && shown.contains("is not its own host") && isTied(), Limit.TIED_TO_HOST)
+        return when(isUnplaced && shown.contains("it can run only on") && isTied(), Limit.TIED_TO_HOST)
                 .or(() -> when(isUnplaced && shown.contains("must not start it") && sharesDisk(), Limit.DISK_IN_USE))
                 .or(() -> when(shown.startsWith("held start-failed") && hasFailedEnough(), Limit.START_FAILED))
                 .or(() -> when(destinations.stream().anyMatch(this::hasHookTimedOut), Limit.HOOK_DEADLINE));

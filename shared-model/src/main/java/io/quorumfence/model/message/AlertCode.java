@@ -25,6 +25,10 @@ public enum AlertCode implements Message {
             "config-rejected",
             "The agent's configuration is invalid, so it runs on the last good one.",
             "Correct the file, run qf-agent --check and reload the agent before the next reboot."),
+    FAILOVER_BLOCKED(
+            "failover-blocked",
+            "A silent host still counts as a voter, so no further host could be fenced.",
+            "Boot the host, or make sure that it is off and run the command that the alert gives."),
     GUEST_AGENT_MISSING(
             "guest-agent-missing",
             "A VM has the policy resetAfter, but no guest agent is connected.",
@@ -170,6 +174,10 @@ public enum AlertCode implements Message {
             "storm-guard",
             "Too many hosts failed within storm.window, so fencing is held back.",
             "Look for a common cause. For a dead host, run qf host confirm-dead HOST --override-storm."),
+    TOO_FEW_HOSTS(
+            "too-few-hosts",
+            "Fewer than half of the hosts are up, so no host can be fenced.",
+            "Bring hosts back. For a dead host, run qf host confirm-dead HOST --why TEXT."),
     UPLINK_DOWN(
             "uplink-down",
             "The uplink of a VM network has no carrier.",

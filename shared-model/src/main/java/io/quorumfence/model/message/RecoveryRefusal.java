@@ -2,11 +2,14 @@ package io.quorumfence.model.message;
 
 /** Why automatic recovery does not start or move a VM now, or might not after a failure. */
 public enum RecoveryRefusal implements RefusalCode {
-    NO_HOST("no-host", "No host can take the VM.", "Remove one host's objection. Recovery then continues by itself."),
+    NO_HOST(
+            "no-host",
+            "No host can take the VM.",
+            "Fix the cause on any one host. The VM then starts there by itself."),
     NOT_MIGRATED(
             "not-migrated",
             "No host accepted the VM's migration.",
-            "Remove one host's objection, then run qf host drain HOST again."),
+            "Fix the cause on any one host, then run qf host drain HOST again."),
     NO_DEFINITION(
             "no-definition",
             "No agent has published the VM's definition.",
@@ -75,7 +78,7 @@ public enum RecoveryRefusal implements RefusalCode {
     RESTART_OFF(
             "restart-off",
             "The VM's policy turns restarts off.",
-            "Start it by hand, or turn restarts on with qf vm policy."),
+            "Start it by hand, or run qf vm forget VM to leave it off."),
     MODE_MANUAL(
             "mode-manual",
             "The VM is down, and recovery.mode is manual.",

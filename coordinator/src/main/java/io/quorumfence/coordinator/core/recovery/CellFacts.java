@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.coordinator.core.status.RecordView;
@@ -36,7 +37,7 @@ public record CellFacts(
         long newestPermit,
         Set<VmId> ignored,
         long storageLatencyMs) {
-    /** A host's condition. */
+    /** What a {@link HostAssessment} means for placement. */
     public enum Health {
         FIT,
         UNFIT,
@@ -130,29 +131,20 @@ public record CellFacts(
                 ? own.get().own().vms().stream().map(OwnVms.OwnVm::vm)
                 : view.sightsOf(host).stream().flatMap(sight -> sight.view().vms().vms().stream());
         return new Host(
-                health(host, view, record),
+                health(view.assessment(host)),
                 record.host(host).map(RecordView.RecordHost::bootId).orElse(null),
                 own.isPresent(),
                 vms.collect(Collectors.toSet()));
     }
 
-    private static Health health(HostId host, CellView view, RecordView record) {
-        if (record.provenOnNewestLife(host).isPresent()) {
+    private static Health health(HostAssessment host) {
+        if (host.proof().isPresent()) {
             return Health.GONE;
         }
-        boolean claimed = !record.openClaims(host).isEmpty();
-        if (view.answering(host).isEmpty()
-                && (claimed
-                        || view.sightsOf(host).stream()
-                                .anyMatch(sight -> sight.view().suspected()))) {
+        if (host.isSilent() || (!host.answers() && host.claim().isPresent())) {
             return Health.SUSPECTED;
         }
-        boolean fit = view.recent(host)
-                .filter(AgentStatus::isFit)
-                .filter(status ->
-                        status.alerts().stream().noneMatch(alert -> alert.code().equals("release-awaited")))
-                .isPresent();
-        return fit && !claimed && !record.removed().contains(host) ? Health.FIT : Health.UNFIT;
+        return host.takesVms() ? Health.FIT : Health.UNFIT;
     }
 
     /** Of the slowest storage, by the median over the hosts: one bad path is not an overloaded storage. */

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
@@ -35,6 +36,7 @@ final class Pass {
     final Map<VmId, VmOutlook> outlooks = new LinkedHashMap<>();
 
     private final Confirmations confirmations;
+    private final Holds holds;
 
     Pass(
             RecoverySettings settings,
@@ -44,6 +46,7 @@ final class Pass {
             Confirmations confirmations,
             long nowNs) {
         this.confirmations = confirmations;
+        holds = new Holds(catalog, reports, confirmations);
         this.settings = settings;
         this.catalog = catalog;
         this.facts = facts;
@@ -133,29 +136,22 @@ final class Pass {
         if (!policy.restartOrDefault()) {
             return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, "restart-off", "its policy turns restarts off"));
         }
-        Optional<Machine.Hold> hold = catalog.hold(entry).or(() -> unshared(entry));
+        Optional<Machine.Hold> hold = holds.of(entry);
         if (hold.isPresent()) {
-            return Optional.of(
-                    VmOutlook.of(entry, Phase.HELD, hold.get().code(), explained(catalog, hold.get(), entry)));
+            return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), holds.explained(hold.get(), entry)));
         }
         if (entry.state() == VmEntry.State.VANISHED) {
             return Optional.of(
                     VmOutlook.of(entry, Phase.HELD, "end-unknown", "it ended, and libvirt does not say why"));
         }
         if (entry.state() == VmEntry.State.CRASHED && entry.crashes() > policy.maxRestartsOrDefault()) {
-            return Optional.of(VmOutlook.of(entry, Phase.HELD, "crash-loop", "crashes in a row: " + entry.crashes()));
+            return Optional.of(VmOutlook.of(
+                    entry,
+                    Phase.HELD,
+                    "crash-loop",
+                    "it crashed " + Phrases.count(entry.crashes(), "time") + " in a row"));
         }
         return hostsGivenUp(entry) >= HOSTS_TRIED ? Optional.of(unplaced(entry)) : Optional.empty();
-    }
-
-    /** A coordinator gets no definitions, so an entry that only it has heard of starts nowhere. */
-    private Optional<Machine.Hold> unshared(VmEntry entry) {
-        return catalog.latestChange(entry.vm())
-                .filter(change -> reports.keySet().stream()
-                        .noneMatch(
-                                host -> host.equals(change.by()) || isOlder(host) || confirmations.has(host, change)))
-                .map(change -> new Machine.Hold(
-                        Machine.Hold.BEHIND, change.by() + " made a change that has not reached the other hosts"));
     }
 
     VmOutlook unplaced(VmEntry entry) {
@@ -181,20 +177,6 @@ final class Pass {
         String name = catalog.vm(vm).map(entry -> entry.profile().name()).orElse(vm.toString());
         return new VmOutlook(
                 vm, name, host, phase, null, code, "the agent of " + host + " has not published its definition");
-    }
-
-    static String explained(Catalog catalog, Machine.Hold hold, VmEntry entry) {
-        String wayOut = switch (hold.code()) {
-            case Machine.Hold.OVERLAY ->
-                "If the VM last wrote that file, define the VM with it on any host. If not, move it away and run qf vm"
-                        + " retry";
-            case Machine.Hold.UNDEFINED -> "Run qf vm forget, or qf vm retry --force to start it";
-            default ->
-                "Boot " + catalog.isBehind(entry.vm()).orElse(entry.home())
-                        + ", or define the VM as it last was on any host, or run qf vm retry --force to start it as"
-                        + " the catalog has it";
-        };
-        return hold.why() + ". " + wayOut;
     }
 
     private static long hostsGivenUp(VmEntry entry) {

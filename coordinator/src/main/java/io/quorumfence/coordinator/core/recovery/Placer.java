@@ -6,19 +6,18 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Chooses destinations within one planning pass, and accounts for the VMs placed so far. */
 final class Placer {
@@ -106,11 +105,18 @@ final class Placer {
     /** Every host's objection to the VM, but for the host that it has to leave. */
     String objections(VmEntry entry, Kind move) {
         HostId own = entry.at().host();
-        boolean leaves = move == Kind.MIGRATION || facts.host(own).health() == CellFacts.Health.GONE;
-        return facts.hosts().keySet().stream()
-                .filter(host -> !(leaves && host.equals(own)))
-                .flatMap(host -> objection(entry, move, host).map(why -> host + " " + why).stream())
-                .collect(Collectors.joining("; "));
+        CellFacts.Health health = facts.host(own).health();
+        boolean leaves =
+                move == Kind.MIGRATION || health == CellFacts.Health.GONE || health == CellFacts.Health.SUSPECTED;
+        Optional<String> tie = tie(entry, move);
+        Objections found = new Objections();
+        facts.hosts().keySet().stream()
+                .filter(host -> !(leaves && host.equals(own)) && (tie.isEmpty() || host.equals(entry.home())))
+                .sorted(Comparator.comparing(host -> unavailable(host).isPresent()))
+                .forEach(host -> givenUp(entry, move, host)
+                        .ifPresentOrElse(
+                                found::add, () -> objection(entry, move, host).ifPresent(why -> found.add(host, why))));
+        return found.text(tie.map(why -> "it can run only on " + entry.home() + ": " + why));
     }
 
     Optional<String> objection(VmEntry entry, Kind move, HostId host) {
@@ -150,7 +156,7 @@ final class Placer {
     private Optional<String> unavailable(HostId host) {
         CellFacts.Health health = facts.host(host).health();
         if (health != CellFacts.Health.FIT) {
-            return Optional.of("is " + health.name().toLowerCase(Locale.ROOT));
+            return Optional.of(health == CellFacts.Health.UNFIT ? "is not ready for VMs" : "has failed");
         }
         if (catalog.isDrained(host)) {
             return Optional.of("is drained");
@@ -167,14 +173,8 @@ final class Placer {
         if (!allowed.isEmpty() && !allowed.contains(host)) {
             return Optional.of("is not an allowed host");
         }
-        // A migration leaves no definition behind, and libvirt judges the disks of an older agent's VM.
-        Optional<String> tie = move == Kind.START
-                ? traits(entry).tie()
-                : Optional.ofNullable(entry.machine())
-                        .filter(machine -> allowed.isEmpty())
-                        .flatMap(Machine::tie);
-        if (tie.isPresent() && !host.equals(entry.home())) {
-            return Optional.of("is not its own host, and " + tie.get());
+        if (tie(entry, move).isPresent() && !host.equals(entry.home())) {
+            return Optional.of("is not its own host");
         }
         for (String group : policy.apartOrDefault()) {
             VmEntry other = load(host).groups.get(group);
@@ -182,13 +182,26 @@ final class Placer {
                 return Optional.of("has " + other.profile().name() + " of keep-apart group " + group);
             }
         }
+        return givenUp(entry, move, host).map(VmFailure::reason);
+    }
+
+    /** A migration leaves no definition behind, and libvirt judges the disks of an older agent's VM. */
+    private Optional<String> tie(VmEntry entry, Kind move) {
+        return move == Kind.START
+                ? traits(entry).tie()
+                : Optional.ofNullable(entry.machine())
+                        .filter(machine ->
+                                traits(entry).policy().hostsOrDefault().isEmpty())
+                        .flatMap(Machine::tie);
+    }
+
+    private static Optional<VmFailure> givenUp(VmEntry entry, Kind move, HostId host) {
         if (entry.failures().isEmpty()) {
             return Optional.empty();
         }
         return entry.failures().stream()
                 .filter(failure ->
                         failure.host().equals(host) && failure.kind() == move && failure.count() >= TRIES_PER_HOST)
-                .map(failure -> "failed " + failure.count() + " times: " + failure.reason())
                 .findFirst();
     }
 

@@ -155,9 +155,14 @@ public final class Planner {
                 .map(RecoveryCalls.Survey::shutOff);
     }
 
-    /** The reason for a hold, and what an operator can do. */
-    public String explained(Machine.Hold hold, VmEntry entry) {
-        return Pass.explained(catalog, hold, entry);
+    /** Why the VM must not start from its catalog entry, as a step would find now. */
+    public Optional<Machine.Hold> hold(VmEntry entry) {
+        return holds().of(entry);
+    }
+
+    /** What an operator can do about the hold. */
+    public String wayOut(Machine.Hold hold, VmEntry entry) {
+        return holds().wayOut(hold, entry);
     }
 
     /**
@@ -185,9 +190,17 @@ public final class Planner {
     }
 
     private Pass pass(CellFacts facts, long nowNs) {
+        return new Pass(settings, catalog, facts, findings(), confirmations, nowNs);
+    }
+
+    private Holds holds() {
+        return new Holds(catalog, findings(), confirmations);
+    }
+
+    private Map<HostId, HostFindings> findings() {
         Map<HostId, HostFindings> findings = new LinkedHashMap<>();
         reports.forEach((host, heard) -> findings.put(host, heard.findings()));
-        return new Pass(settings, catalog, facts, findings, confirmations, nowNs);
+        return findings;
     }
 
     private VmOutlook atRest(Pass pass, VmEntry entry) {

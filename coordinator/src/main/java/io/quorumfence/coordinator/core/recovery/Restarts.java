@@ -193,15 +193,14 @@ final class Restarts {
                                 entry,
                                 phase,
                                 "image-locked",
-                                "a disk image is still locked. NFSv4 frees the lock of "
-                                        + entry.at().host()
-                                        + " when its lease ends, NFSv3 only when it boots. libvirt: "
-                                        + failure.reason())
+                                failure.reason() + " (failed on " + failure.host() + "). NFSv4 frees the lock of "
+                                        + entry.at().host() + " when its lease ends, NFSv3 only when it boots")
                         : VmOutlook.of(
                                 entry,
                                 phase,
                                 code,
-                                detail + "; last failure on " + failure.host() + ": " + failure.reason()))
+                                failure.reason() + " (failed on " + failure.host() + ")"
+                                        + (detail.isEmpty() ? "" : "; " + detail)))
                 .orElseGet(() -> VmOutlook.of(entry, phase, code, detail));
     }
 }

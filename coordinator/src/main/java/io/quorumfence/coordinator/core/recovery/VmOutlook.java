@@ -43,6 +43,11 @@ public record VmOutlook(
         }
     }
 
+    /** Whether the code says what a failure would do to a VM that runs. */
+    public static boolean isAboutRisk(String code) {
+        return code.equals(AT_RISK) || code.equals(RISK_ACCEPTED) || code.equals(OLDER_AGENT);
+    }
+
     static VmOutlook of(VmEntry entry, Phase phase, String code, String detail) {
         return new VmOutlook(entry.vm(), entry.profile().name(), entry.at().host(), phase, null, code, detail);
     }

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.status;
 
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -77,6 +78,24 @@ public record AgentStatus(
         }
     }
 
-    /** Something an operator should know. */
-    public record Alert(String code, String text, long sinceMs) {}
+    /**
+     * Something an operator should know.
+     *
+     * @param host the host that it concerns; null if the agent does not say
+     * @param vms the VMs that it concerns
+     */
+    public record Alert(
+            String code,
+            String text,
+            long sinceMs,
+            @Nullable HostId host,
+            List<VmId> vms) {
+        public Alert {
+            vms = List.copyOf(vms);
+        }
+
+        public Alert(String code, String text, long sinceMs) {
+            this(code, text, sinceMs, null, List.of());
+        }
+    }
 }

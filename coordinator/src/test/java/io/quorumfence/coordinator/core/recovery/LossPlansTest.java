@@ -34,7 +34,8 @@ class LossPlansTest {
         rig.vm(H3, 2_000, VmPolicy.UNSET);
         rig.run(1);
         assertThat(rig.outlook(large).code()).isEqualTo(VmOutlook.AT_RISK);
-        assertThat(rig.outlook(large).detail()).contains("if h1 failed", "h2 has 2096 MiB of memory free");
+        assertThat(rig.outlook(large).detail())
+                .contains("if h1 failed", "each of h2 and h3 has 2096 MiB of memory free");
         assertThat(rig.planner.survives()).isZero();
         assertThat(rig.alerts()).isEmpty();
         rig.run(3);

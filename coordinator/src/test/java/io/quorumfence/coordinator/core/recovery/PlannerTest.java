@@ -134,7 +134,7 @@ class PlannerTest {
         assertThat(rig.destinations(6)).containsExactly(H2);
         rig.fail(vm, H2, Kind.START, 2);
         assertThat(rig.destinations(6)).isEmpty();
-        assertThat(rig.outlook(vm).detail()).contains("h2 failed 2 times: libvirt's reason");
+        assertThat(rig.outlook(vm).detail()).startsWith("libvirt's reason (failed 2 times on h2");
         assertThat(rig.alerts()).containsExactly("recovery-held");
     }
 

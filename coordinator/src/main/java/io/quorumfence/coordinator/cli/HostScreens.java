@@ -1,0 +1,211 @@
+package io.quorumfence.coordinator.cli;
+
+import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.Host;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.HostDetail;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.Permit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Hosts in detail: the table of {@code qf hosts}, the end of {@code qf status --all}, and {@code qf host show}. Pure. */
+final class HostScreens {
+    private HostScreens() {}
+
+    static List<String> cell(Hosts.CellHosts cell) {
+        List<String> lines = new ArrayList<>();
+        CellStatus status = cell.status();
+        if (status != null) {
+            lines.addAll(StatusScreen.of(status, true));
+        } else {
+            lines.add(StatusScreen.verdict(cell.verdict(), cell.cell()));
+            lines.addAll(Text.indented(cell.problems()));
+            Optional.ofNullable(cell.failover()).map(StatusScreen::failover).ifPresent(lines::addAll);
+        }
+        lines.add("");
+        lines.addAll(table(cell.hosts()));
+        lines.add("");
+        Optional.ofNullable(cell.failover())
+                .ifPresent(outlook ->
+                        lines.add("A round on the quorum storages takes " + Text.span(outlook.storageRoundMs()) + "."));
+        lines.add(
+                cell.recordVersion() == null
+                        ? "No agent shows the cell record."
+                        : "The cell record is at version " + cell.recordVersion() + ".");
+        lines.addAll(ClusterLines.of(cell.hosts()));
+        cell.claims().forEach(claim -> lines.add(Explanations.claim(claim)));
+        lines.addAll(unusedPermits(cell.permits(), cell.hosts()));
+        return lines;
+    }
+
+    static List<String> table(List<Host> hosts) {
+        Table table =
+                new Table().row("HOST", "STATE", "VMS", "LEASE", "SEEN ON STORAGE", "SEEN ON NETWORK", "SELF-FENCING");
+        for (Host host : hosts) {
+            table.row(
+                    host.host(),
+                    state(host),
+                    vms(host),
+                    host.leaseRemainingMs() == null || host.presentVms().isEmpty()
+                            ? "-"
+                            : Text.span(host.leaseRemainingMs()),
+                    youngest(host, Host.Sighting::storageAgeMs),
+                    youngest(host, Host.Sighting::networkAgeMs),
+                    selfFencing(host));
+        }
+        return table.lines();
+    }
+
+    private static String state(Host host) {
+        return host.condition() == null
+                ? host.state()
+                : host.condition().state().word();
+    }
+
+    private static String youngest(Host host, Function<Host.Sighting, @Nullable Long> age) {
+        return Text.age(host.seenBy().stream()
+                .map(age)
+                .filter(Objects::nonNull)
+                .min(Long::compare)
+                .orElse(null));
+    }
+
+    private static String vms(Host host) {
+        if (host.presentVms().isPresent()) {
+            return host.presentVms().get().size() + (Boolean.TRUE.equals(host.vmsComplete()) ? "" : " or more");
+        }
+        return host.condition() == null ? "?" : String.valueOf(host.condition().vms());
+    }
+
+    private static String selfFencing(Host host) {
+        HostCondition condition = host.condition();
+        if (condition == null || condition.state() == HostState.FENCED || condition.state() == HostState.SHUT_DOWN) {
+            return "-";
+        }
+        return switch (condition.selfFencing()) {
+            case READY -> "ready";
+            case IDLE -> "arms with its first VM";
+            case UNAVAILABLE -> "no: " + host.seenBy().get(0).timeRung().reason();
+            case UNKNOWN -> "unknown";
+        };
+    }
+
+    /** Every running VM has a redeemed permit, which tells an operator nothing. */
+    private static List<String> unusedPermits(List<Permit> permits, List<Host> hosts) {
+        Map<String, String> names = new HashMap<>();
+        Set<String> running = new HashSet<>();
+        for (Host host : hosts) {
+            Optional.ofNullable(host.lastVmNames()).ifPresent(names::putAll);
+            Text.orNone(host.vms()).forEach(vm -> {
+                names.put(vm.vm(), vm.name());
+                running.add(host.host() + vm.vm());
+            });
+        }
+        Set<String> answering = hosts.stream()
+                .filter(host -> host.vms() != null)
+                .map(Host::host)
+                .collect(Collectors.toSet());
+        return permits.stream()
+                .filter(permit -> permit.stage().equals("GRANTED")
+                        || (permit.stage().equals("REDEEMED")
+                                && answering.contains(permit.destination())
+                                && !running.contains(permit.destination() + permit.vm())))
+                .map(permit -> "Permit " + permit.id() + " to start " + Text.vm(permit.vm(), names.get(permit.vm()))
+                        + " on " + permit.destination() + " is " + Text.words(permit.stage()) + " (request "
+                        + permit.requestId() + ").")
+                .toList();
+    }
+
+    static List<String> show(HostDetail detail) {
+        Host host = detail.summary();
+        List<String> lines = new ArrayList<>();
+        lines.add(state(host).toUpperCase(Locale.ROOT) + "  host " + host.host() + " of cell " + detail.cell());
+        if (host.condition() != null) {
+            lines.add("  " + host.condition().text());
+            lines.addAll(Text.indented(StatusScreen.next(host.condition().nextStep())));
+            host.condition().alerts().forEach(alert -> lines.add("  ! " + alert.text() + " [" + alert.code() + "]"));
+        }
+        lines.add("  agent: " + host.agent() + Text.after(", ", host.agentDetail()));
+        Optional.ofNullable(detail.own()).ifPresent(own -> lines.addAll(Text.indented(own(host, own))));
+        lines.addAll(Text.indented(ClusterLines.of(List.of(host))));
+        lines.addAll(vmLines(detail));
+        lines.add("As its peers see it:");
+        host.seenBy().forEach(seen -> lines.add("  " + sighting(seen)));
+        detail.claims().forEach(claim -> lines.add(Explanations.claim(claim)));
+        lines.addAll(unusedPermits(detail.permits(), List.of(host)));
+        return lines;
+    }
+
+    private static List<String> own(Host host, HostDetail.OwnReport own) {
+        List<String> lines = new ArrayList<>();
+        lines.add("incarnation: " + host.counter() + ", " + Text.words(String.valueOf(host.phase())) + ", boot id "
+                + own.bootId());
+        lines.add("lease: " + lease(host) + Text.after(", last renewed over ", host.leaseRenewedBy()));
+        lines.add("self-fencing: " + terms(own.terms()) + (own.keeper().alive() ? "" : "; the keeper is NOT running"));
+        own.storages()
+                .forEach(lane -> lines.add("storage " + lane.id() + ": " + lane.state() + ", last answer "
+                        + Text.age(lane.lastOkAgeMs()) + Text.after(", ", lane.detail())));
+        return lines;
+    }
+
+    static String lease(Host host) {
+        return Boolean.TRUE.equals(host.leaseLive()) && host.leaseRemainingMs() != null
+                ? Text.span(host.leaseRemainingMs()) + " left"
+                : "none";
+    }
+
+    private static String terms(Host.@Nullable Terms terms) {
+        return terms == null
+                ? "unknown"
+                : terms.action() + " within " + Text.span(terms.actMs()) + " after a lease of "
+                        + Text.span(terms.selfMs())
+                        + "; watchdog " + terms.watchdog() + ", " + Text.span(terms.watchdogMs())
+                        + (terms.armed() ? ", armed" : ", not armed");
+    }
+
+    private static List<String> vmLines(HostDetail detail) {
+        Table table = new Table();
+        if (detail.vmConditions() != null) {
+            detail.vmConditions().forEach(vm -> table.row(vm.name(), vm.state().word(), vm.vm()));
+        } else {
+            Text.orNone(detail.summary().vms()).forEach(vm -> table.row(vm.name(), vm.state(), vm.vm()));
+        }
+        List<String> lines = new ArrayList<>(Text.indented(table.lines()));
+        lines.add(
+                0,
+                "VMs: " + lines.size()
+                        + (Boolean.FALSE.equals(detail.summary().vmsComplete())
+                                ? " or more; its agent cannot list them all"
+                                : ""));
+        return lines;
+    }
+
+    private static String sighting(Host.Sighting seen) {
+        String networks = seen.planes().entrySet().stream()
+                .map(plane -> ", network " + plane.getKey() + " " + Text.age(plane.getValue()))
+                .collect(Collectors.joining());
+        Host.FencingWork work = seen.work();
+        Long opensInMs = seen.timeRung().opensInMs();
+        return seen.who() + ": on storage " + Text.age(seen.storageAgeMs()) + networks
+                + (seen.suspected() ? "; SUSPECTS it" : "")
+                + (seen.suspected() && opensInMs != null && opensInMs > 0
+                        ? "; watchdog deadline in " + Text.span(opensInMs)
+                        : "")
+                + (work == null
+                        ? ""
+                        : "; fencing it, stage " + work.stage() + Text.after(", SSH: ", work.ssh())
+                                + Text.after(", ", work.detail()));
+    }
+}

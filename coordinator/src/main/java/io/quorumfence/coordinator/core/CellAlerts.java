@@ -1,0 +1,175 @@
+package io.quorumfence.coordinator.core;
+
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.SelfFencing;
+import io.quorumfence.coordinator.view.VmRef;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.Message;
+import io.quorumfence.model.message.StartRefusal;
+import io.quorumfence.quorum.Quorum;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Every alert of a cell once, filed under the host and the VMs that it concerns. */
+public final class CellAlerts {
+    /** An agent raises these for a coordinator. They concern VMs, not that agent's host. */
+    private static final Set<String> RELAYED = Set.of(
+            AlertCode.RECOVERY_AT_RISK.code(), AlertCode.RECOVERY_BLOCKED.code(), AlertCode.RECOVERY_HELD.code());
+
+    private record Key(String code, @Nullable HostId host, List<VmId> vms, String ownText) {}
+
+    private final CellView view;
+    private final VmNames names;
+    private final Map<Key, Alert> found = new LinkedHashMap<>();
+
+    private CellAlerts(CellView view, VmNames names) {
+        this.view = view;
+        this.names = names;
+    }
+
+    /** The coordinator's alerts about the cell come first, then those of each host. */
+    public static List<Alert> of(CellView view, FailoverOutlook outlook, VmNames names) {
+        CellAlerts alerts = new CellAlerts(view, names);
+        critical(view).ifPresent(alert -> alerts.found.put(new Key(alert.code(), null, List.of(), ""), alert));
+        outlook.warnings()
+                .forEach(text -> alerts.found.put(
+                        new Key(AlertCode.FAILOVER_BLOCKED.code(), null, List.of(), text),
+                        new Alert(AlertCode.FAILOVER_BLOCKED.code(), text, "", null, List.of(), List.of())));
+        alerts.addRaised();
+        view.assessments().stream().filter(HostAssessment::belongs).forEach(alerts::addObserved);
+        return List.copyOf(alerts.found.values());
+    }
+
+    /** Only those that agents raise. */
+    public static List<Alert> raised(CellView view, VmNames names) {
+        CellAlerts alerts = new CellAlerts(view, names);
+        alerts.addRaised();
+        return List.copyOf(alerts.found.values());
+    }
+
+    public static boolean isRelayed(String code) {
+        return RELAYED.contains(code);
+    }
+
+    /** Whether the alert only repeats the {@link HostState} of a host. */
+    public static boolean repeatsState(String code) {
+        return AlertCode.HOST_SUSPECTED.is(code);
+    }
+
+    /** Why nothing can be decided now. */
+    static Optional<Alert> critical(CellView view) {
+        if (!view.hasAgents()) {
+            return Optional.of(ofCell(ApiRefusal.NO_AGENTS, "No agent answers the coordinator."));
+        }
+        if (view.record().isEmpty()) {
+            return Optional.of(ofCell(StartRefusal.NO_RECORD, "No agent has read the cell record."));
+        }
+        RecordView record = view.record().get();
+        int counted = (int) record.members().stream()
+                .filter(host -> view.assessment(host).belongs()
+                        && record.host(host).filter(RecordView.RecordHost::gone).isEmpty())
+                .count();
+        long fit = view.assessments().stream().filter(HostAssessment::isFit).count();
+        return counted > 0 && fit < Quorum.blocking(counted)
+                ? Optional.of(ofCell(
+                        AlertCode.TOO_FEW_HOSTS,
+                        "Only " + fit + " of " + counted + " hosts " + Phrases.agreeing(fit, "is", "are")
+                                + " up, and fencing needs " + Quorum.blocking(counted) + "."))
+                : Optional.empty();
+    }
+
+    private static Alert ofCell(Message message, String text) {
+        return new Alert(message.code(), text, message.remedy(), null, List.of(), List.of());
+    }
+
+    private void addRaised() {
+        view.assessments().stream()
+                .filter(HostAssessment::belongs)
+                .forEach(host -> host.own().ifPresent(this::addRaised));
+    }
+
+    private void addRaised(AgentStatus status) {
+        for (AgentStatus.Alert alert : status.alerts()) {
+            if (repeatsState(alert.code())) {
+                continue;
+            }
+            // An older agent names no subject.
+            HostId host = alert.host() == null && !isRelayed(alert.code()) ? status.host() : alert.host();
+            // Peers word the same finding about a host differently. A host's own alerts differ by their texts.
+            String ownText = status.host().equals(host) ? alert.text() : "";
+            found.merge(
+                    new Key(alert.code(), host, alert.vms(), ownText),
+                    alert(
+                            alert.code(),
+                            alert.text(),
+                            host,
+                            alert.vms(),
+                            List.of(status.host().value())),
+                    CellAlerts::raisedByBoth);
+        }
+    }
+
+    private static Alert raisedByBoth(Alert first, Alert other) {
+        List<String> raisedBy = Stream.concat(first.raisedBy().stream(), other.raisedBy().stream())
+                .distinct()
+                .toList();
+        return new Alert(first.code(), first.text(), first.nextStep(), first.host(), first.vms(), raisedBy);
+    }
+
+    /** What the reports show before the host's agent raises it, or although it cannot. */
+    private void addObserved(HostAssessment host) {
+        if (!has(AlertCode.STORAGE_MAJORITY_LOST, host) && !has(AlertCode.STORAGE_LOST, host)) {
+            host.own().stream()
+                    .flatMap(status -> status.storages().stream())
+                    .filter(lane -> !lane.state().equals("ok"))
+                    .forEach(lane -> add(
+                            AlertCode.STORAGE_LOST,
+                            host,
+                            "Quorum storage " + lane.id() + " is " + lane.state() + " on " + host.host()
+                                    + (lane.detail().isEmpty() ? "" : ": " + lane.detail())));
+        }
+        if (host.selfFencing() == SelfFencing.UNAVAILABLE
+                && !host.state().hasFailed()
+                && !has(AlertCode.NO_TIME_PROOF, host)) {
+            add(
+                    AlertCode.NO_TIME_PROOF,
+                    host,
+                    host.host() + " cannot fence itself ("
+                            + host.sights().get(0).view().timeRung().reason()
+                            + "). If it fails, its VMs need SSH fencing, power fencing or qf host confirm-dead");
+        }
+    }
+
+    private boolean has(AlertCode code, HostAssessment host) {
+        return host.own().stream().flatMap(own -> own.alerts().stream()).anyMatch(alert -> code.is(alert.code()));
+    }
+
+    private void add(AlertCode code, HostAssessment host, String text) {
+        found.put(
+                new Key(code.code(), host.host(), List.of(), text),
+                alert(code.code(), text, host.host(), List.of(), List.of()));
+    }
+
+    private Alert alert(String code, String text, @Nullable HostId host, List<VmId> vms, List<String> raisedBy) {
+        List<VmRef> refs = vms.stream().map(names::ref).toList();
+        return new Alert(
+                code,
+                Phrases.ended(names.in(text)),
+                Remedies.ofAlert(code, host, refs),
+                host == null ? null : host.value(),
+                refs,
+                raisedBy);
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorumfence.coordinator.core;
+
+import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.SelfFencing;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.StartRefusal;
+import java.util.List;
+
+/** A host's state in an operator's words. They hold no age, so they change only when the host does. */
+public final class HostSentences {
+    private HostSentences() {}
+
+    public static String text(HostAssessment host, CellView view) {
+        HostId id = host.host();
+        return switch (host.state()) {
+            case UP -> id + " is up.";
+            case JOINING -> id + " is joining the cell and takes no VMs yet.";
+            case AWAITING_RELEASE -> id + " is back after fencing, and takes no VMs until it is released.";
+            case AGENT_AWAY -> "The agent of " + id + " is not running. The host is alive, and its VMs run on.";
+            case UNREACHABLE ->
+                "The agent of " + id + " does not answer the coordinator (" + view.silence(id) + ")."
+                        + (host.sights().isEmpty() ? "" : " No other host reports it as failed.");
+            case CUT_OFF ->
+                id + " answers the coordinator, but its heartbeats do not reach " + Phrases.some(host.suspectedBy())
+                        + ".";
+            case LEASE_LOST -> id + " has lost its lease, and takes no VMs until it has one again.";
+            case SUSPECTED -> id + " has stopped sending heartbeats on every storage and network.";
+            case FENCING ->
+                id + " is being fenced"
+                        + host.claim()
+                                .map(ClaimView::claimer)
+                                .map(by -> " by " + by)
+                                .orElse("") + ".";
+            case FENCED ->
+                id + " is fenced"
+                        + host.proof()
+                                .map(ClaimView::rung)
+                                .map(code -> ": " + Phrases.fencingMethod(code))
+                                .orElse("")
+                        + ".";
+            case SHUT_DOWN -> id + " was shut down in order.";
+            case EXPECTED -> id + " was added to the cell and has not joined yet.";
+            case LEAVING -> id + " is up, and leaves the cell once it has no VM.";
+            case REMOVED -> id + " was removed from the cell.";
+        };
+    }
+
+    /** Empty if there is nothing to do. */
+    public static String nextStep(HostAssessment host) {
+        HostId id = host.host();
+        return switch (host.state()) {
+            case UP, JOINING, REMOVED -> "";
+            case AWAITING_RELEASE -> Remedies.ofAlert(AlertCode.RELEASE_AWAITED.code(), id, List.of());
+            case AGENT_AWAY -> Remedies.ofAlert(AlertCode.AGENT_AWAY.code(), id, List.of());
+            case UNREACHABLE -> "Check that its agent runs and that the coordinator reaches its HTTPS port.";
+            case CUT_OFF, LEASE_LOST -> "Check its paths to the quorum storages and to the other hosts.";
+            case SUSPECTED, FENCING -> whileUnfenced(host);
+            case FENCED, SHUT_DOWN -> "Boot " + id + " when it is ready. It rejoins by itself.";
+            case EXPECTED -> "Start its agent.";
+            case LEAVING -> "Move its VMs away with qf host drain " + id + ".";
+        };
+    }
+
+    private static String whileUnfenced(HostAssessment host) {
+        if (host.claim().isEmpty() && SilentHost.stormGuardShut(host.sights())) {
+            return StartRefusal.STORM_GUARD.sentence() + " "
+                    + Remedies.filled(StartRefusal.STORM_GUARD.remedy(), host.host(), List.of());
+        }
+        return host.selfFencing() == SelfFencing.READY
+                ? "Wait, and do not start its VMs by hand."
+                : host.host() + " cannot fence itself. Unless SSH or power fencing succeeds, make sure that it is"
+                        + " powered off, then run qf host confirm-dead " + host.host() + " --why TEXT.";
+    }
+}

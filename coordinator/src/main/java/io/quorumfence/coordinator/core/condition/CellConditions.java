@@ -1,0 +1,132 @@
+package io.quorumfence.coordinator.core.condition;
+
+import io.quorumfence.coordinator.core.CellAlerts;
+import io.quorumfence.coordinator.core.CellHealth;
+import io.quorumfence.coordinator.core.CellState;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.FailoverOutlook;
+import io.quorumfence.coordinator.core.HostAssessment;
+import io.quorumfence.coordinator.core.HostSentences;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.Failover;
+import io.quorumfence.coordinator.view.Health;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Incident;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmCounts;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Makes the pictures of one cell. It remembers only which VMs each failed host had. One thread owns it. */
+public final class CellConditions {
+    private static final int VMS_SHOWN_MAX = 200;
+
+    private final Failures failures = new Failures();
+
+    /**
+     * Call it about once a second at least.
+     *
+     * @param recovery empty where recovery is off
+     */
+    public CellPicture next(CellView view, Optional<Planner> recovery, Risks risks) {
+        VmNames names = names(view.state(), recovery);
+        FailoverOutlook outlook = FailoverOutlook.of(view);
+        List<Alert> raised = CellAlerts.of(view, outlook, names);
+        List<Alert> alerts = raised.stream()
+                .filter(alert -> recovery.isEmpty() || !CellAlerts.isRelayed(alert.code()))
+                .toList();
+        failures.open(view);
+        Map<VmId, VmCondition> vms = new VmConditions(view, recovery, names, alerts).all(failures.vmsByHost());
+        failures.close(view, vms);
+        Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);
+        boolean restarts = recovery.filter(VmConditions::restarts).isPresent();
+        List<Incident> incidents = failures.all().stream()
+                .map(failure -> Headlines.incident(failure, view, vms, restarts))
+                .toList();
+        List<VmCondition> all = List.copyOf(vms.values());
+        CellHealth health = CellHealth.of(view, raised, needingOperator(all));
+        CellStatus status = new CellStatus(
+                view.state().cell().value(),
+                Health.valueOf(health.level().name()),
+                Headlines.summary(incidents, List.copyOf(hosts.values()), VmCounts.of(all)),
+                incidents,
+                VmCounts.of(all),
+                all.stream()
+                        .filter(vm -> !vm.reason().isEmpty() && !VmOutlook.isAboutRisk(vm.code()))
+                        .sorted(Comparator.comparing(VmCondition::state).reversed())
+                        .limit(VMS_SHOWN_MAX)
+                        .toList(),
+                hosts.values().stream()
+                        .filter(host -> host.state() != HostState.REMOVED)
+                        .toList(),
+                alerts,
+                failover(outlook.limitedTo(risks.survives())),
+                PlannedVms.risks(risks));
+        return new CellPicture(view, status, health.problems(), hosts, vms, names);
+    }
+
+    /** The names in the hosts' lists, and else those in the catalog. */
+    public static VmNames names(CellState cell, Optional<Planner> recovery) {
+        return VmNames.listed(cell)
+                .or(vm -> recovery.flatMap(planner -> planner.catalog().vm(vm))
+                        .map(entry -> entry.profile().name()));
+    }
+
+    /** A VM that recovery was told to leave alone does not make the cell degraded. */
+    private static List<String> needingOperator(List<VmCondition> vms) {
+        List<String> down = vms.stream()
+                .filter(vm -> vm.state() == VmState.DOWN && !VmConditions.isLeftAlone(vm))
+                .map(VmCondition::name)
+                .toList();
+        return down.isEmpty() ? List.of() : List.of(Headlines.areDown(down.size()) + ": " + Phrases.some(down) + ".");
+    }
+
+    private static Map<HostId, HostCondition> hosts(
+            CellView view, Optional<Planner> recovery, Collection<VmCondition> vms, List<Alert> alerts) {
+        Map<String, Long> counts =
+                vms.stream().collect(Collectors.groupingBy(VmCondition::host, Collectors.counting()));
+        Map<HostId, HostCondition> hosts = new LinkedHashMap<>();
+        for (HostAssessment host : view.assessments()) {
+            String name = host.host().value();
+            hosts.put(
+                    host.host(),
+                    new HostCondition(
+                            name,
+                            host.state(),
+                            HostSentences.text(host, view),
+                            HostSentences.nextStep(host),
+                            host.selfFencing(),
+                            recovery.filter(planner -> planner.catalog().isDrained(host.host()))
+                                    .isPresent(),
+                            counts.getOrDefault(name, 0L).intValue(),
+                            alerts.stream()
+                                    .filter(alert -> name.equals(alert.host()))
+                                    .toList()));
+        }
+        return hosts;
+    }
+
+    private static Failover failover(FailoverOutlook outlook) {
+        return new Failover(
+                outlook.survives(),
+                outlook.survivesAtOnce(),
+                outlook.expectedMs(),
+                outlook.storageRoundMs(),
+                outlook.limit());
+    }
+}

@@ -1,0 +1,26 @@
+package io.quorumfence.coordinator.core.condition;
+
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One cell at one moment. Status, explanations, the live page, metrics and events all show this.
+ *
+ * @param problems one line for each reason why the cell is not healthy
+ * @param hosts also those that were removed
+ * @param vms all that are not stopped, by host and name
+ */
+public record CellPicture(
+        CellView view,
+        CellStatus status,
+        List<String> problems,
+        Map<HostId, HostCondition> hosts,
+        Map<VmId, VmCondition> vms,
+        VmNames names) {}

@@ -1,0 +1,147 @@
+package io.quorumfence.coordinator.core.condition;
+
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.HostAssessment;
+import io.quorumfence.coordinator.core.HostSentences;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Incident;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmCounts;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.VmId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The first sentences that an operator reads about a cell. */
+final class Headlines {
+    private static final long NS_PER_MS = 1_000_000;
+
+    /** Writing the proof and the permit. */
+    private static final int ROUNDS_TO_PERMIT = 10;
+
+    private Headlines() {}
+
+    /** @param restarts whether the coordinator restarts VMs itself */
+    static Incident incident(Failures.Failure failure, CellView view, Map<VmId, VmCondition> all, boolean restarts) {
+        HostAssessment host = view.assessment(failure.host());
+        List<VmCondition> vms =
+                failure.vms().stream().map(all::get).filter(Objects::nonNull).toList();
+        int moved = (int) vms.stream()
+                .filter(vm ->
+                        isUp(vm.state()) && !vm.host().equals(failure.host().value()))
+                .count();
+        Long agoMs = failure.atNs().isPresent()
+                ? Math.max(0, view.nowNs() - failure.atNs().getAsLong()) / NS_PER_MS
+                : null;
+        Long restartInMs = restartInMs(host, view).orElse(null);
+        VmCounts counts = VmCounts.of(vms);
+        String headline = Phrases.joined(
+                ofHost(host, agoMs == null ? "" : " " + Phrases.roughly(agoMs) + " ago"),
+                ofVms(counts, moved, restarts, restartInMs));
+        return new Incident(
+                failure.host().value(), agoMs, headline, restartInMs, counts, moved, HostSentences.nextStep(host));
+    }
+
+    private static boolean isUp(VmState state) {
+        return state == VmState.RUNNING || state == VmState.PAUSED || state == VmState.MIGRATING;
+    }
+
+    /** Empty once the deadline has passed by long without a proof: something else holds the fencing up. */
+    private static Optional<Long> restartInMs(HostAssessment host, CellView view) {
+        if (host.state() != HostState.SUSPECTED && host.state() != HostState.FENCING) {
+            return Optional.empty();
+        }
+        return host.sights().stream()
+                .filter(sight -> sight.view().timeRung().possible())
+                .flatMap(sight -> Stream.ofNullable(sight.view().timeRung().opensInMs())
+                        .filter(ms -> ms > 0)
+                        .map(ms ->
+                                Math.max(0, ms - (view.nowNs() - sight.answer().endedNs()) / NS_PER_MS)))
+                .max(Long::compare)
+                .map(ms -> ms + ROUNDS_TO_PERMIT * view.storageRound().ms());
+    }
+
+    private static String ofHost(HostAssessment host, String ago) {
+        return host.host()
+                + switch (host.state()) {
+                    case SUSPECTED, FENCING -> " failed" + ago + ".";
+                    case LEASE_LOST -> " lost its lease" + ago + " and is fencing itself.";
+                    case FENCED -> " failed" + ago + " and is fenced.";
+                    case SHUT_DOWN -> " was shut down" + ago + ".";
+                    case JOINING -> " failed" + ago + " and is rejoining.";
+                    case UNREACHABLE -> " failed" + ago + ".";
+                    default -> " failed" + ago + " and is back.";
+                };
+    }
+
+    private static String ofVms(VmCounts vms, int moved, boolean restarts, @Nullable Long restartInMs) {
+        String when = restartInMs == null ? " once it is fenced" : " in about " + Phrases.roughly(restartInMs);
+        Clauses clauses = new Clauses()
+                .add(moved, "moved", "moved")
+                .add(vms.running() + vms.paused() + vms.migrating() - moved, "runs there", "run there")
+                .add(
+                        vms.waiting(),
+                        (restarts ? "restarts" : "can start elsewhere") + when,
+                        (restarts ? "restart" : "can start elsewhere") + when)
+                .add(vms.restarting(), "is restarting", "are restarting")
+                .add(vms.unknown(), "will not be restarted", "will not be restarted")
+                .add(vms.down(), "is down", "are down");
+        return vms.total() == 0 ? "No VM is affected." : clauses.sentence();
+    }
+
+    static List<String> summary(List<Incident> incidents, List<HostCondition> all, VmCounts vms) {
+        List<String> lines =
+                new ArrayList<>(incidents.stream().map(Incident::headline).toList());
+        int otherDown = vms.down()
+                - incidents.stream().mapToInt(incident -> incident.vms().down()).sum();
+        if (otherDown > 0) {
+            lines.add(areDown(otherDown) + (incidents.isEmpty() ? "." : " for other reasons."));
+        }
+        if (!lines.isEmpty()) {
+            return lines;
+        }
+        List<HostCondition> hosts = all.stream()
+                .filter(host -> host.state() != HostState.REMOVED && host.state() != HostState.EXPECTED)
+                .toList();
+        long up = hosts.stream().filter(host -> !host.state().isProblem()).count();
+        String ofHosts = hosts.size() == 1 && up == 1
+                ? "The host is up."
+                : (up == hosts.size() ? "All " + up : up + " of " + hosts.size()) + " hosts "
+                        + Phrases.agreeing(up, "is", "are") + " up.";
+        Clauses clauses = new Clauses()
+                .add(vms.running(), "is running", "are running")
+                .add(vms.paused(), "is paused", "are paused")
+                .add(vms.migrating(), "is migrating", "are migrating")
+                .add(vms.waiting() + vms.restarting(), "is restarting", "are restarting")
+                .add(vms.unknown(), "is in an unknown state", "are in an unknown state");
+        return List.of(ofHosts + " " + (vms.total() == 0 ? "No host lists a VM." : clauses.sentence()));
+    }
+
+    static String areDown(int vms) {
+        return Phrases.count(vms, "VM") + Phrases.agreeing(vms, " is", " are") + " down";
+    }
+
+    /** "14 VMs moved, 5 are down." */
+    private static final class Clauses {
+        private final List<String> parts = new ArrayList<>();
+
+        Clauses add(int vms, String singular, String plural) {
+            if (vms > 0) {
+                parts.add((parts.isEmpty() ? Phrases.count(vms, "VM") : String.valueOf(vms)) + " "
+                        + Phrases.agreeing(vms, singular, plural));
+            }
+            return this;
+        }
+
+        String sentence() {
+            return String.join(", ", parts) + ".";
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorumfence.coordinator.core.condition;
+
+import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Policy;
+import io.quorumfence.coordinator.view.RiskSummary;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.VmPolicy;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The planner's outlooks as the API shows them. */
+public final class PlannedVms {
+    /** The page gets the risks every second; {@code /v1/recovery} has all VMs. */
+    private static final int RISKS_MAX = 50;
+
+    private PlannedVms() {}
+
+    public static RiskSummary risks(Risks risks) {
+        return new RiskSummary(
+                risks.atRisk().size(),
+                risks.accepted(),
+                risks.byOlderAgents(),
+                risks.atRisk().stream()
+                        .limit(RISKS_MAX)
+                        .map(vm -> of(vm, null, null))
+                        .toList());
+    }
+
+    public static List<PlannedVm> of(List<VmOutlook> outlooks, Catalog catalog) {
+        return outlooks.stream()
+                .map(vm -> catalog.vm(vm.vm())
+                        .map(entry -> of(vm, entry.profile().memoryMiB(), policy(catalog.policy(entry), catalog)))
+                        .orElseGet(() -> of(vm, null, null)))
+                .toList();
+    }
+
+    private static PlannedVm of(VmOutlook vm, @Nullable Long memoryMiB, @Nullable Policy policy) {
+        return new PlannedVm(
+                vm.vm().toString(),
+                vm.name(),
+                vm.host().value(),
+                vm.phase().word(),
+                vm.code(),
+                vm.detail(),
+                Objects.toString(vm.destination(), null),
+                memoryMiB,
+                policy);
+    }
+
+    public static Policy policy(VmPolicy policy, Catalog catalog) {
+        return new Policy(
+                policy.restartOrDefault(),
+                policy.priorityOrDefault(),
+                policy.hostsOrDefault().stream().map(HostId::value).toList(),
+                policy.apartOrDefault(),
+                policy.maxRestartsOrDefault(),
+                policy.acceptRiskOrDefault(),
+                policy.afterOrDefault().stream()
+                        .map(catalog.dependencies()::shown)
+                        .toList(),
+                policy.afterTimeoutOrDefault(),
+                policy.readyOrDefault(),
+                policy.resetAfterOrDefault());
+    }
+}

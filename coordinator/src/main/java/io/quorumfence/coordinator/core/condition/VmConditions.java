@@ -1,0 +1,278 @@
+package io.quorumfence.coordinator.core.condition;
+
+import io.quorumfence.coordinator.core.AgentReport;
+import io.quorumfence.coordinator.core.AgentTrack;
+import io.quorumfence.coordinator.core.CellState;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.HostAssessment;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.core.status.OwnVms;
+import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmRef;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.message.StartRefusal;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The one derivation of each VM's state, from the hosts' lists, their heartbeats and the planner's outlooks. */
+final class VmConditions {
+    private static final Set<String> GUEST_RUNS = Set.of("running", "blocked", "listed", "unknown", "shutting-down");
+    private static final Set<String> LEFT_ALONE = Set.of(
+            ApiRefusal.RECOVERY_OFF.code(),
+            RecoveryRefusal.RESTART_OFF.code(),
+            RecoveryRefusal.MODE_MANUAL.code(),
+            StartRefusal.VM_NOT_PROTECTED.code());
+
+    /**
+     * Where a VM is, or was last.
+     *
+     * @param libvirtState null unless the host lists it now
+     * @param incoming another host that lists it while it does not run there
+     */
+    private record Place(
+            HostId host,
+            @Nullable String libvirtState,
+            @Nullable HostId incoming) {}
+
+    private final CellView view;
+    private final Optional<Planner> recovery;
+    private final VmNames names;
+    private final VmReasons reasons;
+    private final Map<VmId, VmOutlook> outlooks = new HashMap<>();
+    private final Map<String, List<Alert>> alerts = new HashMap<>();
+    private final Map<VmId, HostId> permitted = new HashMap<>();
+
+    VmConditions(CellView view, Optional<Planner> recovery, VmNames names, List<Alert> raised) {
+        this.view = view;
+        this.recovery = recovery;
+        this.names = names;
+        reasons = new VmReasons(recovery);
+        recovery.ifPresent(planner -> planner.outlooks().forEach(outlook -> outlooks.put(outlook.vm(), outlook)));
+        for (Alert alert : raised) {
+            for (VmRef vm : alert.vms()) {
+                alerts.computeIfAbsent(vm.vm(), id -> new ArrayList<>())
+                        .add(new Alert(
+                                alert.code(),
+                                alert.text(),
+                                alert.nextStep(),
+                                alert.host(),
+                                List.of(vm),
+                                alert.raisedBy()));
+            }
+        }
+        view.record().stream()
+                .flatMap(record -> record.permits().stream())
+                .filter(permit -> permit.stage() != PermitStage.ENDED)
+                .filter(permit -> !view.assessment(permit.destination()).state().hasFailed())
+                .forEach(permit -> permitted.put(permit.vm(), permit.destination()));
+    }
+
+    static boolean restarts(Planner planner) {
+        return planner.settings().mode() == RecoverySettings.Mode.RESTART;
+    }
+
+    static boolean isLeftAlone(VmCondition vm) {
+        return LEFT_ALONE.contains(vm.code());
+    }
+
+    /** The VMs in the newest heartbeat that a peer has read. */
+    static List<VmId> inHeartbeats(HostAssessment host) {
+        return host.sights().stream()
+                .map(CellView.Sight::view)
+                .min(Comparator.comparingLong(seen -> Objects.requireNonNullElse(seen.storageAgeMs(), Long.MAX_VALUE)))
+                .map(seen -> seen.vms().vms())
+                .orElse(List.of());
+    }
+
+    /** @param lost the VMs that each failed host had */
+    Map<VmId, VmCondition> all(Map<HostId, Set<VmId>> lost) {
+        Map<VmId, Place> places = new HashMap<>();
+        List<HostAssessment> silent = new ArrayList<>();
+        for (HostAssessment host : view.assessments()) {
+            // One lost poll does not unsay a list, unless other evidence says that the host is gone.
+            if (host.own().isPresent() && (host.answers() || !host.state().hasFailed())) {
+                host.own()
+                        .get()
+                        .own()
+                        .vms()
+                        .forEach(vm ->
+                                places.merge(vm.vm(), new Place(host.host(), vm.state(), null), VmConditions::both));
+            } else if (host.belongs() && !lost.containsKey(host.host())) {
+                silent.add(host);
+            }
+        }
+        outlooks.forEach((vm, outlook) -> places.putIfAbsent(vm, new Place(outlook.host(), null, null)));
+        silent.forEach(host -> remember(host.host(), lastListed(host), places));
+        lost.forEach((host, vms) -> {
+            if (view.assessment(host).state().hasFailed()
+                    || !view.assessment(host).isFit()) {
+                remember(host, vms, places);
+            }
+        });
+        List<Map.Entry<VmId, VmCondition>> found = new ArrayList<>();
+        places.forEach((vm, place) -> of(vm, place).ifPresent(condition -> found.add(Map.entry(vm, condition))));
+        found.sort(Map.Entry.comparingByValue(Comparator.comparing(VmCondition::host)
+                .thenComparing(VmCondition::name)
+                .thenComparing(VmCondition::vm)));
+        Map<VmId, VmCondition> sorted = new LinkedHashMap<>();
+        found.forEach(vm -> sorted.put(vm.getKey(), vm.getValue()));
+        return sorted;
+    }
+
+    private static Place both(Place first, Place second) {
+        return "running".equals(second.libvirtState()) && !"running".equals(first.libvirtState())
+                ? new Place(second.host(), second.libvirtState(), first.host())
+                : new Place(first.host(), first.libvirtState(), second.host());
+    }
+
+    private List<VmId> lastListed(HostAssessment host) {
+        AgentReport.Answered last = view.state()
+                .agents()
+                .getOrDefault(host.host(), AgentTrack.UNTRIED)
+                .lastAnswer();
+        return Stream.concat(
+                        inHeartbeats(host).stream(),
+                        Stream.ofNullable(last)
+                                .flatMap(answer -> answer.status().own().vms().stream())
+                                .map(OwnVms.OwnVm::vm))
+                .toList();
+    }
+
+    /** A VM that has run on another host since is no longer this host's. */
+    private void remember(HostId host, Collection<VmId> vms, Map<VmId, Place> places) {
+        for (VmId vm : vms) {
+            CellState.Sighting latest = view.state().lastKnown().get(vm);
+            if (latest == null || latest.host().equals(host) || !latest.state().equals("running")) {
+                places.putIfAbsent(vm, new Place(host, null, null));
+            }
+        }
+    }
+
+    private Optional<VmCondition> of(VmId vm, Place place) {
+        VmRef ref = names.ref(vm);
+        VmOutlook outlook = outlooks.get(vm);
+        Optional<VmEntry> entry = recovery.flatMap(planner -> planner.catalog().vm(vm));
+        String libvirtState = place.libvirtState();
+        boolean isStarting = outlook != null && outlook.phase() == VmOutlook.Phase.STARTING;
+        if (libvirtState != null && (!isStarting || libvirtState.equals("running"))) {
+            return Optional.of(listed(ref, place, libvirtState, outlook));
+        }
+        if (entry.filter(known -> known.state() == VmEntry.State.STOPPED).isPresent()
+                && (outlook == null || outlook.phase() != VmOutlook.Phase.BLOCKED)) {
+            return Optional.empty();
+        }
+        HostAssessment host = view.assessment(outlook == null ? place.host() : outlook.host());
+        boolean hasEnded = host.proof().isPresent()
+                || host.hasEnded()
+                || entry.filter(known -> known.state() != VmEntry.State.RUNNING || hasRebooted(known))
+                        .isPresent();
+        return Optional.of(hasEnded ? ended(vm, ref, host, outlook) : unlisted(ref, host, outlook));
+    }
+
+    private boolean hasRebooted(VmEntry entry) {
+        return view.record()
+                .flatMap(record -> record.host(entry.at().host()))
+                .map(RecordView.RecordHost::bootId)
+                .filter(bootId -> !bootId.equals(entry.at().bootId()))
+                .isPresent();
+    }
+
+    private VmCondition listed(VmRef vm, Place place, String libvirtState, @Nullable VmOutlook outlook) {
+        HostId destination = outlook != null && outlook.phase() == VmOutlook.Phase.MIGRATING
+                ? outlook.destination()
+                : place.incoming();
+        if (destination != null && !destination.equals(place.host())) {
+            return condition(vm, VmState.MIGRATING, place.host(), destination, VmReasons.NONE);
+        }
+        VmReasons.Why why = outlook != null && outlook.host().equals(place.host())
+                ? reasons.whileListed(vm, outlook)
+                : VmReasons.NONE;
+        if (GUEST_RUNS.contains(libvirtState)) {
+            return condition(vm, VmState.RUNNING, place.host(), null, why);
+        }
+        boolean isExplained = !why.code().isEmpty() && !VmOutlook.isAboutRisk(why.code());
+        return condition(vm, VmState.PAUSED, place.host(), null, isExplained ? why : VmReasons.paused(libvirtState));
+    }
+
+    /** No host lists it, and it is not proven to have stopped. */
+    private VmCondition unlisted(VmRef vm, HostAssessment host, @Nullable VmOutlook outlook) {
+        if (host.state().hasFailed()) {
+            return outlook != null && staysDown(outlook)
+                    ? condition(vm, VmState.UNKNOWN, host.host(), null, reasons.of(vm, outlook))
+                    : condition(vm, VmState.WAITING, host.host(), destination(outlook), VmReasons.NONE);
+        }
+        // The catalog shows a start sooner than the host's list does.
+        boolean runs = host.state() == HostState.AGENT_AWAY || (host.own().isPresent() && outlook != null);
+        return condition(vm, runs ? VmState.RUNNING : VmState.UNKNOWN, host.host(), null, VmReasons.NONE);
+    }
+
+    private VmCondition ended(VmId id, VmRef vm, HostAssessment host, @Nullable VmOutlook outlook) {
+        if (view.record().flatMap(record -> record.exempt(id)).isPresent()) {
+            VmState state = host.answers() ? VmState.DOWN : VmState.UNKNOWN;
+            return condition(vm, state, host.host(), null, VmReasons.notProtected(host.host()));
+        }
+        if (outlook != null && staysDown(outlook)) {
+            return condition(vm, VmState.DOWN, host.host(), null, reasons.of(vm, outlook));
+        }
+        if (recovery.filter(VmConditions::restarts).isPresent()) {
+            Planner planner = recovery.get();
+            if (outlook == null
+                    && planner.isCurrent()
+                    && planner.catalog().vm(id).isEmpty()) {
+                return condition(vm, VmState.DOWN, host.host(), null, VmReasons.undefined(vm, host.host()));
+            }
+            VmReasons.Why why = outlook == null ? VmReasons.NONE : reasons.whileRestarting(vm, outlook);
+            return condition(vm, VmState.RESTARTING, host.host(), destination(outlook), why);
+        }
+        HostId destination = permitted.get(id);
+        return destination == null
+                ? condition(vm, VmState.DOWN, host.host(), null, VmReasons.NOT_RECOVERED)
+                : condition(vm, VmState.RESTARTING, host.host(), destination, VmReasons.NONE);
+    }
+
+    private static boolean staysDown(VmOutlook outlook) {
+        return outlook.phase() == VmOutlook.Phase.BLOCKED
+                || outlook.phase() == VmOutlook.Phase.HELD
+                || outlook.phase() == VmOutlook.Phase.LEFT_ALONE;
+    }
+
+    private static @Nullable HostId destination(@Nullable VmOutlook outlook) {
+        return outlook == null ? null : outlook.destination();
+    }
+
+    private VmCondition condition(
+            VmRef vm, VmState state, HostId host, @Nullable HostId destination, VmReasons.Why why) {
+        return new VmCondition(
+                vm.vm(),
+                vm.name(),
+                state,
+                host.value(),
+                Objects.toString(destination, null),
+                why.code(),
+                why.reason().isEmpty() ? "" : names.in(why.reason()),
+                why.nextStep(),
+                alerts.getOrDefault(vm.vm(), List.of()));
+    }
+}

@@ -1,0 +1,119 @@
+package io.quorumfence.coordinator.core.condition;
+
+import io.quorumfence.coordinator.core.Awaited;
+import io.quorumfence.coordinator.core.Remedies;
+import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.VmRef;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Rung;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.message.StartRefusal;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Puts what the planner says of a VM into a reason and a next step. */
+final class VmReasons {
+    record Why(String code, String reason, String nextStep) {}
+
+    static final Why NONE = new Why("", "", "");
+    static final Why NOT_RECOVERED = new Why(
+            ApiRefusal.RECOVERY_OFF.code(),
+            "This coordinator does not restart VMs in this cell, and no other program has asked to start it.",
+            "Start it on another host, through your cloud or after qf start-request.");
+
+    /** What a start waits for in any failover. */
+    private static final Set<String> ROUTINE = Stream.of(
+                    Stream.of("", "cancelled", RecoveryRefusal.PERMIT_OPEN.code(), RecoveryRefusal.VM_LISTED.code()),
+                    Stream.of(Awaited.values()).map(Awaited::code),
+                    Stream.of(Rung.values()).map(Rung::code))
+            .flatMap(Function.identity())
+            .collect(Collectors.toUnmodifiableSet());
+
+    private final Optional<Planner> recovery;
+
+    VmReasons(Optional<Planner> recovery) {
+        this.recovery = recovery;
+    }
+
+    static Why paused(String libvirtState) {
+        return new Why("", "libvirt reports it as " + libvirtState + ".", "");
+    }
+
+    static Why undefined(VmRef vm, HostId host) {
+        RecoveryRefusal why = RecoveryRefusal.NO_DEFINITION;
+        return new Why(why.code(), why.sentence(), Remedies.ofRefusal(why.code(), host, vm));
+    }
+
+    static Why notProtected(HostId host) {
+        return new Why(
+                StartRefusal.VM_NOT_PROTECTED.code(),
+                "Its class is ignore, so fencing does not stop it and it gets no permit to start elsewhere.",
+                "Check it on " + host + ".");
+    }
+
+    /** The outlook may still be that of the restart which has just succeeded. */
+    Why whileListed(VmRef vm, VmOutlook outlook) {
+        boolean isRestart = entry(outlook)
+                .filter(entry -> entry.state() != VmEntry.State.RUNNING)
+                .isPresent();
+        return isRestart || ROUTINE.contains(outlook.code()) ? NONE : of(vm, outlook);
+    }
+
+    Why whileRestarting(VmRef vm, VmOutlook outlook) {
+        if (outlook.phase() == VmOutlook.Phase.RUNNING) {
+            return NONE;
+        }
+        if (!ROUTINE.contains(outlook.code())) {
+            return of(vm, outlook);
+        }
+        return entry(outlook)
+                .flatMap(VmEntry::lastFailure)
+                .map(failure -> new Why(
+                        RecoveryRefusal.START_FAILED.code(),
+                        failure.reason() + " (failed on " + failure.host() + "). Recovery tries again.",
+                        ""))
+                .orElse(NONE);
+    }
+
+    Why of(VmRef vm, VmOutlook outlook) {
+        if (outlook.code().isEmpty()) {
+            return NONE;
+        }
+        Optional<VmEntry> entry = entry(outlook);
+        if (outlook.phase() == VmOutlook.Phase.HELD && entry.isPresent()) {
+            Planner planner = recovery.orElseThrow();
+            Optional<Machine.Hold> hold = planner.hold(entry.get());
+            if (hold.isPresent()) {
+                return new Why(hold.get().code(), sentence(hold.get().why()), planner.wayOut(hold.get(), entry.get()));
+            }
+        }
+        String nextStep = RecoveryRefusal.NO_HOST.is(outlook.code())
+                        && entry.filter(this::isTied).isPresent()
+                ? "Bring " + entry.get().home() + " back. The VM then starts there by itself."
+                : Remedies.ofRefusal(outlook.code(), outlook.host(), vm);
+        return new Why(outlook.code(), sentence(outlook.detail()), nextStep);
+    }
+
+    private boolean isTied(VmEntry entry) {
+        return entry.tie(recovery.orElseThrow().catalog().policy(entry)).isPresent();
+    }
+
+    private Optional<VmEntry> entry(VmOutlook outlook) {
+        return recovery.flatMap(planner -> planner.catalog().vm(outlook.vm()));
+    }
+
+    /** A clause may begin with a name or a path, which keeps its case. */
+    private static String sentence(String clause) {
+        boolean isWord = Stream.of("it ", "its ", "the ", "each ", "a ", "no ", "starts ", "other ")
+                .anyMatch(clause::startsWith);
+        return Phrases.ended(isWord ? Character.toUpperCase(clause.charAt(0)) + clause.substring(1) : clause);
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorumfence.coordinator.live;
+
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.condition.CellConditions;
+import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.recovery.RecoveryLoop;
+import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.model.CellId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The present picture of each cell, for everything that shows one. Belongs to the gate's loop. */
+public final class CellPictures {
+    private final GateLoop gate;
+    private final Map<CellId, RecoveryLoop> recovery;
+    private final Map<CellId, CellConditions> cells = new HashMap<>();
+    private final Map<CellId, CellPicture> latest = new ConcurrentHashMap<>();
+
+    /** @param recovery the loops of the cells that have recovery */
+    public CellPictures(GateLoop gate, Map<CellId, RecoveryLoop> recovery) {
+        this.gate = gate;
+        this.recovery = recovery;
+    }
+
+    public CellPicture of(CellView view) {
+        CellId cell = view.state().cell();
+        CellPicture picture =
+                cells.computeIfAbsent(cell, id -> new CellConditions()).next(view, planner(cell), risks(cell));
+        latest.put(cell, picture);
+        return picture;
+    }
+
+    /** At most a second old while the live feed runs. Any thread, but not its {@link CellPicture#view}. */
+    public Optional<CellPicture> latest(CellId cell) {
+        return Optional.ofNullable(latest.get(cell));
+    }
+
+    public Risks risks(CellId cell) {
+        return loop(cell).map(RecoveryLoop::risks).orElse(Risks.NONE);
+    }
+
+    /** Empty where recovery is off. */
+    public Optional<Planner> planner(CellId cell) {
+        return loop(cell).map(RecoveryLoop::planner);
+    }
+
+    /** Over all cells. */
+    public VmNames names() {
+        return vm -> gate.state().cells().values().stream()
+                .flatMap(cell -> CellConditions.names(cell, planner(cell.cell())).find(vm).stream())
+                .findFirst();
+    }
+
+    private Optional<RecoveryLoop> loop(CellId cell) {
+        return Optional.ofNullable(recovery.get(cell));
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorumfence.coordinator.live;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.model.CellId;
+import java.util.function.ToIntFunction;
+
+/** Exports the states of hosts and the count of VMs that are down, as {@code qf status} shows them. */
+public final class ConditionMetrics {
+    private ConditionMetrics() {}
+
+    public static void bind(MeterRegistry registry, CellPictures pictures, CellId cell) {
+        Gauge.builder(
+                        "quorumfence_vms_down",
+                        () -> read(pictures, cell, status -> status.vmCounts().down()))
+                .description("VMs that have stopped and are not being restarted")
+                .tag("cell", cell.value())
+                .register(registry);
+        for (HostState state : HostState.values()) {
+            ToIntFunction<CellStatus> count = status -> (int) status.hosts().stream()
+                    .filter(host -> host.state() == state)
+                    .count();
+            if (state != HostState.REMOVED) {
+                Gauge.builder("quorumfence_hosts", () -> read(pictures, cell, count))
+                        .description("Hosts by their state in qf status")
+                        .tags("cell", cell.value(), "state", state.word())
+                        .register(registry);
+            }
+        }
+    }
+
+    private static int read(CellPictures pictures, CellId cell, ToIntFunction<CellStatus> count) {
+        return pictures.latest(cell)
+                .map(picture -> count.applyAsInt(picture.status()))
+                .orElse(0);
+    }
+}

@@ -1,0 +1,161 @@
+package io.quorumfence.coordinator.live;
+
+import io.quorumfence.coordinator.core.CellState;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.view.Event;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.Phrases;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Tells what happened to one VM, from its condition and the event log. Pure. */
+public final class VmStories {
+    private static final int STEPS_MAX = 50;
+    private static final Set<String> FAILURES =
+            Set.of("host-down", "start-failed", "migration-failed", "vm-down", "refuse", "alert");
+
+    private VmStories() {}
+
+    /**
+     * Empty if nothing is known of the VM.
+     *
+     * @param events of the VM, and those of kind host-down, fenced and host-up of any host; each kind newest first
+     */
+    public static Optional<VmStory> of(
+            VmId vm, CellPicture picture, Optional<VmEntry> entry, List<Event> events, String historyTrouble) {
+        return condition(vm, picture, entry, events).map(condition -> {
+            HostCondition host = picture.hosts().get(new HostId(condition.host()));
+            return new VmStory(
+                    picture.status().cell(),
+                    headline(condition),
+                    condition,
+                    host,
+                    vmClass(vm, picture.view()),
+                    entry.stream()
+                            .flatMap(known -> known.failures().stream())
+                            .map(failure -> new VmStory.FailedStart(
+                                    failure.host().value(),
+                                    failure.kind()
+                                            .name()
+                                            .toLowerCase(Locale.ROOT)
+                                            .replace('_', '-'),
+                                    failure.count(),
+                                    failure.reason()))
+                            .toList(),
+                    steps(condition, events, picture.names()),
+                    historyTrouble);
+        });
+    }
+
+    private static Optional<VmCondition> condition(
+            VmId vm, CellPicture picture, Optional<VmEntry> entry, List<Event> events) {
+        return Optional.ofNullable(picture.vms().get(vm))
+                .or(() -> entry.map(known -> known.at().host().value())
+                        .or(() -> Optional.ofNullable(
+                                        picture.view().state().lastKnown().get(vm))
+                                .map(seen -> seen.host().value()))
+                        .or(() -> events.stream()
+                                .filter(event -> event.vm() != null)
+                                .map(Event::host)
+                                .findFirst())
+                        .map(host -> new VmCondition(
+                                vm.toString(),
+                                picture.names().ref(vm).name(),
+                                VmState.STOPPED,
+                                host,
+                                null,
+                                "",
+                                "",
+                                "",
+                                List.of())));
+    }
+
+    public static String headline(VmCondition vm) {
+        String host = vm.host();
+        String target = vm.destination() == null ? "" : " on " + vm.destination();
+        return vm.name()
+                + switch (vm.state()) {
+                    case RUNNING -> " is running on " + host + ".";
+                    case PAUSED -> " is on " + host + ", but its guest is not running.";
+                    case MIGRATING -> " is migrating from " + host + " to " + vm.destination() + ".";
+                    case UNKNOWN -> " was last seen on " + host + ", and may still run there.";
+                    case WAITING ->
+                        " was on " + host + ", and can start" + (target.isEmpty() ? " elsewhere" : target) + " once "
+                                + host + " is fenced.";
+                    case RESTARTING -> " is being restarted" + target + ". It last ran on " + host + ".";
+                    case DOWN -> " is down. It last ran on " + host + ".";
+                    case STOPPED -> " is not running. Its last host was " + host + ".";
+                };
+    }
+
+    private static String vmClass(VmId vm, CellView view) {
+        CellState.Sighting seen = view.state().lastKnown().get(vm);
+        return view.record()
+                .flatMap(record -> record.exempt(vm))
+                .map(RecordView.Exempt::vmClass)
+                .orElse(seen != null && seen.isBestEffort() ? "best-effort" : "protected");
+    }
+
+    /** A host's failure belongs to the story if the VM has an event on that host before the host is back. */
+    private static List<VmStory.Step> steps(VmCondition vm, List<Event> events, VmNames names) {
+        List<Event> inOrder = new ArrayList<>(events);
+        Collections.reverse(inOrder);
+        inOrder.sort(Comparator.comparingLong(Event::atMs));
+        Map<String, List<Event>> untold = new HashMap<>();
+        List<Event> told = new ArrayList<>();
+        for (Event event : inOrder) {
+            if (event.vm() != null) {
+                told.addAll(Objects.requireNonNullElse(untold.remove(event.host()), List.of()));
+                told.add(event);
+            } else if (event.kind().equals("host-up")) {
+                untold.remove(event.host());
+            } else {
+                untold.computeIfAbsent(event.host(), host -> new ArrayList<>()).add(event);
+            }
+        }
+        if (vm.state() != VmState.STOPPED) {
+            told.addAll(untold.getOrDefault(vm.host(), List.of()));
+        }
+        told.sort(Comparator.comparingLong(Event::atMs));
+        List<VmStory.Step> steps = new ArrayList<>();
+        for (Event event : told) {
+            sentence(event, names)
+                    .filter(text -> steps.isEmpty()
+                            || !steps.get(steps.size() - 1).text().equals(text))
+                    .ifPresent(text -> steps.add(
+                            new VmStory.Step(event.atMs(), event.kind(), FAILURES.contains(event.kind()), text)));
+        }
+        return steps.subList(Math.max(0, steps.size() - STEPS_MAX), steps.size());
+    }
+
+    /** Waiting is told by the host's events, and a planner cancels its requests whenever it finds a better host. */
+    private static Optional<String> sentence(Event event, VmNames names) {
+        String text = Phrases.ended(names.in(event.text()));
+        String destination = event.destination();
+        return switch (event.kind()) {
+            case "pending", "cancelled" -> Optional.empty();
+            case "allow" ->
+                Optional.of(destination == null ? text : "It got a permit to start on " + destination + ".");
+            case "refuse" ->
+                Optional.of(destination == null ? text : "A start on " + destination + " was refused: " + text);
+            default -> Optional.of(text);
+        };
+    }
+}

@@ -1,0 +1,115 @@
+package io.quorumfence.coordinator.render;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorumfence.coordinator.view.Audit;
+import io.quorumfence.coordinator.view.BatchAnswer;
+import io.quorumfence.coordinator.view.ClassList;
+import io.quorumfence.coordinator.view.CloudStackReport;
+import io.quorumfence.coordinator.view.Decisions;
+import io.quorumfence.coordinator.view.Event;
+import io.quorumfence.coordinator.view.FenceVerdict;
+import io.quorumfence.coordinator.view.HostDetail;
+import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.Problem;
+import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.StartAnswer;
+import io.quorumfence.coordinator.view.Status;
+import io.quorumfence.coordinator.view.VmListing;
+import io.quorumfence.coordinator.view.VmStory;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Binds the records of the public API to JSON. Any thread. */
+public final class ApiJson {
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            // Only components are fields, not a record's other methods.
+            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+            .build();
+
+    private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {};
+
+    private ApiJson() {}
+
+    /** Inspects the types ahead of their first use. That is too slow for an event loop. */
+    public static void prepare() {
+        Stream.of(
+                        Status.class,
+                        Hosts.class,
+                        HostDetail.class,
+                        VmListing.class,
+                        VmStory.class,
+                        Problem.class,
+                        StartAnswer.class,
+                        FenceVerdict.class,
+                        BatchAnswer.class,
+                        Decisions.class,
+                        Event.class,
+                        Audit.class,
+                        Liveness.class,
+                        Recovery.class,
+                        ClassList.class,
+                        CloudStackReport.class,
+                        Receipts.class)
+                .flatMap(type -> Stream.of(type.getNestMembers()))
+                .filter(Class::isRecord)
+                .forEach(MAPPER::writerFor);
+        Stream.of(Event.class, Audit.Call.class, Decisions.class).forEach(MAPPER::readerFor);
+    }
+
+    /** The names of a record's JSON fields. */
+    public static Set<String> fields(Class<? extends Record> type) {
+        return Stream.of(type.getRecordComponents())
+                .map(part -> Optional.ofNullable(part.getAccessor().getAnnotation(JsonProperty.class))
+                        .map(JsonProperty::value)
+                        .orElse(part.getName()))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    public static String text(Object view) {
+        try {
+            return MAPPER.writeValueAsString(view);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    public static JsonObject object(Record view) {
+        return new JsonObject(MAPPER.convertValue(view, FIELDS));
+    }
+
+    /**
+     * Ignores the fields that this release does not know.
+     *
+     * @throws IllegalArgumentException if a field has another type
+     */
+    public static <T extends Record> T read(JsonObject json, Class<T> type) {
+        return MAPPER.convertValue(plain(json), type);
+    }
+
+    /** Vert.x's objects and arrays as maps and lists. */
+    public static @Nullable Object plain(@Nullable Object value) {
+        if (value instanceof JsonObject object) {
+            Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+            object.forEach(field -> fields.put(field.getKey(), plain(field.getValue())));
+            return fields;
+        }
+        return value instanceof JsonArray array
+                ? array.stream().map(ApiJson::plain).toList()
+                : value;
+    }
+}

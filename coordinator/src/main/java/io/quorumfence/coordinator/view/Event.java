@@ -1,0 +1,35 @@
+package io.quorumfence.coordinator.view;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One row of {@code GET /v1/events}.
+ *
+ * @param kind host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved, vm-down, vm-up,
+ *     start-failed, migration-failed, pending, allow, refuse, cancelled or cloudstack
+ * @param host for an event of a VM, its last host
+ * @param code of a verdict
+ * @param destination of a start request
+ * @param vmName absent if this coordinator does not know it
+ */
+public record Event(
+        String id,
+        long atMs,
+        @Nullable String cell,
+        String kind,
+        String host,
+        @Nullable String vm,
+        String text,
+        @Nullable String code,
+        @Nullable String destination,
+        @JsonInclude(NON_NULL) @Nullable String wouldChange,
+        List<Observation> evidence,
+        @JsonInclude(NON_NULL) @Nullable String vmName) {
+
+    /** {@code GET /v1/events}, newest first. */
+    public record Events(List<Event> events) {}
+}

@@ -1,0 +1,28 @@
+package io.quorumfence.coordinator.view;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An error in the form of RFC 9457.
+ *
+ * @param type a URI that ends with the code
+ * @param retryable the same request may succeed later
+ * @param remedy what to do about it; absent for a code that this release does not know
+ */
+public record Problem(
+        String type,
+        String title,
+        int status,
+        String code,
+        String detail,
+        boolean retryable,
+        @JsonInclude(NON_NULL) @Nullable String remedy)
+        implements Outcome {
+
+    public static String typeOf(String code) {
+        return "https://quorumfence.io/problems/" + code;
+    }
+}

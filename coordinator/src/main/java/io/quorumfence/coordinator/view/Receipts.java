@@ -1,0 +1,52 @@
+package io.quorumfence.coordinator.view;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The answers to calls that change something, and to {@code GET /v1/whoami}. */
+public final class Receipts {
+    private Receipts() {}
+
+    public record Released(String host, boolean released) {}
+
+    /** At least one agent has accepted the confirmation. The host's claims show whether it led to a proof. */
+    public record Confirmed(String host, long counter, List<String> takenBy, List<AgentRefusal> refusedBy) {}
+
+    public record AgentRefusal(String agent, String code, String detail) {}
+
+    /**
+     * A host's membership after a change.
+     *
+     * @param hosts how many the cell has once the change is complete
+     */
+    public record Membership(String host, String state, int hosts, int survivesAtOnce) {}
+
+    public record VmClass(String vm, @JsonProperty("class") String vmClass, List<String> awaited) {}
+
+    /** A permit that was redeemed or ended. */
+    public record PermitChanged(Permit permit) {}
+
+    /** The permit ends once its destination sees that the VM is not there. */
+    public record PermitEnding(long id, String detail) {}
+
+    public record DrainState(String cell, String host, boolean drained) {}
+
+    /**
+     * The VM that a call was about.
+     *
+     * @param policy absent after a retry and a forget
+     */
+    public record VmWithPolicy(
+            String vm, @JsonInclude(NON_NULL) @Nullable Policy policy) {}
+
+    /**
+     * Who is calling.
+     *
+     * @param name null without authentication
+     */
+    public record Caller(@Nullable String name, String role) {}
+}

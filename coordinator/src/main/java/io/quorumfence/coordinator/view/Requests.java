@@ -1,0 +1,82 @@
+package io.quorumfence.coordinator.view;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The bodies of calls. A host or VM may be given by any of its names. Null fields are left out. */
+public final class Requests {
+    private Requests() {}
+
+    @JsonInclude(NON_NULL)
+    public record Start(
+            String vm,
+            String lastHost,
+            String destination,
+            @Nullable List<String> siblings,
+            @Nullable Integer priority,
+            @Nullable String cell,
+            @Nullable String requestId,
+            @JsonProperty("wait") @Nullable String waitFor) {}
+
+    @JsonInclude(NON_NULL)
+    public record Fence(
+            String host,
+            @Nullable String vm,
+            @Nullable String cell,
+            @Nullable String requestId,
+            @JsonProperty("wait") @Nullable String waitFor) {}
+
+    @JsonInclude(NON_NULL)
+    public record Evacuation(
+            @Nullable String requestId,
+            @Nullable List<String> destinations,
+            @Nullable Map<String, String> places,
+            @Nullable List<String> vms,
+            @Nullable Integer priority,
+            @Nullable Map<String, Integer> priorities,
+            @Nullable List<String> siblings,
+            @JsonProperty("wait") @Nullable String waitFor) {}
+
+    public record Release(String by, String why) {}
+
+    /** The counter and boot id name the incarnation that the operator has checked. */
+    @JsonInclude(NON_NULL)
+    public record Confirmation(
+            String host,
+            long counter,
+            String bootId,
+            String by,
+            String why,
+            @Nullable Boolean overrideStorm) {}
+
+    /**
+     * Adds or removes a host.
+     *
+     * @param wish add or remove
+     */
+    @JsonInclude(NON_NULL)
+    public record MemberChange(String wish, @Nullable Boolean off, String by, String why) {}
+
+    public record ClassChange(@JsonProperty("class") String vmClass, String by, String why) {}
+
+    /**
+     * Ends a permit.
+     *
+     * @param idle the caller knows that nothing is starting the VM
+     */
+    @JsonInclude(NON_NULL)
+    public record PermitEnd(String by, @Nullable Boolean idle) {}
+
+    public record Redemption(String vm) {}
+
+    @JsonInclude(NON_NULL)
+    public record DrainChange(@Nullable String by, @Nullable String why) {}
+
+    @JsonInclude(NON_NULL)
+    public record Retry(@Nullable Boolean force) {}
+}

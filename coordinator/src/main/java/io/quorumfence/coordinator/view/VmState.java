@@ -1,0 +1,19 @@
+package io.quorumfence.coordinator.view;
+
+/** The one state of a VM. */
+public enum VmState implements Word {
+    RUNNING,
+    /** Its process exists, but the guest does not run: it is paused, suspended or has panicked. */
+    PAUSED,
+    MIGRATING,
+    /** It may still run on a host that does not answer, and nothing is about to restart it. */
+    UNKNOWN,
+    /** Its host has failed and is not fenced yet. It can start elsewhere after that. */
+    WAITING,
+    /** It has stopped, and a start is under way or will be tried again. */
+    RESTARTING,
+    /** It has stopped, and stays down until something changes or an operator acts. */
+    DOWN,
+    /** Its owner stopped it, or no host lists it any more. Only {@link VmStory} shows such a VM. */
+    STOPPED
+}
