@@ -29,8 +29,8 @@ import javax.net.ssl.SSLContext;
  * lacks. It uses Hazelcast's internal classes, so a new version of Hazelcast must pass {@code ClusterTlsTest}.
  *
  * <p>Before the handshake, the connecting side sends one byte and waits for its echo. A member without TLS waits for
- * three bytes, so it sees only a connection that closes, and logs no protocol error. When such a member connects, it gets
- * no byte at all: only then does it take the address for unreachable, and form a cluster of its own.
+ * three bytes, so it sees only a connection that closes, and logs no protocol error. When such a member connects, it
+ * gets no byte at all: only then does it take the address for unreachable, and form a cluster of its own.
  */
 final class TlsNodeContext extends DefaultNodeContext {
     /** By this time a connection must have carried data of a host. */
