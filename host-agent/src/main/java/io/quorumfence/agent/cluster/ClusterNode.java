@@ -31,7 +31,7 @@ record ClusterNode(Vertx vertx, HazelcastInstance hazelcast, ClusterLocks locks)
                     .setHost(InetAddress.getLoopbackAddress().getHostAddress());
             Vertx vertx = Vertx.builder()
                     .with(options)
-                    .withTransport(UnboundTransport.create())
+                    .withTransport(new UnboundTransport())
                     .withClusterManager(new HazelcastClusterManager(hazelcast))
                     .buildClustered()
                     .await();
