@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link DiskCore} against this host's libvirt and disks. Thread-safe; the monitor covers only the core's steps. */
+/** Runs {@link DiskCore} against this host's libvirt and disks. Thread-safe; the monitor covers only a step. */
 public final class DiskWatch implements DiskTrouble, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     /** Each call that waits for a hung qemu holds one of libvirtd's 20 workers. */
@@ -40,6 +40,8 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
     private volatile Set<VmId> troubled = Set.of();
 
     /**
+     * The host as the watch needs it.
+     *
      * @param lane the qf-lane program
      * @param nowNs the clock of the agent's core
      */

@@ -38,7 +38,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     private static final long TROUBLED_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Error(VmId vm, String alias) {}
+    private record Device(VmId vm, String alias) {}
 
     private record Known(DomainDisks disks, long readNs) {}
 
@@ -48,7 +48,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private final Consumer<DiskInput> sink;
     private final Semaphore events = new Semaphore(0);
     /** Whether the latest error was for lack of space. */
-    private final Map<Error, Boolean> errors = new ConcurrentHashMap<>();
+    private final Map<Device, Boolean> errors = new ConcurrentHashMap<>();
 
     private final Map<VmId, Known> known = new HashMap<>();
     private volatile @Nullable DiskConnection connection;
@@ -63,7 +63,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     @Override
     public void ioError(VmId vm, String alias, boolean isFull) {
-        errors.put(new Error(vm, alias), isFull);
+        errors.put(new Device(vm, alias), isFull);
         changed();
     }
 
@@ -121,7 +121,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     private void list(DiskConnection open) throws IOException {
         long begunNs = nowNs.getAsLong();
-        Map<Error, Boolean> failed = Map.copyOf(errors);
+        Map<Device, Boolean> failed = Map.copyOf(errors);
         Map<VmId, DiskConnection.Active> active = open.list();
         known.keySet().retainAll(active.keySet());
         Set<VmId> stale = stale(failed.keySet(), begunNs);
@@ -149,7 +149,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
         failed.forEach(this::pass);
     }
 
-    private Set<VmId> stale(Set<Error> failed, long begunNs) {
+    private Set<VmId> stale(Set<Device> failed, long begunNs) {
         Set<VmId> stale = new HashSet<>();
         known.entrySet().stream()
                 .sorted(Comparator.comparingLong(entry -> entry.getValue().readNs()))
@@ -171,7 +171,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
         return state.isPaused() ? RunningVm.Pause.OTHER : RunningVm.Pause.NONE;
     }
 
-    private void pass(Error error, boolean isFull) {
+    private void pass(Device error, boolean isFull) {
         errors.remove(error, isFull);
         Optional.ofNullable(known.get(error.vm()))
                 .map(vm -> vm.disks().targets().get(error.alias()))

@@ -14,11 +14,11 @@ class DrbdStatusTest {
         return """
                 exists resource name:other role:Secondary suspended:no force-io-failures:no may_promote:yes
                 exists device name:other volume:0 minor:100 backing_dev:/dev/vg/o disk:UpToDate client:no quorum:yes
-                exists peer-device name:other peer-node-id:1 conn-name:b volume:0 replication:Established peer-disk:UpToDate
+                exists peer-device name:other peer-node-id:1 conn-name:b volume:0 peer-disk:UpToDate
                 exists resource name:cs-1 role:Primary %s may_promote:no promotion_score:0
                 exists connection name:cs-1 peer-node-id:1 conn-name:b connection:Connected role:Secondary
                 exists device name:cs-1 volume:0 minor:1000 backing_dev:none %s
-                exists peer-device name:cs-1 peer-node-id:1 conn-name:b volume:0 replication:Off peer-disk:%s peer-client:no
+                exists peer-device name:cs-1 peer-node-id:1 conn-name:b volume:0 replication:Off peer-disk:%s
                 exists path name:cs-1 peer-node-id:1 conn-name:b local:ipv4:192.0.2.1:7000 peer:ipv4:192.0.2.2:7000
                 exists -
                 """.formatted(resource, device, peerDisk);

@@ -59,7 +59,7 @@ public final class DiskDraw {
         cell.time.at(fromNs, () -> toggle(host, fault, withQuorumStorages, 1));
         if (random.nextBoolean()) {
             long changeNs = random.nextLong(fromNs, toNs);
-            Path other = Path.values()[random.nextInt(Path.values().length)];
+            Path other = List.of(Path.values()).get(random.nextInt(Path.values().length));
             cell.time.at(changeNs, () -> disks.set(other));
             cell.time.at(random.nextLong(changeNs, toNs), () -> disks.set(fault));
         }

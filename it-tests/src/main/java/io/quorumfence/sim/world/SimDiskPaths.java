@@ -39,7 +39,7 @@ public final class SimDiskPaths {
         oracle = new DiskStopWatch(cell);
     }
 
-    /** @param after empty if the agents only alert and resume */
+    /** Starts the watches. Without a {@code lostAfter} they only alert and resume. */
     public void turnOn(Optional<Duration> after) {
         isOn = true;
         lostAfter = after;

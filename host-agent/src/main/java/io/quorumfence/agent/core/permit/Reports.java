@@ -31,8 +31,8 @@ final class Reports {
     }
 
     /**
-     * The permit's VM is verified gone. A report may arrive at any later time, so the marker comes first: no later agent
-     * may start the VM under this permit once more.
+     * The permit's VM is verified gone. A report may arrive at any later time, so the marker comes first: no later
+     * agent may start the VM under this permit once more.
      */
     static void verifiedGone(PermitState s, Permit permit, long nowNs, Out out) {
         if (!s.disks.hasStorageMajority(nowNs) && !isGivenUp(s, permit)) {

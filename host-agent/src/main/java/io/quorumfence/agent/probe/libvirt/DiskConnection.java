@@ -39,7 +39,7 @@ public final class DiskConnection implements AutoCloseable {
 
     /** Called on libvirt's event thread, so it must not block. */
     public interface Events {
-        /** @param alias of the device in the VM's definition, such as {@code virtio-disk0} */
+        /** A request has failed on the device with this alias, such as {@code virtio-disk0}. */
         void ioError(VmId vm, String alias, boolean isFull);
 
         /** A VM has started, paused, resumed or ended. */

@@ -11,7 +11,7 @@ public sealed interface DiskCommand {
     /** Check these images, each independently of the others. */
     record Read(List<Request> requests) implements DiskCommand {}
 
-    /** @param identify whether the answer needs the image's ids on this host */
+    /** One check; {@code identify} says that the answer needs the image's ids on this host. */
     record Request(long id, DiskSource source, boolean identify) {}
 
     /** Resume this run of the VM, if it is still paused for an I/O error. */

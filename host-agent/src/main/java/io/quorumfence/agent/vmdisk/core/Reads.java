@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Schedules the checks of images and keeps their results. An image has one check at a time, so hangs do not pile up. */
+/** Schedules the checks of images and keeps their results. Each has one at a time, so hangs do not pile up. */
 final class Reads {
     static final long SECOND = 1_000 * Timing.MILLI;
     static final long HANG_NS = 10 * SECOND;
