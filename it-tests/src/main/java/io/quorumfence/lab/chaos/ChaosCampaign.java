@@ -45,6 +45,7 @@ public record ChaosCampaign(long seed, int hosts, int minutes) {
                 recovery: restart
                 settings:
                   hook: {mode: enforce}
+                  selfFence: {scope: lost-storage, lostAfter: 10s}
                   health: {command: [/bin/sh, -c, "test -e /run/check && . /run/check || echo ok"]}
                 vms: [%s]
                 steps:

@@ -72,9 +72,13 @@ final class CycleDraw {
             at(dice.between(10, last), "restore-storage: " + weakStorage);
             cell.restore(weakStorage);
         }
-        dice.shuffled(cell.vms()).stream().limit(dice.between(2, 3)).forEach(this::operate);
-        if (dice.oneIn(3)) {
-            degrade();
+        if (dice.oneIn(4) && drawn.add("vm")) {
+            breakVmDisks();
+        } else {
+            dice.shuffled(cell.vms()).stream().limit(dice.between(2, 3)).forEach(this::operate);
+            if (dice.oneIn(3)) {
+                degrade();
+            }
         }
         String summary =
                 anyNetworkFault ? "any network, and storage " + weakStorage : "any storage, and plane " + weakPlane;
@@ -87,10 +91,14 @@ final class CycleDraw {
         int until = dice.between(from + 8, last);
         switch (cell.keepsItsAgent(host)
                 ? "isolate"
-                : dice.pick("isolate", "power-off", "power-cycle", "shut-down", "freeze", "reinstall")) {
+                : dice.pick("isolate", "lose-disks", "power-off", "power-cycle", "shut-down", "freeze", "reinstall")) {
             case "isolate" -> {
                 at(from, "cut: " + host, "hang: {host: " + host + ", storage: all}");
                 at(until, "heal: " + host, "mend: {host: " + host + ", storage: all}" + MAY_FAIL);
+            }
+            case "lose-disks" -> {
+                String disks = "{host: " + host + ", storage: vm";
+                during(from, until, "fail: " + disks + ", error: EIO}", "mend: " + disks + "}");
             }
             case "power-off" -> during(from, until, "power-off: " + host, "power-on: " + host);
             case "power-cycle" -> at(from, "power-cycle: " + host);
@@ -179,6 +187,19 @@ final class CycleDraw {
         String script = dice.pick("echo drain", "echo drain", "echo avoid", "sleep 60", "echo nonsense");
         String shell = "shell: {on: " + hosts + ", run: \"%s\"}";
         during(0, last, shell.formatted("echo " + script + " >/run/check"), shell.formatted("rm /run/check"));
+    }
+
+    /**
+     * Faults that must move no VM: a full storage, or errors on all hosts. A lost host would boot without them and be
+     * better off. Owners keep still meanwhile, because a guest that migrates while it is paused stays paused.
+     */
+    private void breakVmDisks() {
+        if (lost.isEmpty() && dice.oneIn(2)) {
+            forAWhile("fail: {host: all, storage: vm, error: EIO}", "mend: {host: all, storage: vm}");
+        } else {
+            String disks = "{host: " + dice.pick(except(lost)) + ", storage: vm}";
+            forAWhile("fill: " + disks, "mend: " + disks);
+        }
     }
 
     /** One host that must keep its VMs loses both witnesses for much less than its lease. */

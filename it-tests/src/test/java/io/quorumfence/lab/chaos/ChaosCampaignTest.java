@@ -59,6 +59,14 @@ class ChaosCampaignTest {
                 .contains("shell", "restore-storage", "power-cycle", "kill-agent", "start-vm", "stop-vm", "migrate-vm");
     }
 
+    @Test
+    void aLongCampaignBreaksVmDisks() {
+        assertThat(new ChaosCampaign(1, 3, 120).scenario())
+                .contains("fail: {host: all, storage: vm,")
+                .containsPattern("fail: .host: h\\d, storage: vm,")
+                .containsPattern("fill: .host: h\\d, storage: vm");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void everyFaultEndsBeforeItsCheckpoint(int hosts) throws IOException {
