@@ -1,7 +1,9 @@
 package io.quorumfence.agent.core;
 
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.PeerObservation;
+import io.quorumfence.record.CellRecord;
 import java.util.Optional;
 
 /** What the disk watch asks of the agent's core, as of one moment. Any thread; changes nothing. */
@@ -13,6 +15,9 @@ public interface DiskFacts {
     boolean isStopped(VmId vm);
 
     boolean mayStillWrite(VmId vm);
+
+    /** False if the VM may have been started elsewhere, where a second copy that wakes up would ruin its disk. */
+    boolean mayResume(VmId vm);
 
     /** Whether a VM of another host could get a permit and start here. */
     boolean takesVms();
@@ -35,6 +40,20 @@ public interface DiskFacts {
             @Override
             public boolean mayStillWrite(VmId vm) {
                 return s.disks.mayStillWrite(vm).isPresent();
+            }
+
+            @Override
+            public boolean mayResume(VmId vm) {
+                return s.lease.lives(nowNs)
+                        && s.replica.permits().stream()
+                                .filter(permit -> permit.vm().equals(vm) && permit.isOpen() && !permit.isMove())
+                                .filter(permit -> !isOver(permit.destination()))
+                                .allMatch(permit -> permit.destination().equals(s.context.self()));
+            }
+
+            private boolean isOver(HostId host) {
+                CellRecord record = AgentFacts.record(s);
+                return record.host(host).filter(record::isOver).isPresent();
             }
 
             @Override

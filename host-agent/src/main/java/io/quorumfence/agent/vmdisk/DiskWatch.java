@@ -109,6 +109,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
     /** A fault here must not end the agent, whose lease keeps the healthy VMs running. */
     private void tick() {
         try {
+            guests.passErrors();
             List<DiskCommand> commands;
             List<DiskAlert> alerts;
             synchronized (this) {

@@ -52,6 +52,15 @@ record DomainDisks(RunningVm vm, Map<String, String> targets) {
                 new RunningVm(vm, run, Xml.text(domain, "name"), memoryMiB, RunningVm.Pause.NONE, disks), targets);
     }
 
+    /** The image at this path, if its ids are known. */
+    Optional<DiskSource> shared(String path, boolean isWritten) {
+        return vm.disks().stream()
+                .flatMap(disk -> disk.chain().stream())
+                .filter(source -> source.name().equals(path) && source.written() == isWritten)
+                .filter(source -> !source.ids().isEmpty())
+                .findFirst();
+    }
+
     private static RunningVm.Disk disk(Element disk, Host host) {
         boolean isWritten = Xml.first(disk, "readonly").isEmpty();
         List<DiskSource> chain = new ArrayList<>();

@@ -36,11 +36,11 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     /** So many definitions are read again with each list, to find disks that were plugged in or moved. */
     private static final int REFRESHED = 10;
 
-    private static final long TROUBLED_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TROUBLED_NS = TimeUnit.SECONDS.toNanos(4);
 
     private record Device(VmId vm, String alias) {}
 
-    private record Known(DomainDisks disks, long readNs) {}
+    private record Known(DomainDisks disks, Map<String, String> volumes, long readNs) {}
 
     private final String uri;
     private final LongSupplier nowNs;
@@ -50,7 +50,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     /** Whether the latest error was for lack of space. */
     private final Map<Device, Boolean> errors = new ConcurrentHashMap<>();
 
-    private final Map<VmId, Known> known = new HashMap<>();
+    private final Map<VmId, Known> known = new ConcurrentHashMap<>();
     private volatile @Nullable DiskConnection connection;
     private String lastTrouble = "";
 
@@ -121,41 +121,59 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     private void list(DiskConnection open) throws IOException {
         long begunNs = nowNs.getAsLong();
-        Map<Device, Boolean> failed = Map.copyOf(errors);
+        Set<Device> unknown = new HashSet<>(errors.keySet());
+        unknown.removeIf(device -> targetOf(device).isPresent());
         Map<VmId, DiskConnection.Active> active = open.list();
         known.keySet().retainAll(active.keySet());
-        Set<VmId> stale = stale(failed.keySet(), begunNs);
+        Set<VmId> stale = stale(unknown, begunNs);
         SharedIds ids = SharedIds.read();
-        DomainDisks.Host host =
-                new DomainDisks.Host(open::volumePath, (path, isWritten) -> DiskChecks.describe(ids, path, isWritten));
         List<RunningVm> vms = new ArrayList<>();
         for (Map.Entry<VmId, DiskConnection.Active> entry : active.entrySet()) {
             VmId vm = entry.getKey();
             DiskConnection.Active state = entry.getValue();
-            Known old = known.get(vm);
-            if (old == null || old.disks().vm().run() != state.id() || stale.contains(vm)) {
-                Optional<String> xml = open.xml(vm);
-                if (xml.isEmpty()) {
-                    continue;
-                }
-                // libvirt adds the backing images while it starts the VM, which it lists as paused meanwhile.
-                boolean isFinal = old != null || !state.isPaused();
-                old = new Known(DomainDisks.read(vm, state.id(), xml.get(), host), isFinal ? begunNs : 0);
-                known.put(vm, old);
+            Optional<Known> found = Optional.ofNullable(known.get(vm))
+                    .filter(old -> old.disks().vm().run() == state.id());
+            if (found.isEmpty() || stale.contains(vm)) {
+                found = describe(open, ids, vm, state, found);
             }
-            vms.add(old.disks().vm().paused(pause(state)));
+            found.ifPresent(now -> {
+                known.put(vm, now);
+                vms.add(now.disks().vm().paused(pause(state)));
+            });
         }
         sink.accept(new DiskInput.Listed(vms, begunNs));
-        failed.forEach(this::pass);
+        passErrors();
+        // Such as those of a CD, or of a VM that has ended.
+        errors.keySet().removeAll(unknown);
     }
 
-    private Set<VmId> stale(Set<Device> failed, long begunNs) {
+    /** What was found out about an image stays, because a host that has lost it can no longer tell. */
+    private Optional<Known> describe(
+            DiskConnection open, SharedIds ids, VmId vm, DiskConnection.Active state, Optional<Known> old)
+            throws IOException {
+        Optional<String> xml = open.xml(vm);
+        if (xml.isEmpty()) {
+            return old;
+        }
+        Map<String, String> volumes = new HashMap<>(old.map(Known::volumes).orElse(Map.of()));
+        DomainDisks.Host host = new DomainDisks.Host(
+                (pool, volume) -> Optional.ofNullable(volumes.computeIfAbsent(
+                        pool + "/" + volume,
+                        key -> open.volumePath(pool, volume).orElse(null))),
+                (path, isWritten) -> old.flatMap(before -> before.disks().shared(path, isWritten))
+                        .orElseGet(() -> DiskChecks.describe(ids, path, isWritten)));
+        // libvirt adds the backing images while it starts the VM, which it lists as paused meanwhile.
+        long readNs = old.isEmpty() && state.isPaused() ? 0 : nowNs.getAsLong();
+        return Optional.of(new Known(DomainDisks.read(vm, state.id(), xml.get(), host), volumes, readNs));
+    }
+
+    private Set<VmId> stale(Set<Device> unknown, long begunNs) {
         Set<VmId> stale = new HashSet<>();
         known.entrySet().stream()
                 .sorted(Comparator.comparingLong(entry -> entry.getValue().readNs()))
                 .limit(REFRESHED)
                 .forEach(entry -> stale.add(entry.getKey()));
-        failed.forEach(error -> stale.add(error.vm()));
+        unknown.forEach(device -> stale.add(device.vm()));
         known.forEach((vm, old) -> {
             if (begunNs - old.readNs() > TROUBLED_NS && isTroubled.test(vm)) {
                 stale.add(vm);
@@ -171,11 +189,17 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
         return state.isPaused() ? RunningVm.Pause.OTHER : RunningVm.Pause.NONE;
     }
 
-    private void pass(Device error, boolean isFull) {
-        errors.remove(error, isFull);
-        Optional.ofNullable(known.get(error.vm()))
-                .map(vm -> vm.disks().targets().get(error.alias()))
-                .ifPresent(target -> sink.accept(new DiskInput.GuestError(error.vm(), target, isFull)));
+    /** Passes on the errors of known disks. Any thread, so that a list that waits for one VM delays no alert. */
+    void passErrors() {
+        errors.forEach((device, isFull) -> targetOf(device).ifPresent(target -> {
+            errors.remove(device, isFull);
+            sink.accept(new DiskInput.GuestError(device.vm(), target, isFull));
+        }));
+    }
+
+    private Optional<String> targetOf(Device device) {
+        return Optional.ofNullable(known.get(device.vm()))
+                .map(vm -> vm.disks().targets().get(device.alias()));
     }
 
     /** Blocks while qemu hangs. Any thread. */

@@ -47,8 +47,8 @@ final class DiskMutants {
                 watch(
                         "resumes-in-shadow-mode",
                         "DiskCore.java",
-                        "if (!settings.cell().reaction().shadow())",
-                        "if (true)",
+                        "if (!settings.cell().reaction().shadow() && ",
+                        "if (",
                         "disk-shadow"),
                 watch(
                         "demotes-in-shadow-mode",
@@ -66,6 +66,19 @@ final class DiskMutants {
                 Mutant.of("obeys-an-old-request", "0130")
                         .core(STOPS, "nowNs - lost.judgedNs() > STALE_NS", "false")
                         .shownBy("disk-old-request"));
+    }
+
+    static List<Mutant> ofOwnership() {
+        return List.of(
+                Mutant.of("resumes-without-a-lease", "0130")
+                        .core(
+                                "DiskFacts.java",
+                                "mayResume(VmId vm) {\n                return s.lease.lives(nowNs)",
+                                "mayResume(VmId vm) { return true")
+                        .shownBy("disk-cut-off"),
+                Mutant.of("resumes-what-another-host-owns", "0130")
+                        .core("DiskFacts.java", "permit.destination().equals(s.context.self())", "true")
+                        .shownBy("disk-owned-elsewhere"));
     }
 
     static List<Mutant> ofPeers() {

@@ -29,6 +29,7 @@ public final class Mutants {
                         ClassMutants.all(),
                         StorageMutants.all(),
                         DiskMutants.ofOwnHost(),
+                        DiskMutants.ofOwnership(),
                         DiskMutants.ofPeers(),
                         StorageMutants.ofLastWrites(),
                         CloudStackMutants.all(),

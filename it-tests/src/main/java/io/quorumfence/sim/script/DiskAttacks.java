@@ -5,6 +5,7 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.Reaction;
 import io.quorumfence.model.DeclaredClass;
+import io.quorumfence.model.Permit;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.sim.schedule.Schedule;
@@ -31,6 +32,8 @@ final class DiskAttacks {
                 new Attack("disk-full", "the storage is full, and later has space", DiskAttacks::full),
                 new Attack("disk-mended", "a guest pauses on an error, and its disk comes back", DiskAttacks::mended),
                 new Attack("disk-owner-mended", "its owner has paused the guest meanwhile", DiskAttacks::ownerMended),
+                new Attack("disk-cut-off", "a paused guest's host has lost its lease", DiskAttacks::cutOff),
+                new Attack("disk-owned-elsewhere", "another host has a permit for a paused guest", DiskAttacks::owned),
                 new Attack("disk-last-back", "the storage returns, to one host last", DiskAttacks::lastBack),
                 new Attack("disk-flaps", "a disk fails again and again, never for long", DiskAttacks::flaps),
                 new Attack("disk-peer-flaps", "so does the only other host's path", DiskAttacks::peerFlaps),
@@ -175,6 +178,31 @@ final class DiskAttacks {
         disks(stage, 1).set(Path.WELL);
         stage.run(20_000);
         return stays(stage);
+    }
+
+    private static String staysPaused(Stage stage) {
+        disks(stage, 1).quirks.add(Quirk.PAUSES_ON_ERROR);
+        disks(stage, 1).set(Path.FAILS);
+        stage.run(10_000);
+        disks(stage, 1).set(Path.WELL);
+        stage.run(10_000);
+        stage.must(disks(stage, 1).resumes == 0, "RESUME", "a guest is resumed that may run elsewhere");
+        return stays(stage);
+    }
+
+    private static String cutOff() {
+        Stage stage = stage(Schedule.configs(2, 1, 1, Profile.FAST.deadlines(), SelfFenceAction.LOG_ONLY, 2, false));
+        stage.isolate(1, 1);
+        return staysPaused(stage);
+    }
+
+    /** Somebody has started the VM on h1 without a permit. */
+    private static String owned() {
+        Stage stage = new Stage(configs(), 42);
+        stage.cell.disks.turnOn(Optional.of(LOST));
+        Optional<Permit> permit = ReportAttacks.grant(stage, 1, 2);
+        stage.must(permit.filter(given -> ReportAttacks.redeem(stage, 2, given)).isPresent(), "SCRIPT", "no permit");
+        return staysPaused(stage.vmOn(1));
     }
 
     private static String resumes(Stage stage) {

@@ -45,7 +45,7 @@ final class ReportAttacks {
     }
 
     /** On the word of {@code from}, decided by {@code to}. */
-    private static Optional<Permit> grant(Stage stage, int from, int to) {
+    static Optional<Permit> grant(Stage stage, int from, int to) {
         PermitBasis basis = new PermitBasis.HostSays(
                 stage.h(from).id, Objects.requireNonNull(stage.h(from).tmpfs.life), Rung.HOST_SAYS);
         ReplyCommand reply = stage.ask(
@@ -55,7 +55,7 @@ final class ReportAttacks {
         return reply instanceof ReplyCommand.ReplyPermit yes ? Optional.of(yes.permit()) : Optional.empty();
     }
 
-    private static boolean redeem(Stage stage, int host, Permit permit) {
+    static boolean redeem(Stage stage, int host, Permit permit) {
         return stage.ask(host, id -> new RequestObservation.RedeemAsked(id, permit.id(), Stage.VM))
                 instanceof ReplyCommand.ReplyPermit;
     }
@@ -74,6 +74,7 @@ final class ReportAttacks {
 
     private static String moves() {
         Stage stage = stage(true).vmOn(1);
+        stage.hangStorages(1, 1); // so that not even a failed write of a beat lands
         loseAll(stage);
         stage.must(stage.await(10_000, () -> StorageAttacks.isAbsent(stage)), "I7", "h1 does not call it absent");
         stage.run(5_000);

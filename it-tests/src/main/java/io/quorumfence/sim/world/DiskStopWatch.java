@@ -75,6 +75,7 @@ final class DiskStopWatch {
         boolean waits = disks.pauseOf(vm) == RunningVm.Pause.IO_ERROR
                 && disks.pathOf(vm) == Path.WELL
                 && host.agent.isResponsive()
+                && host.holdsLease()
                 && !host.vms.libvirtHangs
                 && !host.config.reaction().shadow()
                 && !justified.contains(new Place(host, vm));

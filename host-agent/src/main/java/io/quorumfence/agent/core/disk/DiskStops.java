@@ -117,7 +117,7 @@ final class DiskStops {
             return;
         }
         s.settledNs = nowNs;
-        s.stops.values().removeIf(stop -> stop.killedNs() == Timing.NEVER && nowNs - stop.askedNs() > 2 * STALE_NS);
+        s.stops.entrySet().removeIf(entry -> isOvertaken(s, entry.getKey(), entry.getValue(), nowNs));
         Set<VmId> doomed = new TreeSet<>();
         for (Map.Entry<VmId, Stop> entry : List.copyOf(s.stops.entrySet())) {
             Stop stop = entry.getValue();
@@ -131,6 +131,11 @@ final class DiskStops {
             doomed.forEach(vm -> s.stops.computeIfPresent(vm, (id, stop) -> stop.killedAt(nowNs)));
             out.command(new LocalCommand.EndVms(s.nextId(), doomed));
         }
+    }
+
+    /** The kill was held up, and the disk may work again. A VM that has ended meanwhile is followed all the same. */
+    private static boolean isOvertaken(DiskState s, VmId vm, Stop stop, long nowNs) {
+        return stop.killedNs() == Timing.NEVER && nowNs - stop.askedNs() > 2 * STALE_NS && s.inventory.runs(vm);
     }
 
     /**

@@ -147,7 +147,7 @@ public final class DiskCore {
         if (sight.agent().isStopped(guest.vm.vm()) || nowNs - guest.stopAskedNs < STOP_NS) {
             return;
         }
-        if (!settings.cell().reaction().shadow()) {
+        if (!settings.cell().reaction().shadow() && sight.agent().mayResume(guest.vm.vm())) {
             guest.resume(reads, nowNs, out);
         }
         if (settings.lostAfter().isEmpty() || guest.badSinceNs == Timing.NEVER) {
