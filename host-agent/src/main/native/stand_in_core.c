@@ -38,12 +38,13 @@ static void watch_agent(struct stand_in *s, const struct stand_in_view *view) {
     s->moved_ns = view->moved_ns;
 }
 
-/* A JVM that starts on a busy host stalls while it loads classes, and so would its successor. It gets all the time that
- * the lease can spare. */
-static bool is_stalled(const struct stand_in *s) {
-    int64_t longest_ns = s->brief.lease_ns - 3 * s->brief.beat_ns;
-    bool spared = s->step_ns - s->started_ns < STARTING_NS && s->stalled_ns < longest_ns;
-    return s->brief.patience_ns > 0 && !spared && s->stalled_ns >= s->brief.patience_ns;
+/* A JVM that starts on a busy host stalls while it loads classes, and so would its successor. It is spared until the
+ * lease needs the stand-in. */
+static bool is_stalled(const struct stand_in *s, const struct stand_in_view *view) {
+    const struct brief *brief = &s->brief;
+    bool spared = s->step_ns - s->started_ns < STARTING_NS;
+    bool urgent = s->stalled_ns >= 2 * brief->beat_ns && view->lease_end_ns <= view->now_ns + 3 * brief->beat_ns;
+    return brief->patience_ns > 0 && (urgent || (!spared && s->stalled_ns >= brief->patience_ns));
 }
 
 static void answer_request(const struct stand_in *s, const struct stand_in_view *view, size_t peer,
@@ -112,7 +113,7 @@ void stand_in_step(struct stand_in *s, const struct stand_in_view *view, size_t 
         return;
     if (view->agent != 0) {
         /* A stalled agent may wake and send a promise that it has prepared, so it must be dead before we speak. */
-        orders->kill = is_stalled(s);
+        orders->kill = is_stalled(s, view);
         return;
     }
     orders->speak = true;

@@ -85,9 +85,10 @@ public final class AgentProcess {
     private final RawClock clock = new RawClock();
     private final Path natives = Natives.directory();
     private final Vertx vertx = Vertx.vertx(LoopOptions.withoutFiles()
-            .setEventLoopPoolSize(2)
+            .setEventLoopPoolSize(3) // the core, calls to peers, the API
             .setWorkerPoolSize(4)
             .setInternalBlockingPoolSize(4));
+    private final DatagramLoop datagramLoop = new DatagramLoop();
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final String meaning;
     private final Optional<DeliverAlert> configAlert;
@@ -128,6 +129,7 @@ public final class AgentProcess {
         lanes.exchangeMarks(callers.recovery()::marks, callers.recovery()::heard);
         JournalLog journal =
                 new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))), withheld);
+        datagramLoop.warmUp();
         StandInPort port = StandInPort.takeOver(config.run(), standInCodec(keys), clock);
         standIn = port;
         JournalStart start = Facts.read(cell, clock.nowNs(), boot, tmpfs, keeper.words(), memory);
@@ -149,7 +151,7 @@ public final class AgentProcess {
         watchHook(inbox);
         callers.guard().start(); // before the lanes, so that it sees the join
         lanes.start();
-        vertx.deployVerticle(datagrams);
+        datagramLoop.start(datagrams);
         startTimers(keeper, agent);
         vertx.deployVerticle(calls);
         vertx.deployVerticle(callers.api());

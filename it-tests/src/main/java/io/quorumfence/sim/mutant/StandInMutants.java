@@ -19,13 +19,16 @@ final class StandInMutants {
                         .inC(CORE, "if (view->agent != 0) {", "if (view->agent != 0 && s->stalled_ns < 5 * TICK_NS) {")
                         .shownBy("AWAYALL"),
                 Mutant.of("stalled-agent-is-spared", "21")
-                        .inC(CORE, "s->stalled_ns >= s->brief.patience_ns;", "false;")
+                        .inC(CORE, "orders->kill = is_stalled(s, view);", "")
                         .shownBy("AWAYALL"),
                 Mutant.of("frozen-host-has-a-stalled-agent", "21")
                         .inC(CORE, "(passed_ns < 2 * TICK_NS ? passed_ns : 2 * TICK_NS)", "passed_ns")
                         .shownBy("AWAYFROZEN"),
+                Mutant.of("starting-agent-is-never-killed", "21")
+                        .inC(CORE, "urgent || ", "")
+                        .shownBy("AWAYSLOW"),
                 Mutant.of("starting-agent-is-killed", "21")
-                        .inC(CORE, " && !spared", "")
+                        .inC(CORE, "!spared && ", "")
                         .shownBy("AWAYSLOW"),
                 Mutant.of("kills-in-an-empty-cell", "21")
                         .core("Briefing.java", " && mayAnyHostHaveVms(record)", "")

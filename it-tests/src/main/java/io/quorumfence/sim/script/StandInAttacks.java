@@ -246,9 +246,9 @@ final class StandInAttacks {
         Stage stage = allBusy(3);
         stage.run(STARTING_MS);
         SimHost host = stage.h(3);
-        host.agent.pause(3_400 * MILLI, 0);
+        host.agent.pause(3_200 * MILLI, 0);
         stage.run(300);
-        host.freeze(2_800 * MILLI, false);
+        host.freeze(2_600 * MILLI, false);
         host.keeper.resume();
         stage.run(5_000);
         stage.must(host.standIn.kills == 0, "RULE21", "the stand-in kills an agent for a pause of the whole host");
@@ -260,7 +260,7 @@ final class StandInAttacks {
         SimHost host = stage.h(3);
         stage.cell.hosts().forEach(any -> stage.cell.hangAll(any, 1));
         stage.restartAgent(3, 1_000);
-        host.agent.pause(4_000 * MILLI, 0);
+        host.agent.pause(3_000 * MILLI, 0);
         stage.run(6_000);
         stage.must(host.standIn.kills == 0, "RULE21", "the stand-in kills an agent that starts slowly");
         host.agent.pause(Fault.FOR_GOOD, 0);

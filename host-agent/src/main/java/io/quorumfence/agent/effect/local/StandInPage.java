@@ -19,8 +19,8 @@ final class StandInPage {
     static final int PID = 16;
     static final int TICK_NS = 24;
     static final int RENEWED_NS = 32;
-    static final int KILLED_NS = 40;
 
+    private static final int KILLED_NS = 40;
     private static final int MAGIC = 0;
     private static final int GENERATION = 8;
     private static final int SLOTS = 64;
@@ -71,6 +71,11 @@ final class StandInPage {
     /** 0 while the page is not mapped. */
     long load(int offset) {
         return bytes == null ? 0 : (long) WORD.getVolatile(bytes, offset);
+    }
+
+    /** When the stand-in killed an agent since the last call; 0 if it did not. */
+    long takeKill() {
+        return bytes == null ? 0 : (long) WORD.getAndSet(bytes, KILLED_NS, 0L);
     }
 
     /** Fills the other slot, then counts: an agent that dies in between leaves the last brief whole. */

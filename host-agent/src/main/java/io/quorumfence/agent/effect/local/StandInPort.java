@@ -91,7 +91,7 @@ public final class StandInPort {
 
     private void logAbsence() {
         long renewedNs = page.load(StandInPage.RENEWED_NS);
-        long killedNs = page.load(StandInPage.KILLED_NS);
+        long killedNs = page.takeKill();
         if (killedNs > 0) {
             LOG.warn("The stand-in killed a stalled agent of this host {} s ago.", secondsSince(killedNs));
         }

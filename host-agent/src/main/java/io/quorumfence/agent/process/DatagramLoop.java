@@ -1,0 +1,21 @@
+package io.quorumfence.agent.process;
+
+import io.quorumfence.agent.probe.net.PeerDatagrams;
+import io.quorumfence.agent.shell.LoopOptions;
+import io.vertx.core.Vertx;
+import io.vertx.core.datagram.DatagramSocket;
+
+/** An event loop for the datagrams alone, so that no TLS set-up or handshake delays a renewal of the lease. */
+final class DatagramLoop {
+    private final Vertx vertx = Vertx.vertx(LoopOptions.small());
+
+    /** Loads the classes of a socket while the stand-in still renews. On a busy host that takes seconds. */
+    void warmUp() {
+        DatagramSocket socket = vertx.createDatagramSocket();
+        socket.listen(0, "127.0.0.1").eventually(socket::close).otherwiseEmpty().await();
+    }
+
+    void start(PeerDatagrams datagrams) {
+        vertx.deployVerticle(datagrams);
+    }
+}
