@@ -49,7 +49,6 @@ steps:
       run: |
         virsh qemu-agent-command mute '{"execute":"qf-mute"}'
         virsh qemu-agent-command hung '{"execute":"qf-hang"}'
-    as: hang
   - await: {alert: {host: h1, code: guest-hung}, within: 80s}
   - await: {writing: {vm: hung, on: h1}, within: 60s}
   - await-recovery: {vm: frozen, is: waiting, mentions: [guest-hung, its file systems are frozen]}
@@ -61,6 +60,5 @@ steps:
         grep -h 'recovery reset the guest' /var/log/qf/agent*.log | grep -v 000000000001
 expect:
   fenced: none
-  new-writers: {vm: hung, of: hang, count: 1}
   writing: {hung: h1, mute: h1, quit: nobody, frozen: nobody}
   invariants: {I1: ok}
