@@ -27,10 +27,14 @@ final class Drains {
     /** An order counts as under way until the agent's report can show it. This also spaces out retries. */
     private static final long ORDER_NS = TimeUnit.SECONDS.toNanos(3);
 
+    /** Later reservations may be those of an owner who migrates the VM by hand. */
+    private static final long AFTERMATH_NS = TimeUnit.SECONDS.toNanos(10);
+
     private record Sent(Migrate order, long atNs) {}
 
     private final Map<VmId, Sent> sent = new TreeMap<>();
     private final Map<Long, Long> endedNs = new TreeMap<>();
+    private final Map<VmId, Long> underWayNs = new TreeMap<>();
 
     /** Reserves the destinations of migrations under way, before anything else is placed. */
     void reserve(Pass pass) {
@@ -53,6 +57,7 @@ final class Drains {
             move(pass, entry, pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of()));
         }
         if (pass.settings.mode() == RecoverySettings.Mode.RESTART) {
+            endFailedEvacuations(pass);
             evacuate(pass);
         }
     }
@@ -61,7 +66,7 @@ final class Drains {
     static VmOutlook staying(Pass pass, VmEntry entry, VmOutlook running) {
         return pass.placer.vitals(entry.at().host()).faults(entry).stream()
                 .filter(check -> running.code().isEmpty() && !check.subject().equals(Vitals.AVOID))
-                .map(check -> VmOutlook.of(
+                .map(check -> Restarts.outlook(
                         entry,
                         Phase.RUNNING,
                         RecoveryRefusal.HOST_DEGRADED.code(),
@@ -105,6 +110,19 @@ final class Drains {
                     pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "VMs are leaving another degraded host"));
                 }
             }
+        }
+    }
+
+    /** Also after the last try, and when the fault is over: the reservation would delay a restart. */
+    private void endFailedEvacuations(Pass pass) {
+        underWayNs.values().removeIf(atNs -> pass.nowNs - atNs > AFTERMATH_NS);
+        for (PermitView permit : pass.facts.permits()) {
+            pass.catalog
+                    .vm(permit.vm())
+                    .filter(entry -> pass.runs(entry) && !pass.outlooks.containsKey(entry.vm()))
+                    .filter(entry -> entry.failuresOn(permit.destination(), VmFailure.Kind.MIGRATION) > 0)
+                    .filter(entry -> underWayNs.containsKey(entry.vm()))
+                    .ifPresent(entry -> awaitEnd(pass, entry, permit));
         }
     }
 
@@ -166,7 +184,8 @@ final class Drains {
                 entry, Phase.WAITING, "permit-open", permit.destination() + " still has permit " + permit.id()));
     }
 
-    private static void underWay(Pass pass, VmEntry entry, HostId destination) {
+    private void underWay(Pass pass, VmEntry entry, HostId destination) {
+        underWayNs.put(entry.vm(), pass.nowNs);
         pass.placer.reserve(entry, destination);
         pass.show(VmOutlook.of(entry, Phase.MIGRATING, "", "").to(destination));
     }

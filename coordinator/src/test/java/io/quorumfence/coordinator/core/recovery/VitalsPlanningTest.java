@@ -5,12 +5,16 @@ import static io.quorumfence.coordinator.core.recovery.PlannerRig.H2;
 import static io.quorumfence.coordinator.core.recovery.PlannerRig.H3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.Vitals.Grade;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
@@ -151,5 +155,22 @@ class VitalsPlanningTest {
         assertThat(rig.asks(1))
                 .singleElement()
                 .satisfies(asked -> assertThat(asked.vm()).isEqualTo(db.vm()));
+    }
+
+    @Test
+    void theLastFailedMigrationLeavesItsReasonAndNoReservation() {
+        VmEntry vm = rig.describe(vm(H1, "web"), new Machine(H1, "", List.of(), false, false, null, false, List.of()));
+        report(H1, Map.of(A, Grade.LASTING));
+        report(H2, Map.of(A, Grade.SOUND));
+        assertThat(moves()).containsExactly(H2);
+        rig.fail(vm, H2, VmFailure.Kind.MIGRATION, 2);
+        rig.permits.add(new PermitView(1, Permit.MOVE_CLAIM + "1", vm.vm(), H1, H2, 1, PermitStage.REDEEMED, "time"));
+        assertThat(rig.run(5)).containsExactly(new RecoveryCommand.EndReservation(H2, 1));
+        rig.run(10);
+        assertThat(rig.run(5)).as("its owner may be migrating it by now").isEmpty();
+
+        rig.permits.clear();
+        assertThat(rig.run(1)).isEmpty();
+        assertThat(rig.outlook(vm).detail()).contains("no carrier", "libvirt's reason");
     }
 }
