@@ -22,7 +22,7 @@ profile: normal
 
 # Each key overrides the profile. The agent refuses values that contradict each other, and logs the resulting failover
 # time when it starts. A silent host with an armed watchdog counts as stopped after the watchdog deadline:
-# self + act + 2 * watchdog + margin. Raising any of these four delays a failover.
+# self + act + 2 * watchdog + margin.
 deadlines:
   # Heartbeat interval, 50ms to 10s. Too low: more load on storages and network, and a heartbeat may still be under way
   # when the next is due. Too high: all other deadlines must grow with it.
@@ -32,15 +32,17 @@ deadlines:
   suspect: 3s
   # Length of the lease. A host that reaches neither a storage majority nor a host majority for this long stops its VMs.
   # At least 4 * beat, and at least suspect + beat. Too low: a short outage of storage and network stops healthy VMs.
+  # Too high: a failover takes longer.
   self: 10s
   # Time to stop the VMs before the watchdog resets the host. At least 200ms for stop-vms and for graceful-reboot, whose
   # whole shutdown must fit; not used by reboot. Too low: the host is reset although its VMs were about to stop.
+  # Too high: a failover takes longer.
   act: 3s
   # Timeout to request from the watchdog; at least beat, and whole seconds for a device. Too low: the watchdog resets a
-  # host that is only busy.
+  # host that is only busy. Too high: a failover takes longer, by twice the difference.
   watchdog: 5s
   # Time for the reset itself, plus `flight`. Too low: a write of the dead host can land after its VM has started
-  # elsewhere.
+  # elsewhere. Too high: a failover takes longer.
   margin: 5s
 
 # Flight time: the longest time that an issued write may take to land. A host also waits this long after booting before
@@ -110,8 +112,9 @@ selfFence:
 # Without any, alerts appear only in status, log and metrics. A delivery never delays the lease, and a failed one raises
 # alert-undelivered.
 alerts:
-  # POSTs a JSON object: v, cell, host, code, text, state (raised or cleared), at. Any 2xx status counts as delivered.
-  # tokenFile holds a bearer token. Logs show only the URL's scheme, host and port. Default: none.
+  # POSTs a JSON object: v, cell, host (the sender), code, text, subject (the host and vms that the alert concerns),
+  # state (raised or cleared), at. Any 2xx status counts as delivered. tokenFile holds a bearer token. Logs show only the
+  # URL's scheme, host and port. Default: none.
   # webhook: {url: "https://alerts.example.org/hook", tokenFile: /etc/quorumfence/alert.token}
   # Runs a program with the same JSON on standard input. Exit code 0 counts as delivered. Default: none.
   # command: [/usr/local/sbin/tell-operators]

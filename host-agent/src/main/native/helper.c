@@ -30,23 +30,24 @@ static const char usage[] =
     "usage: qf-fence-helper [--run DIR] [--uri URI] [--virsh PATH] [--exe NAME]... [--only] [--late TYPE]... [--self]";
 
 static const char help[] =
-    "qf-fence-helper: stops the VMs of one life of this host and says what it could verify.\n"
-    "usage: qf-fence-helper [--run DIR] [--uri URI] [--virsh PATH] [--exe NAME]... [--only] [--late TYPE]... [--self]\n"
-    "One line on standard input within 1 s:\n"
+    "qf-fence-helper: stops the VMs of one incarnation of this host and reports what it verified.\n"
+    "usage: qf-fence-helper [--run DIR] [--uri URI] [--virsh PATH] [--exe NAME]... [--only] [--late TYPE]... "
+    "[--self]\n"
+    "It reads one line on standard input within 1 s:\n"
     "  fence v1 boot=UUID counter=N token=N vms=all|UUID[,UUID]... [keep=UUID[,UUID]...]\n"
-    "boot and counter are those of DIR/incarnation (DIR: /run/quorumfence); another life is left alone.\n"
-    "VMs behind keep= (with vms=all only) are left alone and not looked for.\n"
+    "boot and counter must match DIR/incarnation (DIR: /run/quorumfence), or nothing is stopped.\n"
+    "VMs after keep= (with vms=all only) are left alone and not looked for.\n"
     "--late: a type of file system whose writes may outlive a killed process, though it is local or FUSE.\n"
     "--kernel, alone: only lists the system calls that this kernel lacks and that have no full fallback.\n"
-    "IT KILLS the VMs it is asked for, and puts up a start barrier for the token. By hand:\n"
+    "IT KILLS the named VMs, and sets a start barrier for the token. By hand:\n"
     "  . /run/quorumfence/incarnation; echo \"fence v1 boot=$boot counter=$counter token=1 vms=UUID\" |\n"
     "  qf-fence-helper\n"
-    "One line of JSON on standard output within 4 s: v (1), bootId, counter, verdict, reason, vms.\n"
-    "  confirmedDead  every VM asked for is verified gone\n"
-    "  stillAlive     a process of one lives, D state included\n"
+    "It prints one line of JSON within 4 s: v (1), bootId, counter, verdict, reason, vms.\n"
+    "  confirmedDead  every named VM is verified gone\n"
+    "  stillAlive     a VM still has a process, D state included\n"
     "  ambiguous      anything else; proves nothing\n"
-    "Exit codes: 0 the line is an answer, whatever it says; 64 wrong options or request, nothing was done;\n"
-    "69 could not start or nobody reads the answer. Whatever ends otherwise has verified nothing.\n";
+    "Exit codes: 0 it printed an answer, whatever the verdict; 64 wrong options or request, nothing was done;\n"
+    "69 it could not start or write its answer. After any other exit, nothing is verified.\n";
 static const char version[] = "qf-fence-helper: request v1, answer v1\n";
 
 /* Options that only tell something, and only alone. False: neither of them. */
@@ -156,7 +157,7 @@ static int supervise(const struct fence_plan *plan, struct fence_report *report,
         fall_back(plan, &answer, why);
     if (report_print(&answer, STDOUT_FILENO))
         return EXIT_OK;
-    say("qf-fence-helper", "nobody reads the answer");
+    say("qf-fence-helper", "cannot write the answer");
     return EXIT_UNAVAILABLE;
 }
 

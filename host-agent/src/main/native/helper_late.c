@@ -178,7 +178,7 @@ static void describe(int notes, const char *name, char *detail, size_t room) {
         (void)close(note); /* only read from */
     }
     if (strncmp(word, "errno=", 6) == 0)
-        (void)snprintf(detail, room, "gone, but nothing can follow its last writes (errno %ld)",
+        (void)snprintf(detail, room, "gone, but its last writes cannot be tracked (errno %ld)",
                        strtol(word + 6, NULL, 10));
     else
         (void)snprintf(detail, room, "gone, but its last writes may be on their way");

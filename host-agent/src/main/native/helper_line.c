@@ -80,30 +80,30 @@ const char *line_parse(char *line, bool self, struct fence_request *request) {
         return "the request does not start with: fence v1";
     const char *boot = value_of(strtok_r(NULL, " ", &next), "boot");
     if (boot == NULL || !word_uuid(boot, request->boot) || boot[UUID_CHARS] != '\0')
-        return "boot= wants a UUID";
+        return "boot= needs a UUID";
     const char *counter = value_of(strtok_r(NULL, " ", &next), "counter");
     if (counter == NULL || !word_number(counter, &request->counter) || request->counter == 0)
-        return "counter= wants a number above 0";
+        return "counter= needs a number above 0";
 
     char *word = strtok_r(NULL, " ", &next);
     const char *token = value_of(word, "token");
     if (token != NULL) {
         if (!word_number(token, &request->token) || (request->token == 0 && !self))
-            return "token= wants a number above 0";
+            return "token= needs a number above 0";
         word = strtok_r(NULL, " ", &next);
     } else if (!self) {
         return "token= is missing";
     }
     const char *vms = value_of(word, "vms");
     if (vms == NULL || !parse_vms(vms, request))
-        return "vms= wants all, or UUIDs with commas between";
+        return "vms= needs all, or UUIDs separated by commas";
     word = strtok_r(NULL, " ", &next);
     if (word == NULL)
         return NULL;
     const char *keep = value_of(word, "keep");
     if (keep == NULL)
-        return "there is more behind vms=";
+        return "unexpected text after vms=";
     if (!request->all || !parse_ids(keep, request->keep, &request->kept, HELPER_MAX_KEPT))
-        return "keep= wants vms=all, and UUIDs with commas between";
-    return strtok_r(NULL, " ", &next) == NULL ? NULL : "there is more behind keep=";
+        return "keep= needs vms=all, and UUIDs separated by commas";
+    return strtok_r(NULL, " ", &next) == NULL ? NULL : "unexpected text after keep=";
 }

@@ -112,7 +112,7 @@ static const char *judge_rest(const struct targets *targets, unsigned fresh, con
         if (finding->verdict == VERDICT_ALIVE)
             continue;
         if (now != NULL && now->likeness == LIKE_FOREIGN) {
-            report_judge(finding, VERDICT_AMBIGUOUS, now->pid, "named by a program that is no known qemu");
+            report_judge(finding, VERDICT_AMBIGUOUS, now->pid, "named by a program that is not a known qemu");
             reason = "foreign-program";
         } else if (doubt != NULL) {
             report_judge(finding, VERDICT_AMBIGUOUS, 0, doubt);
@@ -120,7 +120,7 @@ static const char *judge_rest(const struct targets *targets, unsigned fresh, con
             report_judge(finding, VERDICT_AMBIGUOUS, 0, "gone only just now");
             reason = "unsettled";
         } else if (came_back(targets, fresh, finding->vm)) {
-            report_judge(finding, VERDICT_AMBIGUOUS, 0, "started again by somebody");
+            report_judge(finding, VERDICT_AMBIGUOUS, 0, "started again meanwhile");
             reason = "unsettled";
         } else {
             judge_dead(targets, finding);

@@ -65,13 +65,13 @@ static void read_answer(const struct hook_conf *conf, char *answer, bool incomin
     if (strncmp(answer, "allow ", 6) == 0 && read_allow(answer + 6, incoming, &spent, &reservation)) {
         outcome->allowed = !barrier_stands(conf, spent); /* the last thing before the exec (rule 10) */
         if (!outcome->allowed)
-            refuse(outcome, "fenced: a sibling's shell is ending the VMs of this host");
+            refuse(outcome, "fenced: another host is fencing this one over SSH");
         else if (incoming && !xml_marked(STDOUT_FILENO, reservation))
-            refuse(outcome, "no-mark: libvirt's XML (1 MiB at most) could not be given back with the reservation");
+            refuse(outcome, "no-mark: the hook cannot add its marker to the VM's definition (1 MiB at most)");
     } else if (strncmp(answer, "refuse ", 7) == 0) {
         refuse(outcome, answer + 7);
     } else {
-        refuse(outcome, "no-answer: the agent said something that this hook does not understand");
+        refuse(outcome, "no-answer: the hook does not understand the agent's answer");
     }
 }
 
@@ -122,16 +122,16 @@ static void let_pass(const struct hook_conf *conf, const char *domain, bool inco
     char answer[64];
     const char *why = "";
     if (incoming) {
-        log_it(LOG_ALERT, "break-glass: lets come", domain, outcome);
+        log_it(LOG_ALERT, "break-glass: admits the migration of", domain, outcome);
         outcome->spent = true;
         return;
     }
     outcome->spent = glass_spend(conf, outcome->uuid);
     if (!outcome->spent) {
-        log_it(LOG_WARNING, "refuses, for break-glass does not stand any more,", domain, outcome);
+        log_it(LOG_WARNING, "break-glass has expired: refuses", domain, outcome);
         return;
     }
-    log_it(LOG_ALERT, "break-glass: lets start", domain, outcome);
+    log_it(LOG_ALERT, "break-glass: starts", domain, outcome);
     (void)snprintf(text, sizeof text, "break-glass (%s) past the refusal %s", outcome->glass, outcome->text);
     glass_used(conf, outcome->uuid, text);
     (void)agent_ask(conf, "glass v1\n", raw_now() + AFTER_NS / 2, answer, sizeof answer, &why);
@@ -145,7 +145,7 @@ static void work(const struct hook_conf *conf, const char *domain, const char *o
     if (!outcome->allowed && outcome->let && !warn)
         let_pass(conf, domain, incoming, outcome);
     else if (!outcome->allowed)
-        log_it(LOG_WARNING, warn ? "warns only, does not refuse" : "refuses", domain, outcome);
+        log_it(LOG_WARNING, warn ? "hook.mode is warn: would refuse" : "refuses", domain, outcome);
     outcome->told = true;
 }
 
@@ -210,7 +210,7 @@ static int hook(const char *path, char **words) {
     if (read == CONF_NONE || (read == CONF_OK && conf.mode == MODE_OFF) || (read == CONF_WRONG && ends))
         return EXIT_OK;
     if (read == CONF_WRONG) {
-        say(NAME, "VM %.64s does not start here: %s cannot be used; start the agent, it writes it anew", words[0],
+        say(NAME, "VM %.64s does not start here: %s cannot be used; start the agent, which rewrites it", words[0],
             path);
         return REFUSED;
     }
@@ -228,7 +228,7 @@ static int hook(const char *path, char **words) {
             glass_used(&conf, outcome->uuid, outcome->glass);
         return EXIT_OK;
     }
-    say(NAME, "VM %.64s does not start here: %s. Nothing was changed; what to do: docs/hook.md", words[0],
+    say(NAME, "VM %.64s does not start here: %s. Nothing was changed; see docs/operations/refusals.md", words[0],
         outcome->text);
     return REFUSED;
 }
@@ -244,7 +244,7 @@ static int let(const char *path, int argc, char **argv) {
         return EXIT_BAD_INPUT;
     }
     if (conf_read(path, &conf) != CONF_OK) {
-        say("qf-hook", "%s is not there or cannot be used: no hook is in force", path);
+        say("qf-hook", "%s is missing or unusable: no hook is in force", path);
         return EXIT_UNAVAILABLE;
     }
     const char *wrong = glass_break(&conf, uuid, seconds, argv[5]);
@@ -255,8 +255,8 @@ static int let(const char *path, int argc, char **argv) {
     openlog("qf-hook", LOG_PID, LOG_DAEMON);
     syslog(LOG_ALERT, "break-glass: for %" PRIu64 " s VM %s may start past a refusal: %s", seconds, uuid, argv[5]);
     closelog();
-    (void)printf("VM %s may start on this host for %" PRIu64 " s, whatever the cell says. Be sure that it runs nowhere"
-                 " else: nothing checks that now.\n",
+    (void)printf("VM %s may start on this host for %" PRIu64 " s, even if the agent refuses. Make sure that it runs"
+                 " nowhere else: nothing checks that now.\n",
                  uuid, seconds);
     return EXIT_OK;
 }
@@ -268,7 +268,7 @@ static int show(const char *path) {
     const char *why = "";
     enum conf_read read = conf_read(path, &conf);
     if (read != CONF_OK) {
-        (void)printf("mode %s\n", read == CONF_NONE ? "off (no agent has asked for a hook)" : "unusable: refuses");
+        (void)printf("mode %s\n", read == CONF_NONE ? "off (no agent has turned the hook on)" : "unusable: refuses");
         return read == CONF_NONE ? EXIT_OK : EXIT_UNAVAILABLE;
     }
     bool answers = agent_ask(&conf, "show v1\n", raw_now() + (int64_t)conf.deadline_ms * QF_NS_PER_MS, answer,

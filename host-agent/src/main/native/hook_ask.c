@@ -89,14 +89,14 @@ static int connected(const struct hook_conf *conf, int64_t deadline_ns, const ch
     (void)snprintf(to.sun_path, sizeof to.sun_path, "%s", conf->socket);
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
-        *why = "no socket can be made";
+        *why = "cannot create a socket";
         return -1;
     }
     const struct timespec pause = {.tv_sec = 0, .tv_nsec = 20 * QF_NS_PER_MS};
     while (connect(fd, (const struct sockaddr *)&to, sizeof to) != 0) {
         /* EAGAIN: an agent that is paused, with others waiting before us. */
         if (errno != EAGAIN || raw_now() >= deadline_ns || nanosleep(&pause, NULL) != 0) {
-            *why = errno == EAGAIN ? "the agent does not answer" : "no agent runs here";
+            *why = errno == EAGAIN ? "the agent does not answer" : "the agent is not running";
             (void)close(fd); /* never connected */
             return -1;
         }

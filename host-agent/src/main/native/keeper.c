@@ -73,16 +73,16 @@ static bool parse_kind(const char *text, uint64_t *kind) {
 static const char *judge(struct keeper_options *options) {
     struct keeper_watchdog *watchdog = &options->watchdog;
     if (options->shm == NULL || !word_is_absolute_path(options->shm))
-        return "--shm wants an absolute path";
+        return "--shm needs an absolute path";
     if (options->kind == NULL || !parse_kind(options->kind, &watchdog->kind))
-        return "--kind wants device, fifo or none";
+        return "--kind needs device, fifo or none";
     if (watchdog->kind != KEEPER_KIND_NONE && (watchdog->path == NULL || !word_is_absolute_path(watchdog->path)))
-        return "--watchdog wants an absolute path";
+        return "--watchdog needs an absolute path";
     if (options->timeout == NULL || !word_number(options->timeout, &watchdog->timeout_ms) ||
         watchdog->timeout_ms < 100 || watchdog->timeout_ms > 3600 * 1000)
-        return "--timeout-ms wants a number from 100 to 3600000";
+        return "--timeout-ms needs a number from 100 to 3600000";
     if (watchdog->kind == KEEPER_KIND_DEVICE && watchdog->timeout_ms < 1000)
-        return "--timeout-ms wants 1000 or more for a device, which counts in seconds";
+        return "--timeout-ms needs 1000 or more for a device, which counts in seconds";
     return NULL;
 }
 
@@ -104,7 +104,7 @@ static bool prepare(const struct keeper_options *options) {
     if (!keeper_real_time())
         say("qf-keeper", "no real-time priority: %s", strerror(errno));
     if (!keeper_spare_from_oom())
-        say("qf-keeper", "the out-of-memory killer may choose it: %s", strerror(errno));
+        say("qf-keeper", "cannot exempt the keeper from the out-of-memory killer: %s", strerror(errno));
     return true;
 }
 
@@ -130,7 +130,7 @@ static bool open_watchdog(struct keeper_options *options, struct keeper_shm *shm
      * more would put that off by a whole timeout. A pause between this look and the open is the one late feed that
      * the takeover time covers. */
     if (options->watchdog.kind == KEEPER_KIND_DEVICE && !keeper_may_open(shm)) {
-        say("qf-keeper", "a reset is owed: the watchdog is not opened again");
+        say("qf-keeper", "the host must be reset, so the watchdog is not opened again");
         return false;
     }
     if (!keeper_watchdog_open(&options->watchdog, &why)) {
@@ -138,7 +138,7 @@ static bool open_watchdog(struct keeper_options *options, struct keeper_shm *shm
         return false;
     }
     if (options->watchdog.kind == KEEPER_KIND_DEVICE && options->watchdog.timeout_ms != options->watchdog.asked_ms)
-        say("qf-keeper", "watchdog %s: asked for %" PRIu64 " ms, it does %" PRIu64 " ms, and so the host says",
+        say("qf-keeper", "watchdog %s: asked for %" PRIu64 " ms, got %" PRIu64 " ms, which peers are told",
             options->watchdog.path, options->watchdog.asked_ms, options->watchdog.timeout_ms);
     return true;
 }
@@ -154,7 +154,7 @@ static bool take_over(struct keeper_options *options, struct keeper_page *page) 
     if (!prepare(options))
         return false;
     if (!keeper_handover_take(conversation)) {
-        say("qf-keeper", "%s: the running keeper did not let go, and goes on", options->shm);
+        say("qf-keeper", "%s: the running keeper keeps the watchdog", options->shm);
         return false;
     }
     (void)close(conversation); /* all is said */
@@ -177,10 +177,10 @@ static int run(struct keeper_options *options, struct keeper_page *page, int rea
         say("qf-keeper", "no newer keeper can take over from this one: %s", why);
     /* From here on the watchdog runs: nothing below may end this process but an orderly stop, or a successor. */
     if (printf("running pid %ld\n", (long)getpid()) < 0 || fflush(stdout) != 0)
-        say("qf-keeper", "nobody reads the standard output");
+        say("qf-keeper", "cannot write to standard output");
     if (ready >= 0) {
         if (!descriptors_detach() || !write_whole(ready, &started, 1))
-            say("qf-keeper", "the starter cannot be told");
+            say("qf-keeper", "cannot report to the parent process");
         (void)close(ready); /* the starter has its byte, or is gone */
     }
     keeper_loop(page, &options->watchdog, &door);
@@ -192,7 +192,7 @@ static int run(struct keeper_options *options, struct keeper_page *page, int rea
 static int run_apart(struct keeper_options *options, struct keeper_page *page, int ready) {
     pid_t child;
     if (setsid() < 0 || (child = fork()) < 0) {
-        say("qf-keeper", "cannot leave its starter: %s", strerror(errno));
+        say("qf-keeper", "cannot detach from the parent process: %s", strerror(errno));
         return EXIT_UNAVAILABLE;
     }
     if (child > 0)
@@ -200,7 +200,7 @@ static int run_apart(struct keeper_options *options, struct keeper_page *page, i
     int code = run(options, page, ready);
     unsigned char told = (unsigned char)code;
     if (code != EXIT_OK && !write_whole(ready, &told, 1))
-        say("qf-keeper", "the starter cannot be told");
+        say("qf-keeper", "cannot report to the parent process");
     return code;
 }
 

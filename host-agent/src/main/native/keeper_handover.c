@@ -184,7 +184,7 @@ bool keeper_handover_ask(const char *shm, struct keeper_page *page, struct keepe
     int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
     if (fd < 0 || !address_of(shm, &address) || !wait_at_most(fd, ASK_LIMIT_MS) ||
         connect(fd, (const struct sockaddr *)&address, sizeof address) != 0) {
-        *why = "no keeper there can be asked: none runs, or it is too old to hand over";
+        *why = "no keeper answers: none runs, or it is too old to hand over";
         return false;
     }
     if (!receive(fd, &words, fds, &count)) {
@@ -192,7 +192,7 @@ bool keeper_handover_ask(const char *shm, struct keeper_page *page, struct keepe
         return false;
     }
     if (words.kind != watchdog->kind) {
-        *why = "the running keeper guards with another kind of watchdog; the kind changes with a boot";
+        *why = "the running keeper uses another kind of watchdog; reboot to change the kind";
         return false;
     }
     watchdog->timeout_ms = words.timeout_ms;

@@ -95,7 +95,7 @@ static const char *set_timeout(struct keeper_watchdog *watchdog) {
         return "the timeout cannot be set";
     seconds = 0;
     if (ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) != 0 || seconds < 1)
-        return "the watchdog does not tell its timeout";
+        return "the watchdog does not report its timeout";
     watchdog->timeout_ms = (uint64_t)seconds * 1000;
     return NULL;
 }

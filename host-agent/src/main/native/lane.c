@@ -97,19 +97,19 @@ static bool parse(int argc, char **argv, struct lane_options *options) {
 /* NULL, or what is wrong. */
 static const char *judge(const struct lane_options *options) {
     if (options->storage == NULL || !word_is_id(options->storage))
-        return "--storage wants an id of letters, digits, '.', '_' and '-'";
+        return "--storage needs an id of letters, digits, '.', '_' and '-'";
     const struct lane_rados *rados = &options->rados;
     if (rados->pool != NULL && (rados->conf == NULL || rados->user == NULL || rados->object == NULL ||
                                 rados->timeout == NULL || options->probe || options->look))
-        return "--pool wants --ceph-conf, --user, --object, --timeout and --lock";
+        return "--pool needs --ceph-conf, --user, --object, --timeout and --lock";
     if (rados->pool == NULL && (options->target.path == NULL || !word_is_absolute_path(options->target.path)))
-        return "--path wants an absolute path";
+        return "--path needs an absolute path";
     if (options->target.mount != NULL && !word_is_absolute_path(options->target.mount))
-        return "--mount wants an absolute path";
+        return "--mount needs an absolute path";
     if (options->target.mount != NULL && options->target.mount[strspn(options->target.mount, "/")] == '\0')
         return "--mount / proves nothing: the root is always mounted";
     if (!options->probe && !options->look && (options->lock == NULL || !word_is_absolute_path(options->lock)))
-        return "--lock wants an absolute path";
+        return "--lock needs an absolute path";
     return NULL;
 }
 
@@ -144,9 +144,9 @@ static int take_lock_and_serve(const struct lane_options *options) {
     case LANE_LOCK_TAKEN: _exit(serve(lane, options)); /* no exit handlers: threads of librados still run */
     case LANE_LOCK_HELD:
         if (owner > 0)
-            say(lane, "the predecessor (pid %ld) still holds the lane", owner);
+            say(lane, "the previous qf-lane process (pid %ld) still holds the storage", owner);
         else
-            say(lane, "the predecessor (pid unknown) still holds the lane");
+            say(lane, "the previous qf-lane process (pid unknown) still holds the storage");
         return EXIT_LANE_HELD;
     default: say(lane, "the lock %s cannot be taken: %s", options->lock, strerror(errno)); return EXIT_UNAVAILABLE;
     }

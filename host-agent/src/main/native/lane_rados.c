@@ -110,7 +110,7 @@ static int write_once(const struct lane_rados *target, const struct lane_request
 static bool write_all(const struct lane_rados *target, const struct lane_request *request, int answers,
                       struct lane_outcome *outcome) {
     if (lane_abandoned(answers))
-        return went(-EPIPE, 0, "nobody reads the answer", outcome);
+        return went(-EPIPE, 0, "cannot write the answer", outcome);
     int result = write_once(target, request);
     /* The token is gone: an earlier replacement landed late, or the object was restored. Nothing was written. */
     if (result == -ECANCELED || result == -ENODATA || result == -ENOENT) {

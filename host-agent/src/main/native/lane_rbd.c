@@ -107,7 +107,7 @@ int lane_rbd_look(void) {
     char *field[FIELDS];
     uint64_t seconds = 0;
     if (!read_fields(field) || !word_number(field[SECONDS], &seconds) || seconds == 0 || seconds > 3600) {
-        say("qf-lane", "--look-rbd wants seven texts on standard input, each ended by a zero byte");
+        say("qf-lane", "--look-rbd needs seven texts on standard input, each ended by a zero byte");
         return EXIT_BAD_INPUT;
     }
     (void)signal(SIGALRM, give_up); /* a valid signal: cannot fail */

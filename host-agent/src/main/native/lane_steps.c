@@ -141,7 +141,7 @@ void lane_steps_run(const struct lane_request *request, struct lane_open *open, 
         return;
     for (uint32_t i = 0; i < request->count && outcome->error == 0; i += group_at(request, i)) {
         if (lane_abandoned(answers))
-            lane_fail(outcome, EPIPE, i, "nobody reads the answer");
+            lane_fail(outcome, EPIPE, i, "cannot write the answer");
         else if (request->steps[i].kind == LANE_STEP_EXPECT)
             expect_head(open, &request->steps[i], i, outcome);
         else

@@ -33,7 +33,7 @@ struct plan {
 };
 
 static int usage(const char *what) {
-    say(PROGRAM, "%s; wanted: --lock FILE --not-after NS --deadline NS -- AGENT, or --lock FILE --free", what);
+    say(PROGRAM, "%s; usage: --lock FILE --not-after NS --deadline NS -- AGENT, or --lock FILE --free", what);
     return EXIT_BAD_INPUT;
 }
 

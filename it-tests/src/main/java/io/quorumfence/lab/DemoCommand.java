@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code qf demo}: the main job, live. Exit code 0 only if all was as promised. */
-@Command(name = "demo", description = "A cell of three hosts loses one; watch.", mixinStandardHelpOptions = true)
+@Command(name = "demo", description = "Shows a failover in a cell of three hosts.", mixinStandardHelpOptions = true)
 final class DemoCommand implements Callable<Integer> {
     @Option(names = "--loopback", description = "Plain processes on loopback in place of hosts; needs no root.")
     private boolean loopback;

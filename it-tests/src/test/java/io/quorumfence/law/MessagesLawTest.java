@@ -3,11 +3,13 @@ package io.quorumfence.law;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Markers;
 import io.quorumfence.model.message.Message;
 import io.quorumfence.model.message.RefusalCode;
 import io.quorumfence.model.message.StartRefusal;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +20,10 @@ class MessagesLawTest {
     private static final List<Message> ALL = Stream.<Message>concat(
                     Stream.of(AlertCode.values()), RefusalCode.all().stream())
             .toList();
+    private static final List<String> USERS = List.of("shared-model/", "host-agent/src/main/java/");
+    /** {@code Machine.Hold} has released constants, which a {@code switch} needs at compile time. */
+    private static final List<String> SPELLERS = List.of("/model/message/", "/model/recovery/Machine.java");
+
     private static final String CODE = "[a-z]+(?:-[a-z]+)*";
 
     @Test
@@ -62,6 +68,38 @@ class MessagesLawTest {
         assertThat(codesIn("docs/operations/refusals.md", "\\| (`[^|]+) \\|.*"))
                 .contains("permit-exists")
                 .allMatch(code -> RefusalCode.of(code).isPresent());
+    }
+
+    /** A code of one word, such as {@code busy}, is also an ordinary word and cannot be told from one. */
+    @Test
+    void noCodeIsSpelledOutsideTheCatalogue() {
+        Set<String> codes = ALL.stream()
+                .map(Message::code)
+                .filter(code -> code.contains("-"))
+                .collect(Collectors.toSet());
+        assertThat(StringLiterals.below(USERS))
+                .filteredOn(literal -> codes.contains(literal.text()))
+                .isNotEmpty()
+                .filteredOn(literal -> SPELLERS.stream().noneMatch(literal.file()::contains))
+                .isEmpty();
+    }
+
+    /** The hook is written in C, and cannot use the constants. */
+    @Test
+    void theHookRefusesWithDeclaredCodesBehindItsMarker() {
+        List<String> texts = StringLiterals.below(List.of("host-agent/src/main/native/hook.c")).stream()
+                .map(StringLiterals.Literal::text)
+                .toList();
+        assertThat(texts.stream()
+                        .filter(text -> text.matches("(fenced|no-[a-z]+): .*"))
+                        .map(text -> text.split(":", 2)[0]))
+                .isNotEmpty()
+                .allMatch(code -> RefusalCode.of(code).isPresent());
+        assertThat(texts)
+                .contains("quorumfence")
+                .filteredOn(text -> text.contains("does not start here"))
+                .isNotEmpty()
+                .allMatch(text -> ("quorumfence: " + text).startsWith(Markers.HOOK_REFUSAL));
     }
 
     private static List<String> codesIn(String page, String line) {

@@ -122,7 +122,7 @@ class InstallGuideTest {
         assertThat(run(box, packages, "! qf cell init /root/cell.yaml --keys /root/other"))
                 .contains("belongs to an existing cell");
         assertThat(run(box, packages, files)).isEqualTo(before);
-        assertThat(run(box, packages, "! qf-agent cell require-silent h3")).contains("still beats");
+        assertThat(run(box, packages, "! qf-agent cell require-silent h3")).contains("still sends heartbeats");
         assertThat(run(
                         box,
                         packages,

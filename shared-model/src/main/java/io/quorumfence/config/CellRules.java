@@ -104,7 +104,7 @@ public final class CellRules {
             throw wrong(key + ".removed", "this is '" + config.host() + "' itself; stop and disable its agent");
         }
         if (!member.addresses().isEmpty() || member.ssh().isPresent()) {
-            throw wrong(key, "a removed host has neither addresses nor ssh; it is listed for its position alone");
+            throw wrong(key, "a removed host has neither addresses nor ssh; its entry only keeps its position");
         }
     }
 
@@ -141,7 +141,7 @@ public final class CellRules {
                 || IPV6.matcher(address).matches()
                 || NAME.matcher(address).matches();
         if (!known) {
-            throw wrong(key, "'" + address + "' is no IP address or host name");
+            throw wrong(key, "'" + address + "' is not an IP address or host name");
         }
     }
 
@@ -152,18 +152,19 @@ public final class CellRules {
         }
         port(key + ".port", target.port());
         if (!USER.matcher(target.user()).matches()) {
-            throw wrong(key + ".user", "'" + target.user() + "' is no user name");
+            throw wrong(key + ".user", "'" + target.user() + "' is not a user name");
         }
         if (!HOST_KEY.matcher(target.hostKey()).matches()) {
             throw wrong(
                     key + ".hostKey",
-                    "is no public host key; copy the line of the host's /etc/ssh/ssh_host_ed25519_key.pub here");
+                    "is not a public host key; copy the line of the host's "
+                            + "/etc/ssh/ssh_host_ed25519_key.pub here");
         }
     }
 
     private static void port(String key, int port) {
         if (port < 1 || port > 65_535) {
-            throw wrong(key, port + " is no port, must be 1 to 65535");
+            throw wrong(key, port + " is not a port, must be 1 to 65535");
         }
     }
 
@@ -200,7 +201,8 @@ public final class CellRules {
             throw wrong(
                     key + ".warnAfter",
                     DurationText.of(care.warnAfter().get()) + " is more than lostAfter, "
-                            + DurationText.of(care.lostAfter().get()) + ": VMs would end before anybody is told");
+                            + DurationText.of(care.lostAfter().get())
+                            + ": VMs would be stopped before the alert is raised");
         }
         for (String disks : care.vmDisks()) {
             absolute(key + ".vmDisks", disks);
@@ -218,7 +220,7 @@ public final class CellRules {
                     throw wrong(
                             key + ".vmDisks",
                             "'" + place + "' and '" + taken + "' of storage " + other.id()
-                                    + " lie in one another; a disk is on one storage");
+                                    + " overlap; a disk belongs to one storage");
                 }
             }
         }
@@ -240,7 +242,8 @@ public final class CellRules {
         } else if (!device && !loopback) {
             throw wrong(
                     key + ".mount",
-                    "is missing; a file needs its mount directory, or beats would land in the empty directory below");
+                    "is missing; a file needs its mount point, so that no heartbeat goes to the local "
+                            + "directory beneath it");
         }
     }
 
@@ -255,7 +258,7 @@ public final class CellRules {
         if (config.stormLimit() < 0 || config.stormLimit() > max) {
             throw wrong(
                     "storm.limit",
-                    config.stormLimit() + " is out of range, 0 (the published share) to " + max
+                    config.stormLimit() + " is out of range, 0 (a third of the hosts) to " + max
                             + ": at least one host of " + config.members().size() + " must be left");
         }
         DeadlineRules.range("storm.window", config.stormWindow(), Duration.ofSeconds(1), Duration.ofHours(24));

@@ -38,31 +38,31 @@ public final class DeadlineRules {
                 d.suspect(),
                 "2 * deadlines.beat",
                 d.beat().multipliedBy(ROUNDS_PER_SUSPICION),
-                "one lost round must not make a suspect; raise suspect or lower beat");
+                "one lost heartbeat must not raise a suspicion; raise suspect or lower beat");
         require(
                 "deadlines.self",
                 d.self(),
                 "4 * deadlines.beat",
                 d.beat().multipliedBy(ROUNDS_PER_LEASE),
-                "a lease must outlive lost rounds; raise self or lower beat");
+                "the lease must outlast several lost heartbeats; raise self or lower beat");
         require(
                 "deadlines.self",
                 d.self(),
                 "deadlines.suspect + deadlines.beat",
                 d.suspect().plus(d.beat()),
-                "a lease must outlive a suspicion; raise self or lower suspect");
+                "the lease must outlast the suspicion time; raise self or lower suspect");
         require(
                 "deadlines.watchdog",
                 d.watchdog(),
                 "deadlines.beat",
                 d.beat(),
-                "a watchdog must not be quicker than a round; raise watchdog or lower beat");
+                "the watchdog must not fire between two heartbeats; raise watchdog or lower beat");
         require(
                 "deadlines.margin",
                 d.margin(),
                 "flight",
                 config.flight(),
-                "the margin covers the reset and I/O already handed to the fabric; raise margin");
+                "the margin covers the reset and writes that are still under way; raise margin");
         cooldown(config);
         return budget(config, profile);
     }
@@ -75,7 +75,7 @@ public final class DeadlineRules {
         if (again && cooldown.compareTo(COOLDOWN_MIN) < 0) {
             throw new ConfigException("selfFence.cooldown must be at least " + DurationText.of(COOLDOWN_MIN)
                     + " with action " + config.action().word() + ", but " + DurationText.of(cooldown) + " < "
-                    + DurationText.of(COOLDOWN_MIN) + ": the host could do it again and again; raise cooldown");
+                    + DurationText.of(COOLDOWN_MIN) + ": the host could repeat the action endlessly; raise cooldown");
         }
     }
 

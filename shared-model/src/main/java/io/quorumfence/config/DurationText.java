@@ -19,10 +19,10 @@ public final class DurationText {
 
     /** @throws ConfigException that names the key */
     public static Duration parse(String key, String text) {
-        String why = NUMBER.matcher(text).matches() ? "has no unit" : "is no duration";
+        String why = NUMBER.matcher(text).matches() ? "has no unit" : "is not a duration";
         return read(text)
-                .orElseThrow(() -> new ConfigException(key + ": '" + text + "' " + why
-                        + "; write a whole number and ms, s, m or h, such as 500ms or 2s"));
+                .orElseThrow(() -> new ConfigException(
+                        key + ": '" + text + "' " + why + "; write a number and ms, s, m or h, such as 500ms or 1.5s"));
     }
 
     /** Reads {@code 1.5s}, {@code 20 s}, {@code 10min} or {@code 1m30s}, to the nearest millisecond. */

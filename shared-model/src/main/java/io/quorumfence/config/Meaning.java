@@ -11,29 +11,34 @@ public final class Meaning {
         SelfFenceAction action = config.configuredReaction();
         String deed = "self-fence in force: " + action.word() + "; " + deed(action, config);
         if (!action.isEnforceable()) {
-            return deed + ". Nothing is promised: no VM of this host is ever released by time, only by other proofs";
+            return deed + ". If this host fails, its VMs need SSH or power fencing, or confirm-dead";
         }
         if (config.watchdog() == WatchdogKind.NONE) {
-            return deed + ". Without a watchdog no VM of this host is ever released by time";
+            return deed + ". This host has no watchdog: if it fails, its VMs need SSH or power fencing, or "
+                    + "confirm-dead";
         }
         String cooldown = config.reaction().cooldown().isZero()
                 ? ""
-                : "; within " + DurationText.of(config.reaction().cooldown())
-                        + " of an action nothing is done and nothing promised";
+                : "; after an action, the host does not fence itself again for "
+                        + DurationText.of(config.reaction().cooldown());
         return deed + ". A failover by time takes up to " + DurationText.of(budget.inForce()) + cooldown;
     }
 
     private static String deed(SelfFenceAction action, CellConfig config) {
         String act = DurationText.of(config.deadlines().act());
         return switch (action) {
-            case STOP_VMS -> "the protected VMs are stopped within " + act + ", what survives is the watchdog's";
-            case REBOOT -> "the host is reset when its lease ends";
-            case GRACEFUL_REBOOT -> "the host shuts down in order, and is reset if it is not down within " + act;
-            case RESTART_AGENT -> "agent and libvirtd are restarted, the VMs run on";
-            case LOG_ONLY -> "an alert is raised, the VMs run on";
-            case SHADOW -> "what would be done is written down, and not done";
-            case DISARMED -> "the reaction is switched off, the VMs run on";
-            default -> "nothing is done, the VMs run on";
+            case STOP_VMS ->
+                "when the lease expires, the protected VMs are stopped within " + act
+                        + "; if a VM survives, the watchdog resets the host";
+            case REBOOT -> "when the lease expires, the host is reset";
+            case GRACEFUL_REBOOT ->
+                "when the lease expires, the host shuts down, and is reset if that takes longer " + "than " + act;
+            case RESTART_AGENT ->
+                "when the lease expires, the agent and libvirtd are restarted and the VMs keep " + "running";
+            case LOG_ONLY -> "when the lease expires, an alert is raised and the VMs keep running";
+            case SHADOW -> "the agent reports what it would do, and does nothing";
+            case DISARMED -> "self-fencing is switched off, so the VMs keep running when the lease expires";
+            default -> "the VMs keep running when the lease expires";
         };
     }
 }

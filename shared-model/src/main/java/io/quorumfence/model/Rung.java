@@ -28,6 +28,6 @@ public enum Rung {
                 return rung;
             }
         }
-        throw new IllegalArgumentException("no rung is called '" + code + "'");
+        throw new IllegalArgumentException("no fencing method is called '" + code + "'");
     }
 }

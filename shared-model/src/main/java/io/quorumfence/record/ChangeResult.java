@@ -1,5 +1,7 @@
 package io.quorumfence.record;
 
+import io.quorumfence.model.message.RefusalCode;
+
 /** What a change does to one version of the record. */
 public sealed interface ChangeResult {
 
@@ -15,5 +17,9 @@ public sealed interface ChangeResult {
      * @param code stable reason code, as in REST
      * @param detail one line for people
      */
-    record Rejected(String code, String detail) implements ChangeResult {}
+    record Rejected(String code, String detail) implements ChangeResult {
+        public Rejected(RefusalCode code, String detail) {
+            this(code.code(), detail);
+        }
+    }
 }

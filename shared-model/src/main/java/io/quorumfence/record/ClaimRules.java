@@ -10,6 +10,9 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.ChangeResult.Already;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
@@ -22,7 +25,8 @@ final class ClaimRules {
     static ChangeResult open(RecordChange.OpenClaim wish, CellRecord record) {
         if (!record.isJoined(wish.suspect(), wish.life())) {
             return new Rejected(
-                    "stale-incarnation", "life " + wish.life().counter() + " of " + wish.suspect() + " is not joined");
+                    CellRefusal.STALE_INCARNATION,
+                    "incarnation " + wish.life().counter() + " of " + wish.suspect() + " is not joined");
         }
         if (isUnfit(wish.claimer(), wish.claimerLife(), wish.suspect(), record)) {
             return unfit(wish.claimer());
@@ -33,13 +37,15 @@ final class ClaimRules {
             return own
                     ? new Already()
                     : new Rejected(
-                            "claimed", "token " + standing.get().token() + " already stands on " + wish.suspect());
+                            "claimed",
+                            "fence claim " + standing.get().token() + " on " + wish.suspect() + " already exists");
         }
         long recent = StormGuard.within(record, wish);
         if (recent >= wish.stormLimit()) {
             return new Rejected(
-                    "storm-guard",
-                    recent + " claims within the window, limit " + wish.stormLimit() + "; an operator decides");
+                    StartRefusal.STORM_GUARD,
+                    "the limit of " + wish.stormLimit() + " fenced hosts within storm.window is reached (" + recent
+                            + " so far); an operator must confirm");
         }
         CellRecord.Draft draft = record.draft();
         draft.add(new Claim(
@@ -62,20 +68,22 @@ final class ClaimRules {
     }
 
     static Rejected unfit(HostId claimer) {
-        return new Rejected("claimer-unfit", "claimer " + claimer + " is itself claimed, the suspect, or not joined");
+        return new Rejected(
+                CellRefusal.CLAIMER_UNFIT,
+                "host " + claimer + " cannot fence: it is being fenced itself or has not joined");
     }
 
     static ChangeResult takeOver(RecordChange.TakeOver wish, CellRecord record) {
         Optional<Claim> found = record.claim(wish.token());
         if (found.isEmpty() || found.get().stage() != ClaimStage.CLAIMED) {
-            return new Rejected("claim-closed", "token " + wish.token() + " is not open for a takeover");
+            return new Rejected(CellRefusal.CLAIM_CLOSED, "fence claim " + wish.token() + " cannot be taken over");
         }
         Claim claim = found.get();
         if (isWorkedOnBy(claim, wish.claimer(), wish.claimerLife())) {
             return new Already();
         }
         if (!claim.claimer().equals(wish.from())) {
-            return new Rejected("claimed", "token " + wish.token() + " is worked on by " + claim.claimer());
+            return new Rejected("claimed", "fence claim " + wish.token() + " belongs to " + claim.claimer());
         }
         if (isUnfit(wish.claimer(), wish.claimerLife(), claim.suspect(), record)) {
             return unfit(wish.claimer());
@@ -98,7 +106,8 @@ final class ClaimRules {
         Claim claim = found.get();
         boolean mayWithdraw = wish.by().equals(claim.claimer()) || wish.by().equals(claim.suspect());
         if (claim.stage() != ClaimStage.CLAIMED || !mayWithdraw) {
-            return new Rejected("claim-closed", "token " + wish.token() + " is " + claim.stage());
+            return new Rejected(
+                    CellRefusal.CLAIM_CLOSED, "fence claim " + wish.token() + " is " + Phrases.words(claim.stage()));
         }
         CellRecord.Draft draft = record.draft();
         draft.replace(claim.at(spent));
@@ -108,7 +117,7 @@ final class ClaimRules {
     static ChangeResult prove(RecordChange.Prove wish, CellRecord record) {
         Optional<Claim> found = record.claim(wish.token());
         if (found.isEmpty()) {
-            return new Rejected("claim-closed", "token " + wish.token() + " is not in the record");
+            return new Rejected(CellRefusal.CLAIM_CLOSED, "fence claim " + wish.token() + " is not in the cell record");
         }
         Claim claim = found.get();
         if (claim.isProven()) {
@@ -116,14 +125,20 @@ final class ClaimRules {
         }
         if (!claim.isOpen() || !isWorkedOnBy(claim, wish.claimer(), wish.claimerLife())) {
             return new Rejected(
-                    "claim-closed", "token " + wish.token() + " is " + claim.stage() + " by " + claim.claimer());
+                    CellRefusal.CLAIM_CLOSED,
+                    "fence claim " + wish.token() + " by " + claim.claimer() + " is " + Phrases.words(claim.stage()));
         }
         Proof proof = wish.proof();
         if (!proves(proof, claim.stage())) {
-            return new Rejected("proof-void", proof.rung().code() + " alone does not prove " + proof.level());
+            return new Rejected(
+                    StartRefusal.PROOF_VOID,
+                    proof.rung().code() + " alone does not prove " + Phrases.words(proof.level()));
         }
         if (proof.rung() == Rung.TIME && wish.epoch() != record.epoch()) {
-            return new Rejected("epoch-moved", "judged under epoch " + wish.epoch() + ", in force " + record.epoch());
+            return new Rejected(
+                    CellRefusal.EPOCH_MOVED,
+                    "the silence was judged in epoch " + wish.epoch() + ", but epoch " + record.epoch()
+                            + " is in force");
         }
         return proven(claim, proof, record);
     }
@@ -134,7 +149,8 @@ final class ClaimRules {
         Optional<Claim> standing = record.standingClaimOn(host, wish.life());
         if (!record.isJoined(host, wish.life()) || record.gone().contains(host)) {
             return new Rejected(
-                    "stale-incarnation", "life " + wish.life().counter() + " of " + host + " is not joined");
+                    CellRefusal.STALE_INCARNATION,
+                    "incarnation " + wish.life().counter() + " of " + host + " is not joined");
         }
         if (standing.filter(Claim::isProven).isPresent()) {
             return new Already();
@@ -142,7 +158,7 @@ final class ClaimRules {
         boolean works = record.claims().stream()
                 .anyMatch(claim -> claim.isOpen() && claim.claimer().equals(host));
         if (works || standing.isPresent()) {
-            return new Rejected("fence-under-way", "a claim on host " + host + " or by it is open");
+            return new Rejected(CellRefusal.FENCE_UNDER_WAY, "a fence claim on or by host " + host + " is open");
         }
         if (PermitRules.isHolder(host, record)) {
             return PermitRules.holder(host);
@@ -152,7 +168,7 @@ final class ClaimRules {
                 new FenceToken(draft.takeNumber()),
                 host,
                 wish.life(),
-                new Proof(Rung.HOST_SAYS, ProofLevel.VMS_GONE, host + " was shut down: latched, without a VM"));
+                new Proof(Rung.HOST_SAYS, ProofLevel.VMS_GONE, host + " was shut down without a VM"));
         draft.add(own);
         MoveRules.leave(own, record, draft);
         return new Applied(draft.next());

@@ -8,6 +8,8 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.ChangeResult.Already;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
@@ -33,14 +35,15 @@ final class ExemptionRules {
             return new Already();
         }
         if (entry.isEmpty() && record.exemptions().size() >= MOST) {
-            return new Rejected("too-many-ignored", MOST + " VMs of this cell are exempt already");
+            return new Rejected(
+                    CellRefusal.TOO_MANY_IGNORED, "the cell already has " + MOST + " ignored VMs, which is the limit");
         }
         for (Claim claim : record.claims()) {
             if (claim.isOpen() || isDoubtful(claim, record)) {
                 return new Rejected(
-                        "fence-under-way",
-                        "claim " + claim.token() + " stands on host " + claim.suspect()
-                                + ", whose VMs may still be stopped; ask again when that is over");
+                        CellRefusal.FENCE_UNDER_WAY,
+                        "host " + claim.suspect() + " is being fenced (fence claim " + claim.token()
+                                + "), and its VMs may still be stopped; retry afterwards");
             }
         }
         CellRecord.Draft draft = record.draft();
@@ -73,7 +76,8 @@ final class ExemptionRules {
         long leaving = record.exemptions().stream().filter(Exemption::leaving).count();
         if (leaving > 0 && (leaving + 1) * record.members().size() > MOST_HEARD) {
             return new Rejected(
-                    "too-many-leaving", leaving + " VMs are becoming protected already; ask again when one of them is");
+                    CellRefusal.TOO_MANY_LEAVING,
+                    leaving + " VMs are already becoming protected; retry when one of them is");
         }
         CellRecord.Draft draft = record.draft();
         draft.put(entry.get().asLeaving());
@@ -87,10 +91,10 @@ final class ExemptionRules {
             return new Already(); // that one is over
         }
         if (!entry.get().leaving()) {
-            return new Rejected("still-ignored", "VM " + wish.vm() + " is of class ignore");
+            return new Rejected(CellRefusal.STILL_IGNORED, "VM " + wish.vm() + " is of class ignore");
         }
         if (!record.isJoined(wish.host(), wish.life())) {
-            return new Rejected("stale-incarnation", "host " + wish.host() + " has another life since");
+            return new Rejected(CellRefusal.STALE_INCARNATION, "host " + wish.host() + " has rejoined since");
         }
         boolean fresh = !entry.get().isHeardBy(wish.host(), wish.life());
         Exemption heard = entry.get().heardBy(wish.host(), wish.life());
@@ -144,9 +148,9 @@ final class ExemptionRules {
         return record.exemption(vm).map(entry -> {
             List<HostId> awaited = entry.leaving() ? awaited(entry, record) : List.of();
             String why = entry.leaving()
-                    ? "VM " + vm + " is becoming protected again; waits for " + awaited
-                    : "VM " + vm + " is of class ignore, by " + entry.by();
-            return new Rejected("vm-not-protected", why);
+                    ? "VM " + vm + " is becoming protected again; waiting for " + awaited
+                    : "VM " + vm + " is of class ignore, set by " + entry.by();
+            return new Rejected(StartRefusal.VM_NOT_PROTECTED, why);
         });
     }
 }

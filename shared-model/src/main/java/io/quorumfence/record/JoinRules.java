@@ -10,6 +10,8 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.record.ChangeResult.Already;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
@@ -22,10 +24,10 @@ final class JoinRules {
         HostId host = wish.host();
         Incarnation life = wish.life();
         if (!record.members().contains(host)) {
-            return new Rejected("unknown-host", "host " + host + " is not a member of cell " + record.cell());
+            return new Rejected(ApiRefusal.UNKNOWN_HOST, "host " + host + " is not a member of cell " + record.cell());
         }
         if (record.retired().contains(host)) {
-            return new Rejected("host-removed", "host " + host + " was taken out of cell " + record.cell());
+            return new Rejected(CellRefusal.HOST_REMOVED, "host " + host + " was removed from cell " + record.cell());
         }
         HostEntry before = record.hosts().get(host);
         if (before != null && before.incarnation().equals(life) && !before.gone()) {
@@ -33,8 +35,8 @@ final class JoinRules {
         }
         if (before != null && !life.isLaterThan(before.incarnation())) {
             return new Rejected(
-                    "stale-incarnation",
-                    "host " + host + " life " + life.counter() + " is not after "
+                    CellRefusal.STALE_INCARNATION,
+                    "incarnation " + life.counter() + " of host " + host + " is not later than incarnation "
                             + before.incarnation().counter());
         }
         CellRecord.Draft draft = record.draft();
@@ -55,9 +57,10 @@ final class JoinRules {
         Incarnation life = wish.life();
         Proof proof = life.isRebornFrom(old)
                 ? new Proof(
-                        Rung.REBORN, ProofLevel.HOST_GONE, wish.host() + " joined with kernel boot " + life.bootId())
-                : new Proof(
-                        Rung.HOST_SAYS, ProofLevel.VMS_GONE, wish.host() + " latched, verified its VMs gone, joined");
+                        Rung.REBORN,
+                        ProofLevel.HOST_GONE,
+                        wish.host() + " has rebooted and rejoined (boot " + life.bootId() + ")")
+                : new Proof(Rung.HOST_SAYS, ProofLevel.VMS_GONE, wish.host() + " stopped its VMs and rejoined");
         record.claims().stream()
                 .filter(claim -> claim.stage() == ClaimStage.CLAIMED && claim.binds(wish.host(), old))
                 .forEach(claim -> draft.replace(claim.proven(proof)));

@@ -11,6 +11,8 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.record.ChangeResult.Already;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
@@ -33,10 +35,10 @@ final class MemberRules {
         int next = record.members().size();
         if (!retired && wish.place() != next) {
             return new Rejected(
-                    "not-configured",
+                    CellRefusal.NOT_CONFIGURED,
                     "host " + host + " is number " + (wish.place() + 1)
-                            + " of members in agent.yaml, and the next one of" + " the cell is number " + (next + 1)
-                            + ", behind " + record.members());
+                            + " of members in agent.yaml, but the next host to add is number " + (next + 1) + ", after "
+                            + record.members());
         }
         CellRecord.Draft draft = record.draft();
         if (retired) {
@@ -50,7 +52,7 @@ final class MemberRules {
     static ChangeResult remove(RecordChange.RemoveHost wish, CellRecord record) {
         HostId host = wish.host();
         if (!record.members().contains(host)) {
-            return new Rejected("unknown-host", "host " + host + " is not a member of cell " + record.cell());
+            return new Rejected(ApiRefusal.UNKNOWN_HOST, "host " + host + " is not a member of cell " + record.cell());
         }
         HostEntry entry = record.hosts().get(host);
         boolean over = record.gone().contains(host);
@@ -85,13 +87,14 @@ final class MemberRules {
                         && !other.gone()
                         && !record.retired().contains(other.host()));
         if (last) {
-            return Optional.of(new Rejected("last-host", "no other host of the cell has joined"));
+            return Optional.of(new Rejected(CellRefusal.LAST_HOST, "no other host of the cell has joined"));
         }
         return proven && !over && !wish.off()
                 ? Optional.of(new Rejected(
-                        "not-proven-off",
-                        "the VMs of host " + host + " are proven gone, its power is not; switch it off and say so"
-                                + " (--off), or boot it and ask again"))
+                        CellRefusal.NOT_PROVEN_OFF,
+                        "the VMs of host " + host
+                                + " are proven stopped, but the host may still be on; power it off and repeat with "
+                                + "--off, or boot it and retry"))
                 : Optional.empty();
     }
 
@@ -110,9 +113,9 @@ final class MemberRules {
 
     private static Rejected fenceUnderWay(Claim claim) {
         return new Rejected(
-                "fence-under-way",
-                "claim " + claim.token() + " by " + claim.claimer() + " on host " + claim.suspect()
-                        + " is open; ask again when it is over");
+                CellRefusal.FENCE_UNDER_WAY,
+                "host " + claim.claimer() + " is fencing host " + claim.suspect() + " (fence claim " + claim.token()
+                        + "); retry afterwards");
     }
 
     /**
@@ -124,14 +127,14 @@ final class MemberRules {
         Incarnation life = wish.life();
         HostEntry entry = record.hosts().get(host);
         if (!record.retired().contains(host)) {
-            return new Rejected("still-member", "host " + host + " is not taken out of the cell");
+            return new Rejected(CellRefusal.STILL_MEMBER, "host " + host + " has not been removed from the cell");
         }
         if (entry == null || entry.gone()) {
             return new Already();
         }
         boolean reborn = life.isRebornFrom(entry.incarnation());
         if (!reborn && !life.equals(entry.incarnation())) {
-            return new Rejected("stale-incarnation", "host " + host + " has another life since");
+            return new Rejected(CellRefusal.STALE_INCARNATION, "host " + host + " has rejoined since");
         }
         CellRecord.Draft draft = record.draft();
         RecordChange.Join instead = new RecordChange.Join(host, life);

@@ -6,6 +6,9 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
 import java.util.List;
@@ -34,7 +37,8 @@ final class MoveRules {
 
     private static Optional<ChangeResult> leaving(HostId host, CellRecord record) {
         return record.retired().contains(host)
-                ? Optional.of(new Rejected("host-leaving", "host " + host + " is being taken out of the cell"))
+                ? Optional.of(
+                        new Rejected(HostRefusal.HOST_LEAVING, "host " + host + " is being removed from the cell"))
                 : Optional.empty();
     }
 
@@ -46,7 +50,8 @@ final class MoveRules {
                 .or(() -> VmClaimRules.unfit(wish.host(), wish.life(), record))
                 .or(() -> reserved.isPresent()
                         ? Optional.empty()
-                        : Optional.of(new Rejected("permit-ended", "this migration's reservation has ended")))
+                        : Optional.of(
+                                new Rejected(StartRefusal.PERMIT_ENDED, "this migration's reservation has ended")))
                 .or(() -> notFrom(
                         others(wish.vm(), wish.reservation(), record),
                         reserved.orElseThrow().lastHost(),
@@ -71,16 +76,16 @@ final class MoveRules {
     /** A source holds the VM alone, in a life that has joined and on which no claim stands. */
     private static Optional<ChangeResult> notFrom(List<Permit> open, HostId from, HostId to, CellRecord record) {
         if (open.isEmpty()) {
-            return Optional.of(new Rejected("no-source", "no host holds a claim of this VM"));
+            return Optional.of(new Rejected(StartRefusal.NO_SOURCE, "no host owns this VM"));
         }
         if (open.size() > 1) {
-            return Optional.of(new Rejected("migration-under-way", "hosts " + hosts(open) + " may have it"));
+            return Optional.of(new Rejected(StartRefusal.MIGRATION_UNDER_WAY, "hosts " + hosts(open) + " may have it"));
         }
         Permit held = open.get(0);
         if (held.destination().equals(to) || held.isMove() || held.stage() != PermitStage.REDEEMED) {
             return Optional.of(new Rejected(
-                    "permit-exists",
-                    "permit " + held.id() + " for host " + held.destination() + " is " + held.stage()));
+                    StartRefusal.PERMIT_EXISTS,
+                    "permit " + held.id() + " for host " + held.destination() + " is " + Phrases.words(held.stage())));
         }
         HostEntry entry = record.hosts().get(from);
         boolean fit = held.destination().equals(from)
@@ -92,8 +97,8 @@ final class MoveRules {
         return fit
                 ? Optional.empty()
                 : Optional.of(new Rejected(
-                        "source-unfit",
-                        "host " + held.destination() + " holds it, and is claimed, gone or in a later life"));
+                        StartRefusal.SOURCE_UNFIT,
+                        "host " + held.destination() + " owns the VM, but is being fenced, is fenced or has rejoined"));
     }
 
     private static String hosts(List<Permit> open) {

@@ -8,6 +8,10 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.ChangeResult.Already;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
@@ -20,21 +24,24 @@ final class PermitRules {
 
     static ChangeResult grant(RecordChange.GrantPermit wish, CellRecord record) {
         if (Permit.isReserved(wish.requestId())) {
-            return new Rejected("request-id-reserved", reserved(wish.requestId()));
+            return new Rejected(StartRefusal.REQUEST_ID_RESERVED, reserved(wish.requestId()));
         }
         for (Permit permit : record.permits()) {
             if (permit.requestId().equals(wish.requestId()) && permit.vm().equals(wish.vm())) {
                 return permit.isOpen()
                         ? new Already()
-                        : new Rejected("permit-ended", "the permit of this request ended; ask with a new request id");
+                        : new Rejected(
+                                StartRefusal.PERMIT_ENDED,
+                                "the permit of this request ended; ask with a new request id");
             }
         }
         HostEntry destination = record.hosts().get(wish.destination());
         if (destination == null || destination.gone()) {
-            return new Rejected("destination-unfit", "host " + wish.destination() + " is not joined");
+            return new Rejected(StartRefusal.DESTINATION_UNFIT, "host " + wish.destination() + " is not joined");
         }
         if (record.retired().contains(wish.destination())) {
-            return new Rejected("destination-unfit", "host " + wish.destination() + " is being taken out of the cell");
+            return new Rejected(
+                    StartRefusal.DESTINATION_UNFIT, "host " + wish.destination() + " is being removed from the cell");
         }
         Optional<Rejected> wrong = ExemptionRules.unprotected(wish.vm(), record)
                 .or(() -> destinationClaimed(destination, record))
@@ -45,7 +52,7 @@ final class PermitRules {
 
     private static String reserved(String requestId) {
         return "request id '" + requestId + "' begins with " + Permit.START_CLAIM + ", " + Permit.RUN_CLAIM + " or "
-                + Permit.MOVE_CLAIM + ", which are for the hosts' own claims; ask with another request id";
+                + Permit.MOVE_CLAIM + ", which the hook reserves; use another request id";
     }
 
     private static ChangeResult granted(RecordChange.GrantPermit wish, HostEntry destination, CellRecord record) {
@@ -70,7 +77,8 @@ final class PermitRules {
         boolean claimed =
                 record.standingClaimOn(entry.host(), entry.incarnation()).isPresent() || record.isBarred(entry.host());
         return claimed
-                ? Optional.of(new Rejected("destination-unfit", "a claim stands on host " + entry.host()))
+                ? Optional.of(new Rejected(
+                        StartRefusal.DESTINATION_UNFIT, "a fence claim on host " + entry.host() + " is open"))
                 : Optional.empty();
     }
 
@@ -82,7 +90,8 @@ final class PermitRules {
                     && last.incarnation().equals(says.life());
             return current
                     ? Optional.empty()
-                    : Optional.of(new Rejected("proof-void", "host " + wish.lastHost() + " has another life since"));
+                    : Optional.of(
+                            new Rejected(StartRefusal.PROOF_VOID, "host " + wish.lastHost() + " has rejoined since"));
         }
         FenceToken token = ((PermitBasis.ProvenClaim) wish.basis()).token();
         Optional<Claim> claim = record.claim(token);
@@ -93,7 +102,9 @@ final class PermitRules {
                 && last.incarnation().equals(claim.get().incarnation());
         return holds
                 ? Optional.empty()
-                : Optional.of(new Rejected("proof-void", "token " + token + " does not prove " + wish.lastHost()));
+                : Optional.of(new Rejected(
+                        StartRefusal.PROOF_VOID,
+                        "fence claim " + token + " does not prove that " + wish.lastHost() + " is fenced"));
     }
 
     /**
@@ -108,10 +119,10 @@ final class PermitRules {
         return elsewhere.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Rejected(
-                        "permit-exists",
+                        StartRefusal.PERMIT_EXISTS,
                         "permit " + elsewhere.get(0).id() + " for host "
                                 + elsewhere.get(0).destination() + " is "
-                                + elsewhere.get(0).stage()));
+                                + Phrases.words(elsewhere.get(0).stage())));
     }
 
     private static boolean isProvenGone(HostId host, CellRecord record) {
@@ -127,7 +138,7 @@ final class PermitRules {
     }
 
     static Rejected holder(HostId host) {
-        return new Rejected("vms-present", "host " + host + " holds a permit or a claim of a VM");
+        return new Rejected(CellRefusal.VMS_PRESENT, "host " + host + " owns a VM or holds a permit");
     }
 
     /**
@@ -161,31 +172,32 @@ final class PermitRules {
     static ChangeResult redeem(RecordChange.RedeemPermit wish, CellRecord record) {
         Optional<Permit> found = record.permit(wish.id());
         if (found.isEmpty() || !found.get().isOpen()) {
-            return new Rejected("permit-ended", "permit " + wish.id() + " is not open");
+            return new Rejected(StartRefusal.PERMIT_ENDED, "permit " + wish.id() + " is not open");
         }
         Permit permit = found.get();
         if (!permit.vm().equals(wish.vm())) {
-            return new Rejected("permit-other-vm", "permit " + wish.id() + " is for VM " + permit.vm());
+            return new Rejected(StartRefusal.PERMIT_OTHER_VM, "permit " + wish.id() + " is for VM " + permit.vm());
         }
         if (!permit.destination().equals(wish.destination())
                 || !permit.destinationIncarnation().equals(wish.life())) {
             return new Rejected(
-                    "permit-other-host",
-                    "permit " + wish.id() + " is for " + permit.destination() + " life "
+                    StartRefusal.PERMIT_OTHER_HOST,
+                    "permit " + wish.id() + " is for " + permit.destination() + " in incarnation "
                             + permit.destinationIncarnation().counter());
         }
         if (permit.stage() == PermitStage.REDEEMED) {
             return new Already();
         }
         if (!record.isJoined(wish.destination(), wish.life())) {
-            return new Rejected("stale-incarnation", "host " + wish.destination() + " has another life since");
+            return new Rejected(CellRefusal.STALE_INCARNATION, "host " + wish.destination() + " has rejoined since");
         }
         if (record.standingClaimOn(wish.destination(), wish.life()).isPresent()
                 || record.isBarred(wish.destination())) {
-            return new Rejected("boot-barrier", "a claim stands on host " + wish.destination());
+            return new Rejected(HostRefusal.BOOT_BARRIER, "a fence claim on host " + wish.destination() + " is open");
         }
         if (!basisStillHolds(permit, record)) {
-            return new Rejected("proof-void", "host " + permit.lastHost() + " joined again since the permit");
+            return new Rejected(
+                    StartRefusal.PROOF_VOID, "host " + permit.lastHost() + " has rejoined since the permit was issued");
         }
         CellRecord.Draft draft = record.draft();
         draft.replace(permit.at(PermitStage.REDEEMED));
@@ -210,7 +222,8 @@ final class PermitRules {
             return new Already();
         }
         if (found.get().stage() == PermitStage.REDEEMED && !wish.verifiedAbsent()) {
-            return new Rejected("permit-redeemed", "permit " + wish.id() + " was redeemed; its VM may run");
+            return new Rejected(
+                    StartRefusal.PERMIT_REDEEMED, "permit " + wish.id() + " was redeemed, so its VM may be running");
         }
         CellRecord.Draft draft = record.draft();
         draft.replace(found.get().at(PermitStage.ENDED));

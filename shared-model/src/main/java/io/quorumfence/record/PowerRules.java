@@ -5,6 +5,8 @@ import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.record.ChangeResult.Already;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
@@ -22,7 +24,9 @@ final class PowerRules {
         if (found.isEmpty()
                 || !found.get().isOpen()
                 || !ClaimRules.isWorkedOnBy(found.get(), wish.claimer(), wish.claimerLife())) {
-            return new Rejected("claim-closed", "token " + wish.token() + " is not open and " + wish.claimer() + "'s");
+            return new Rejected(
+                    CellRefusal.CLAIM_CLOSED,
+                    "fence claim " + wish.token() + " is not an open claim by " + wish.claimer());
         }
         Claim claim = found.get();
         if (claim.stage() == ClaimStage.POWER_INTENT) {
@@ -32,7 +36,8 @@ final class PowerRules {
             return ClaimRules.unfit(wish.claimer());
         }
         if (!record.isJoined(claim.suspect(), claim.incarnation())) {
-            return new Rejected("stale-incarnation", claim.suspect() + " lives anew: nothing is to be switched off");
+            return new Rejected(
+                    CellRefusal.STALE_INCARNATION, claim.suspect() + " has rejoined, so it must not be powered off");
         }
         CellRecord.Draft draft = record.draft();
         draft.replace(claim.at(ClaimStage.POWER_INTENT));
@@ -46,7 +51,8 @@ final class PowerRules {
         }
         Claim claim = found.get();
         if (claim.stage() != ClaimStage.POWER_INTENT) {
-            return new Rejected("claim-closed", "token " + wish.token() + " is " + claim.stage());
+            return new Rejected(
+                    CellRefusal.CLAIM_CLOSED, "fence claim " + wish.token() + " is " + Phrases.words(claim.stage()));
         }
         // The same kernel can tell that its commands have ended; a dead one has none.
         boolean own = claim.claimer().equals(wish.by())
@@ -54,8 +60,8 @@ final class PowerRules {
         boolean successor = record.isJoined(wish.by(), wish.life()) && isHolderGone(claim, record);
         if (!own && !successor) {
             return new Rejected(
-                    "power-intent",
-                    "token " + wish.token() + " may have a power command under way by " + claim.claimer());
+                    CellRefusal.POWER_INTENT,
+                    "a power command by " + claim.claimer() + " may be under way for fence claim " + wish.token());
         }
         CellRecord.Draft draft = record.draft();
         draft.replace(claim.at(ClaimStage.ABANDONED));

@@ -1,5 +1,6 @@
 package io.quorumfence.record;
 
+import io.quorumfence.model.message.StartRefusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -161,6 +162,9 @@ final class Requests {
         CellRecord alone = folded(base, List.of(one.change.get()));
         return !room.takes(base, alone)
                 && outcomes.add(new RegisterOutcome.Refused(
-                        request, base, "record-full", "the cell record has no room for it; end permits first"));
+                        request,
+                        base,
+                        StartRefusal.RECORD_FULL.code(),
+                        "the cell record has no room for it; end permits first"));
     }
 }

@@ -41,12 +41,12 @@ record Seat(HostId self, List<HostId> hosts, Set<StorageId> storages) {
     /** Two hosts with one index, or with different storages in mind, would decide past each other (rule 14). */
     Optional<String> whyUnfit(CellRecord record) {
         if (!fits(record)) {
-            return Optional.of("record version " + record.version() + " has storages " + record.storages()
-                    + " and members " + record.members() + "; " + self + " is configured with storages "
+            return Optional.of("The cell record (version " + record.version() + ") has storages " + record.storages()
+                    + " and members " + record.members() + ", but " + self + " is configured with storages "
                     + storages.stream().sorted().toList() + " and members " + hosts);
         }
         return record.members().contains(self)
                 ? Optional.empty()
-                : Optional.of("host " + self + " is not in the cell yet, whose record has members " + record.members());
+                : Optional.of("Host " + self + " is not in the cell yet, whose members are " + record.members());
     }
 }

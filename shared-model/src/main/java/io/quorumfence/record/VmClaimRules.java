@@ -7,6 +7,10 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.ChangeResult.Already;
 import io.quorumfence.record.ChangeResult.Applied;
 import io.quorumfence.record.ChangeResult.Rejected;
@@ -34,18 +38,18 @@ final class VmClaimRules {
                 .findFirst();
         if (elsewhere.isPresent()) {
             return new Rejected(
-                    "permit-exists",
+                    StartRefusal.PERMIT_EXISTS,
                     "permit " + elsewhere.get().id() + " for host "
                             + elsewhere.get().destination() + " is "
-                            + elsewhere.get().stage());
+                            + Phrases.words(elsewhere.get().stage()));
         }
         boolean starting = wish.claim().startsWith(Permit.START_CLAIM);
         if (starting && record.retired().contains(wish.host())) {
-            return new Rejected("host-leaving", "host " + wish.host() + " is being taken out of the cell");
+            return new Rejected(HostRefusal.HOST_LEAVING, "host " + wish.host() + " is being removed from the cell");
         }
         if (!starting && open.stream().anyMatch(permit -> permit.isHeldBy(wish.host(), wish.life()))) {
             // It may stand for a start of which there is no process yet, and must not end as a VM that was seen.
-            return new Rejected("already-held", "host " + wish.host() + " holds VM " + wish.vm());
+            return new Rejected(StartRefusal.ALREADY_HELD, "host " + wish.host() + " owns VM " + wish.vm());
         }
         CellRecord.Draft draft = record.draft();
         open.forEach(old -> draft.replace(old.at(PermitStage.ENDED)));
@@ -67,17 +71,20 @@ final class VmClaimRules {
                 .filter(permit ->
                         permit.requestId().equals(claim) && permit.vm().equals(vm))
                 .findFirst()
-                .map(permit -> permit.isOpen() ? new Already() : new Rejected("permit-ended", "this claim has ended"));
+                .map(permit -> permit.isOpen()
+                        ? new Already()
+                        : new Rejected(StartRefusal.PERMIT_ENDED, "this VM ownership has ended"));
     }
 
     /** Why this life may take no VM, whichever. */
     static Optional<ChangeResult> unfit(HostId host, Incarnation life, CellRecord record) {
         HostEntry entry = record.hosts().get(host);
         if (entry == null || entry.gone() || !entry.incarnation().equals(life)) {
-            return Optional.of(new Rejected("stale-incarnation", "host " + host + " has not joined with this life"));
+            return Optional.of(new Rejected(
+                    CellRefusal.STALE_INCARNATION, "host " + host + " has not joined in this incarnation"));
         }
         return record.standingClaimOn(host, life).isPresent() || record.isBarred(host)
-                ? Optional.of(new Rejected("boot-barrier", "a claim stands on host " + host))
+                ? Optional.of(new Rejected(HostRefusal.BOOT_BARRIER, "a fence claim on host " + host + " is open"))
                 : Optional.empty();
     }
 

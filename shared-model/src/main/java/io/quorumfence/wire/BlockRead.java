@@ -29,7 +29,7 @@ sealed interface BlockRead {
     /** Written by an agent of another format; nothing but that is known about it. */
     record OtherFormat(int format) implements BlockRead {
         String detail() {
-            return "speaks format " + format + ", this agent " + BlockFrame.FORMAT;
+            return "has format " + format + ", and this agent reads format " + BlockFrame.FORMAT;
         }
     }
 
@@ -37,7 +37,7 @@ sealed interface BlockRead {
     record Invalid(String detail) implements BlockRead {
         static final Invalid BLANK = new Invalid("was never written");
 
-        static final Invalid ALIEN = new Invalid("is not a block of ours");
+        static final Invalid ALIEN = new Invalid("is not a Quorumfence block");
 
         boolean isBlank() {
             return equals(BLANK);

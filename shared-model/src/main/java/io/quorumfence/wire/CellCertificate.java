@@ -66,14 +66,14 @@ public record CellCertificate(X509Certificate own, X509Certificate authority) {
         Instant now = Instant.now();
         Instant end = certificate.getNotAfter().toInstant();
         if (now.isBefore(certificate.getNotBefore().toInstant())) {
-            return Optional.of("is not valid yet, so look at this host's clock; until then " + loss);
+            return Optional.of("is not valid yet, so check this host's clock; until then " + loss);
         }
         if (now.isAfter(end)) {
-            return Optional.of("ended at " + end + "; until " + owner + " has a new one " + loss);
+            return Optional.of("expired at " + end + "; until " + owner + " has a new one " + loss);
         }
         return now.isBefore(end.minus(NOTICE))
                 ? Optional.empty()
-                : Optional.of("ends at " + end + "; from then on " + loss + ". Give " + owner + " a new one");
+                : Optional.of("expires at " + end + "; from then on " + loss + ". Give " + owner + " a new one");
     }
 
     private static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {

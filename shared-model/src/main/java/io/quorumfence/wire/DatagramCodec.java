@@ -97,11 +97,11 @@ public final class DatagramCodec {
         }
         ByteBuffer from = Payload.littleEndian(bytes);
         if (from.getInt(0) != MAGIC) {
-            return new Refused(Cause.MALFORMED, "not a datagram of ours");
+            return new Refused(Cause.MALFORMED, "not a Quorumfence datagram");
         }
         int format = from.getShort(4) & 0xffff;
         if (format != FORMAT) {
-            return new Refused(Cause.VERSION, "speaks format " + format + ", this agent " + FORMAT);
+            return new Refused(Cause.VERSION, "has format " + format + ", and this agent reads format " + FORMAT);
         }
         int keyId = from.getInt(16);
         if (!seals.knows(keyId)) {

@@ -51,8 +51,8 @@ final class RecordReader {
             long format = from.number();
             retiring = format == RecordWriter.RETIRING;
             if (!retiring && format != RecordWriter.EXEMPTING) {
-                throw new MalformedException(
-                        "the record speaks format " + format + ", this agent knows up to " + RecordWriter.RETIRING);
+                throw new MalformedException("the record has format " + format + ", and this agent reads up to format "
+                        + RecordWriter.RETIRING);
             }
             cell = from.text();
         }

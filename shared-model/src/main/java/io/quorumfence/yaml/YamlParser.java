@@ -120,7 +120,7 @@ final class YamlParser {
         for (NodeTuple tuple : node.getValue()) {
             int keyLine = line(tuple.getKeyNode());
             if (!(value(tuple.getKeyNode(), keyLine, depth + 1) instanceof Scalar key)) {
-                throw new YamlSyntaxException(keyLine, "a key must be a single word");
+                throw new YamlSyntaxException(keyLine, "a key must be plain text, not a list or a mapping");
             }
             YamlValue value = value(tuple.getValueNode(), keyLine, depth + 1);
             // A top-level key that begins with x- only holds anchors, as in Compose files.

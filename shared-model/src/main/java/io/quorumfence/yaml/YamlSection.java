@@ -296,7 +296,7 @@ public final class YamlSection {
         }
         List<String> words = texts(key, text -> text);
         if (words.isEmpty() || !words.get(0).startsWith("/")) {
-            throw wrong(key, "must be a list of words, the first an absolute path");
+            throw wrong(key, "must be a list: an absolute path and its arguments");
         }
         return words;
     }
@@ -334,7 +334,7 @@ public final class YamlSection {
     private String refusal(String key) {
         String successor = dialect.retired().get(at(key));
         if (successor != null) {
-            return "'" + at(key) + "' is no key of this version; use '" + successor + "'";
+            return "'" + at(key) + "' is not a key of this version; use '" + successor + "'";
         }
         String where = path.isEmpty() ? "top level" : path;
         String hint = Spelling.nearest(key, asked)

@@ -70,14 +70,14 @@ class CellRulesTest {
         Member odd = new Member(
                 new HostId("h1"), Map.of(Configs.MANAGEMENT, "10.0.0.1/24", Configs.STORAGE, "::1"), Optional.empty());
         assertRefused(cell(List.of(odd), List.of(storage(1))))
-                .hasMessage("members[0].addresses.management: '10.0.0.1/24' is no IP address or host name");
+                .hasMessage("members[0].addresses.management: '10.0.0.1/24' is not an IP address or host name");
     }
 
     @Test
     void refusesAFileWithoutItsMountExceptOnTheLoopbackCell() {
         List<StorageSpec> file = List.of(new StorageSpec(new StorageId("s1"), "/srv/s1.cell", Optional.empty()));
         CellConfig bare = cell(List.of(member(1)), file);
-        assertRefused(bare).hasMessageContaining("storages[0].mount: is missing; a file needs its mount directory");
+        assertRefused(bare).hasMessageContaining("storages[0].mount: is missing; a file needs its mount point");
         CellRules.check(cell(List.of(onLoopback("127.1.1.1", "127.1.2.1")), file), true);
         CellRules.check(
                 cell(
@@ -115,13 +115,12 @@ class CellRulesTest {
         assertRefused(caring("5s", "9s")).hasMessage("storages[1].lostAfter: 9s is out of range, 10s to 1440m");
         assertRefused(caring("2s", "1m")).hasMessage("storages[1].warnAfter: 2s is out of range, 3s to 1440m");
         assertRefused(caring("2m", "1m"))
-                .hasMessage(
-                        "storages[1].warnAfter: 2m is more than lostAfter, 1m: VMs would end before anybody is told");
+                .hasMessage("storages[1].warnAfter: 2m is more than lostAfter, 1m: VMs would be stopped"
+                        + " before the alert is raised");
         assertRefused(caring("5s", "1m", "/")).hasMessageContaining("storages[1].vmDisks: '/' would put every disk");
         assertRefused(caring("5s", "1m", "/qf/s1/vms"))
-                .hasMessage(
-                        "storages[1].vmDisks: '/qf/s1/vms' and '/qf/s1' of storage s1 lie in one another; a disk is on"
-                                + " one storage");
+                .hasMessage("storages[1].vmDisks: '/qf/s1/vms' and '/qf/s1' of storage s1 overlap; a disk belongs to"
+                        + " one storage");
         CellRules.check(caring("5s", "1m", "/dev/mapper/pool2"), false);
     }
 
@@ -146,11 +145,11 @@ class CellRulesTest {
         assertRefused(withSsh(new SshTarget(List.of(), 22, "root", "ssh-ed25519 AAAA")))
                 .hasMessage("members[0].ssh.addresses: 0 entries, must be 1 to 8");
         assertRefused(withSsh(new SshTarget(List.of("10.0.0.1"), 0, "root", "ssh-ed25519 AAAA")))
-                .hasMessage("members[0].ssh.port: 0 is no port, must be 1 to 65535");
+                .hasMessage("members[0].ssh.port: 0 is not a port, must be 1 to 65535");
         assertRefused(withSsh(new SshTarget(List.of("10.0.0.1"), 22, "root", "")))
-                .hasMessageStartingWith("members[0].ssh.hostKey: is no public host key");
+                .hasMessageStartingWith("members[0].ssh.hostKey: is not a public host key");
         assertRefused(withSsh(new SshTarget(List.of("10.0.0.1"), 22, "root;x", "ssh-ed25519 AAAA")))
-                .hasMessageContaining("is no user name");
+                .hasMessageContaining("is not a user name");
     }
 
     private static CellConfig withSsh(SshTarget target) {
@@ -161,7 +160,7 @@ class CellRulesTest {
     @Test
     void refusesAStormGuardThatGuardsNothing() {
         assertRefused(Configs.storm(3, Duration.ofMinutes(10)))
-                .hasMessage("storm.limit: 3 is out of range, 0 (the published share) to 2: at least one host of 3 must"
+                .hasMessage("storm.limit: 3 is out of range, 0 (a third of the hosts) to 2: at least one host of 3 must"
                         + " be left");
         assertRefused(Configs.storm(0, Duration.ZERO)).hasMessage("storm.window: 0ms is out of range, 1s to 1440m");
     }
@@ -171,9 +170,9 @@ class CellRulesTest {
         assertThat(DurationText.parse("k", "1500ms")).isEqualTo(Duration.ofMillis(1500));
         assertThat(DurationText.parse("k", "2h")).isEqualTo(Duration.ofHours(2));
         assertThatThrownBy(() -> DurationText.parse("libvirt.poll", "500"))
-                .hasMessageStartingWith("libvirt.poll: '500' has no unit; write a whole number and ms, s, m or h");
+                .hasMessageStartingWith("libvirt.poll: '500' has no unit; write a number and ms, s, m or h");
         assertThatThrownBy(() -> DurationText.parse("libvirt.poll", "fast"))
-                .hasMessageStartingWith("libvirt.poll: 'fast' is no duration");
+                .hasMessageStartingWith("libvirt.poll: 'fast' is not a duration");
         assertThat(DurationText.of(Duration.ofNanos(1))).isEqualTo("1ms");
     }
 

@@ -141,14 +141,15 @@ class DeadlineRulesProperties {
         TimeBudget budget = DeadlineRules.check(config, Profile.FAST);
         assertThat(budget.isLonger()).isTrue();
         assertThat(Notices.of(config, budget, Profile.FAST, false))
-                .containsExactly("deadlines: a failover by time takes up to 22s, profile fast publishes 15s");
+                .containsExactly("deadlines: a failover by time takes up to 22s; with profile fast alone it takes 15s");
     }
 
     @Example
     void aBrokenInequalityIsRefusedWithBothNumbers() {
         assertRefused(new Deadlines(ms(500), ms(900), ms(6000), ms(1000), ms(2000), ms(3000)))
-                .hasMessage("deadlines.suspect must be at least 2 * deadlines.beat, but 900ms < 1s: one lost round must"
-                        + " not make a suspect; raise suspect or lower beat");
+                .hasMessage(
+                        "deadlines.suspect must be at least 2 * deadlines.beat, but 900ms < 1s: one lost heartbeat must"
+                                + " not raise a suspicion; raise suspect or lower beat");
         assertRefused(new Deadlines(ms(500), ms(1000), ms(1900), ms(1000), ms(2000), ms(3000)))
                 .hasMessageContaining("deadlines.self must be at least 4 * deadlines.beat, but 1900ms < 2s");
         assertRefused(new Deadlines(ms(500), ms(6000), ms(6000), ms(1000), ms(2000), ms(3000)))
@@ -178,9 +179,8 @@ class DeadlineRulesProperties {
         TimeBudget budget = DeadlineRules.check(config, Profile.FAST);
         assertThat(Notices.of(config, budget, Profile.FAST, false))
                 .containsExactly(
-                        "selfFence.action: log-only is enforced by nothing; no VM of this host will ever be released"
-                                + " by time",
-                        "rho: 5000 ppm; the published budgets hold for up to 1000");
+                        "selfFence.action: log-only stops no VM; this host is never fenced" + " by time",
+                        "rho: 5000 ppm; the profiles' failover times hold for up to 1000");
     }
 
     private static org.assertj.core.api.AbstractThrowableAssert<?, ? extends Throwable> assertRefused(Deadlines d) {

@@ -59,7 +59,8 @@ class DatagramProperties {
                 .isEqualTo(new DatagramCodec.Refused(DatagramCodec.Cause.KEY, "written with another MAC key"));
         sent[4] = 2;
         assertThat(codec.decode(sent))
-                .isEqualTo(new DatagramCodec.Refused(DatagramCodec.Cause.VERSION, "speaks format 2, this agent 1"));
+                .isEqualTo(new DatagramCodec.Refused(
+                        DatagramCodec.Cause.VERSION, "has format 2, and this agent reads format 1"));
     }
 
     @Example

@@ -48,7 +48,8 @@ class HeaderCodecTest {
         byte[] future = sealed.clone();
         future[4] = 3;
         assertThat(open(future)).isEqualTo(new HeaderRead.OtherFormat(3));
-        assertThat(((HeaderRead.OtherFormat) open(future)).detail()).isEqualTo("speaks format 3, this agent 2");
+        assertThat(((HeaderRead.OtherFormat) open(future)).detail())
+                .isEqualTo("has format 3, and this agent reads format 2");
     }
 
     @Test

@@ -88,6 +88,6 @@ class RecordFormatTest {
         bytes[1] = 4;
         assertThatThrownBy(() -> read(bytes))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("speaks format 4");
+                .hasMessageContaining("has format 4");
     }
 }

@@ -59,7 +59,7 @@ class StorageBlocksTest {
         future[4] = 3;
         Entry<Beat> entry = open(seal(0, 5, samples.beat(H1, 1)), future);
         assertThat(entry.slot()).isEqualTo(Slot.unreadable());
-        assertThat(entry.detail()).isEqualTo("speaks format 3, this agent 2");
+        assertThat(entry.detail()).isEqualTo("has format 3, and this agent reads format 2");
     }
 
     @Test

@@ -150,7 +150,7 @@ public final class AgentApi implements Deployable {
     private void complain(String address, String reason) {
         if (!reason.equals(complaints.put(address, reason))) {
             LOG.warn(
-                    "HTTP on {}:{} is not served: {}; tried again every {} ms",
+                    "cannot serve HTTP on {}:{}: {}; retrying every {} ms",
                     address,
                     settings.port(),
                     reason,

@@ -7,6 +7,7 @@ import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
 import io.quorumfence.wire.api.AgentRequests;
@@ -167,7 +168,7 @@ final class GateCalls {
     static Optional<Answer> ending(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyRefused later
                         && later.retryable()
-                        && later.code().equals("permit-redeemed")
+                        && StartRefusal.PERMIT_REDEEMED.is(later.code())
                 ? answer(202, new AgentResponses.Problem(null, null, null, later.code(), later.detail(), true))
                 : Optional.empty();
     }

@@ -20,6 +20,7 @@ import io.quorumfence.agent.process.LastLines;
 import io.quorumfence.agent.process.PtraceScope;
 import io.quorumfence.agent.process.Reload;
 import io.quorumfence.agent.process.StartConfig;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Meaning;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,7 +56,7 @@ import picocli.CommandLine.Spec;
             Rehearsal.class,
             AutoComplete.GenerateCompletion.class
         },
-        description = "The host agent of Quorumfence.")
+        description = "The Quorumfence host agent.")
 public final class AgentMain implements Callable<Integer> {
     static final int EXIT_USAGE = StartException.USAGE;
     static final int EXIT_CONFIG = StartException.CONFIG;
@@ -67,13 +68,12 @@ public final class AgentMain implements Callable<Integer> {
     @Option(
             names = "--agent-properties",
             paramLabel = "FILE",
-            description = "CloudStack's agent.properties of this host: what agent.yaml does not say of the self-fence")
+            description = "CloudStack's agent.properties, for self-fencing settings that agent.yaml omits")
     private @Nullable Path properties;
 
     @Option(
             names = "--check",
-            description = "only read the file, and the keys and certificates that it names: says what is wrong, or what"
-                    + " should be known; starts nothing")
+            description = "check the file and the keys and certificates that it names, and start nothing")
     private boolean check;
 
     @Spec
@@ -92,9 +92,7 @@ public final class AgentMain implements Callable<Integer> {
     public static CommandLine commandLine() {
         CommandLine line = new CommandLine(new AgentMain()).setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler((problem, words) -> {
-            problem.getCommandLine()
-                    .getErr()
-                    .println("qf-agent: " + problem.getMessage() + "; --help lists what it takes");
+            problem.getCommandLine().getErr().println("qf-agent: " + problem.getMessage() + "; see --help");
             return EXIT_USAGE;
         });
         return line;
@@ -134,23 +132,18 @@ public final class AgentMain implements Callable<Integer> {
         } catch (StartException e) {
             return failed(e.getMessage(), e.exitCode());
         } catch (IOException e) {
-            return failed(said(e), EXIT_UNAVAILABLE);
+            return failed(Causes.of(e), EXIT_UNAVAILABLE);
         } catch (IllegalArgumentException e) {
-            return failed(e.toString(), EXIT_CONFIG); // an adapter's word on a value that the file gave it
+            return failed(Causes.of(e), EXIT_CONFIG); // an adapter's word on a value that the file gave it
         } catch (RuntimeException | LinkageError e) {
             // The host's fault or ours, perhaps for a moment only: nobody would start this agent again after a 78.
-            return failed(e.toString(), EXIT_UNAVAILABLE);
+            return failed(Causes.of(e), EXIT_UNAVAILABLE);
         }
     }
 
     private AgentConfigFile.Explained read() {
         AgentProperties old = properties == null ? AgentProperties.none() : AgentProperties.read(properties);
         return AgentConfigFile.explained(config, old);
-    }
-
-    /** Ours say all there is to say; of the JDK's the text is only a path. */
-    private static String said(IOException e) {
-        return e.getClass() == IOException.class ? String.valueOf(e.getMessage()) : e.toString();
     }
 
     private int failed(@Nullable String line, int code) {

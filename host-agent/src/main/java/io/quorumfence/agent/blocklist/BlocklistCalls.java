@@ -2,6 +2,7 @@ package io.quorumfence.agent.blocklist;
 
 import io.quorumfence.agent.blocklist.core.BlocklistCommand;
 import io.quorumfence.agent.blocklist.core.BlocklistInput;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.HostId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,7 +53,7 @@ final class BlocklistCalls {
         } catch (IOException e) {
             return new BlocklistInput.Failed(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
-            return new BlocklistInput.Failed("the check failed: " + e);
+            return new BlocklistInput.Failed("the check failed: " + Causes.of(e));
         }
     }
 

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code qf cell} commands that work over ssh, and the hidden commands that they run on the hosts. */
-@Command(name = "cell", mixinStandardHelpOptions = true, description = "Sets a cell up over ssh.")
+@Command(name = "cell", mixinStandardHelpOptions = true, description = "Sets up a cell over SSH.")
 public final class CellSetupCommand {
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -89,7 +89,7 @@ public final class CellSetupCommand {
                             names = "--ignore",
                             paramLabel = "CHECK",
                             split = ",",
-                            description = "go on although this check fails")
+                            description = "continue even if this check fails")
                     @Nullable
                     Set<String> ignored) {
         return Operation.reported(spec, () -> {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code config explain}: every effective value, where it came from, what it does, and the failover budget. */
-@Command(name = "config", description = "What agent.yaml means.", subcommands = ConfigCommand.Explain.class)
+@Command(name = "config", description = "Explains agent.yaml.", subcommands = ConfigCommand.Explain.class)
 public final class ConfigCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -32,7 +32,7 @@ public final class ConfigCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do with the configuration: explain");
+        throw new CommandLine.ParameterException(spec.commandLine(), "a command is missing: explain");
     }
 
     /** {@code config explain}. */
@@ -40,7 +40,7 @@ public final class ConfigCommand implements Runnable {
             name = "explain",
             mixinStandardHelpOptions = true,
             description = "Prints every effective value with its source, and the failover budget with its arithmetic.",
-            footer = {"", "Exit codes: 0 the configuration is right; 64 usage; 78 it is not."})
+            footer = {"", "Exit codes: 0 the configuration is valid; 64 usage; 78 it is invalid."})
     static final class Explain implements Callable<Integer> {
         @Option(names = "--config", paramLabel = "FILE", description = "agent.yaml; default ${DEFAULT-VALUE}")
         private Path config = Path.of("/etc/quorumfence/agent.yaml");
@@ -88,21 +88,21 @@ public final class ConfigCommand implements Runnable {
                             ? "    a failover by time takes up to "
                                     + DurationText.of(read.budget().inForce())
                             : "    there is no failover by time")
-                    + "; profile " + read.profile().name().toLowerCase(Locale.ROOT) + " publishes "
+                    + "; profile " + read.profile().name().toLowerCase(Locale.ROOT) + " alone gives "
                     + DurationText.of(read.budget().published()));
             read.config().notices().forEach(line -> out.println("    " + line));
             out.println(Meaning.of(read.config().cell(), read.budget()));
         }
 
-        /** T_takeover with its numbers. */
+        /** The watchdog deadline with its numbers. */
         private static String arithmetic(AgentConfigFile.Explained read) {
             CellConfig cell = read.config().cell();
             Deadlines d = cell.deadlines();
             String act = cell.action() == SelfFenceAction.REBOOT ? "0ms" : DurationText.of(d.act());
-            return "T_takeover = (T_self " + DurationText.of(d.self()) + " + T_act " + act + " + 2 * T_wd "
+            return "watchdog deadline = (self " + DurationText.of(d.self()) + " + act " + act + " + 2 * watchdog "
                     + DurationText.of(d.watchdog()) + ") * (1 + rho) / (1 - rho) + margin "
-                    + DurationText.of(d.margin())
-                    + " = " + DurationText.of(read.budget().takeover()) + ", rho " + cell.rhoPpm() + " ppm";
+                    + DurationText.of(d.margin()) + " = "
+                    + DurationText.of(read.budget().takeover()) + ", rho " + cell.rhoPpm() + " ppm";
         }
 
         private static JsonObject json(AgentConfigFile.Explained read) {

@@ -3,6 +3,7 @@ package io.quorumfence.agent.cli;
 import io.netty.util.NetUtil;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.setup.CellKeyFiles;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.HostId;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,10 +28,10 @@ import picocli.CommandLine.Spec;
         name = "keys",
         mixinStandardHelpOptions = true,
         description = {
-            "Makes the keys and certificates of a cell: below DIR a folder for each NAME, with what belongs into"
-                    + " /etc/quorumfence of that machine. What is there already is left as it is: call it again for a"
-                    + " host that is new.",
-            "DIR/_cell holds what makes them. Keep it where only you can read it, and on no host."
+            "Creates the keys and certificates of a cell. For each NAME, a folder below DIR holds the "
+                    + "files for that machine's /etc/quorumfence. Existing files are kept, so run it again for a "
+                    + "new host.",
+            "DIR/_cell holds the certificate authority. Keep it where only you can read it, and on no " + "host."
         })
 public final class KeysCommand implements Callable<Integer> {
     private static final int DAYS_MAX = 36_500;
@@ -46,7 +47,10 @@ public final class KeysCommand implements Callable<Integer> {
             description = "a host as agent.yaml calls it, or coordinator, coordinator2, ...")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--days", paramLabel = "N", description = "how long the new certificates are good; default 3650")
+    @Option(
+            names = "--days",
+            paramLabel = "N",
+            description = "days for which the new certificates are valid; default 3650")
     private int days = 3650;
 
     @Option(
@@ -89,7 +93,7 @@ public final class KeysCommand implements Callable<Integer> {
             }
             return 0;
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            err.println("qf-agent keys: " + e);
+            err.println("qf-agent keys: " + Causes.of(e));
             return StartException.UNAVAILABLE;
         }
     }

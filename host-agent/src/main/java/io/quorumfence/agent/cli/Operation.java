@@ -1,6 +1,7 @@
 package io.quorumfence.agent.cli;
 
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,7 +21,7 @@ interface Operation {
         } catch (IllegalArgumentException e) {
             failure = new StartException(String.valueOf(e.getMessage()), e);
         } catch (IOException | UncheckedIOException e) {
-            failure = StartException.unavailable(e.toString());
+            failure = StartException.unavailable(Causes.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             failure = StartException.unavailable("interrupted");

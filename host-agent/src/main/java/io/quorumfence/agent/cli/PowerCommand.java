@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         name = "power",
         mixinStandardHelpOptions = true,
         subcommands = PowerCommand.Status.class,
-        description = "The fence devices, by hand.")
+        description = "Checks the fence devices.")
 public final class PowerCommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -34,7 +34,7 @@ public final class PowerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        spec.commandLine().getErr().println("qf-agent power: say status");
+        spec.commandLine().getErr().println("qf-agent power: a command is missing: status");
         return StartException.USAGE;
     }
 
@@ -42,8 +42,8 @@ public final class PowerCommand implements Callable<Integer> {
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Checks programs, parameters and devices of each HOST (default: all that have some) with a"
-                    + " status call. Exit code 0 if all answered, 69 if one did not.")
+            description = "Checks the fence agents, parameters and devices of each HOST (default: all that "
+                    + "have devices) with a status call. Exit code 0 if all answered, 69 if one did not.")
     static final class Status implements Callable<Integer> {
         @Option(names = "--config", paramLabel = "FILE", description = "agent.yaml of this host")
         private Path config = Path.of("/etc/quorumfence/agent.yaml");

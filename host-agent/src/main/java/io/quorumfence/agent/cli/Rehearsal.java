@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "rehearse", hidden = true, description = "loads what a start needs, for an archive of classes")
 public final class Rehearsal implements Callable<Integer> {
-    @Option(names = "--config", paramLabel = "FILE", description = "any agent.yaml that is right")
+    @Option(names = "--config", paramLabel = "FILE", description = "any valid agent.yaml")
     private Path config = Path.of("/etc/quorumfence/agent.yaml");
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.cli;
 
 import io.quorumfence.agent.cli.record.RecordCommand;
+import io.quorumfence.agent.journal.EventSentence;
 import io.quorumfence.agent.journal.Replay;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -28,7 +29,7 @@ public final class ReplayCommand implements Callable<Integer> {
     @Parameters(arity = "1..*", paramLabel = "JOURNAL", description = "the journal directory of an agent, or a file")
     private List<Path> journals = new ArrayList<>();
 
-    @Option(names = "--json", description = "one JSON document for each journal, one a line")
+    @Option(names = "--json", description = "one JSON document per journal, each on one line")
     private boolean json;
 
     @Spec
@@ -60,9 +61,14 @@ public final class ReplayCommand implements Callable<Integer> {
             if (json) {
                 decisions.add(new JsonObject()
                         .put("t", decision.nowNs())
-                        .put("event", decision.event().toString()));
+                        .put("event", decision.event().toString())
+                        .put("text", EventSentence.of(decision.event()).text()));
             } else {
-                out.printf("%16d  %s%n", decision.nowNs(), decision.event());
+                out.printf(
+                        "%16d  %-19s  %s%n",
+                        decision.nowNs(),
+                        decision.event().getClass().getSimpleName(),
+                        EventSentence.of(decision.event()).text());
             }
         });
         out.println(json ? document(journal, report, decisions).encode() : lastLine(journal, report));
@@ -77,7 +83,8 @@ public final class ReplayCommand implements Callable<Integer> {
         if (report.difference().isPresent()) {
             verdict = "DIFFERENT  " + report.difference().get();
         } else if (report.processes() == 0) {
-            verdict = "UNKNOWN  no line says how a process began: rotated away, or written by an older version";
+            verdict = "UNKNOWN  the journal has no start line: it was rotated away, or an older version "
+                    + "wrote the journal";
         } else {
             verdict = "SAME" + report.end().map(why -> " until " + why).orElse("");
         }

@@ -11,6 +11,7 @@ import io.quorumfence.agent.effect.storage.StorageFormatter;
 import io.quorumfence.agent.effect.storage.StorageInitException;
 import io.quorumfence.agent.effect.storage.StorageReader;
 import io.quorumfence.agent.effect.storage.StorageReading;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.StorageId;
@@ -48,7 +49,7 @@ public final class StorageInit implements Callable<Integer> {
     @Option(names = "--config", required = true, paramLabel = "FILE", description = "agent.yaml of this host")
     private Path config = Path.of("/etc/quorumfence/agent.yaml");
 
-    @Option(names = "--storage", paramLabel = "ID", description = "only this one; may be given again (default: all)")
+    @Option(names = "--storage", paramLabel = "ID", description = "only this storage; repeatable (default: all)")
     private List<String> only = new ArrayList<>();
 
     @Mixin
@@ -73,9 +74,9 @@ public final class StorageInit implements Callable<Integer> {
             format(AgentConfigFile.read(config));
             return 0;
         } catch (StartException e) {
-            return failed(Objects.requireNonNullElse(e.getMessage(), e.toString()), e.exitCode());
+            return failed(Causes.of(e), e.exitCode());
         } catch (IllegalArgumentException | StorageInitException e) {
-            return failed(Objects.requireNonNullElse(e.getMessage(), e.toString()), StartException.CONFIG);
+            return failed(Causes.of(e), StartException.CONFIG);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return failed("interrupted; run it again", StartException.UNAVAILABLE);
@@ -135,7 +136,7 @@ public final class StorageInit implements Callable<Integer> {
         try {
             return Files.createDirectories(run);
         } catch (IOException e) {
-            throw StartException.unavailable("run: " + run + " cannot be made: " + e);
+            throw StartException.unavailable("run: " + run + " cannot be created: " + Causes.of(e));
         }
     }
 }

@@ -117,7 +117,7 @@ public final class CellCluster {
         try {
             ClusterNode now = joined;
             if (now != null && !now.isRunning()) {
-                LOG.warn("cluster of cell {} ended here; it is joined again", settings.cell());
+                LOG.warn("the Hazelcast member of cell {} stopped; it joins again", settings.cell());
                 leave();
             }
             if (joined == null && !closing) {
@@ -132,7 +132,7 @@ public final class CellCluster {
         ClusterNode node = ClusterNode.join(settings, tls);
         joined = node;
         LOG.info(
-                "cluster of cell {} joined on {}:{}, {} members",
+                "joined the Hazelcast cluster of cell {} on {}:{}, with {} members",
                 settings.cell(),
                 settings.own(),
                 settings.port(),
@@ -149,7 +149,7 @@ public final class CellCluster {
 
     private void failed(Throwable cause) {
         LOG.warn(
-                "cluster of cell {} not joined on {}:{}: {}; tried again in {} ms",
+                "cannot join the Hazelcast cluster of cell {} on {}:{}: {}; retrying in {} ms",
                 settings.cell(),
                 settings.own(),
                 settings.port(),

@@ -178,7 +178,7 @@ public final class CourtesyLock {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.debug("the lock of {} was not renewed: {}", hold.suspect, e.getMessage());
+            LOG.debug("the fencing lock for {} was not renewed: {}", hold.suspect, e.getMessage());
         }
         synchronized (holds) {
             hold.renewing = false;
@@ -254,7 +254,7 @@ public final class CourtesyLock {
             Thread.currentThread().interrupt();
             return LockAnswer.UNAVAILABLE;
         } catch (RuntimeException e) {
-            LOG.debug("the lock of {} gave no answer: {}", hold.suspect, e.getMessage());
+            LOG.debug("the fencing lock for {} gave no answer: {}", hold.suspect, e.getMessage());
             // It may have been taken all the same, and would then be re-entered by the next work.
             unlock(hold, locks);
             return LockAnswer.UNAVAILABLE;
@@ -270,7 +270,7 @@ public final class CourtesyLock {
         try {
             locks.unlock(hold.suspect);
         } catch (RuntimeException e) {
-            LOG.debug("the lock of {} is left to its lease: {}", hold.suspect, e.getMessage());
+            LOG.debug("the fencing lock for {} was not released and will expire: {}", hold.suspect, e.getMessage());
         }
     }
 

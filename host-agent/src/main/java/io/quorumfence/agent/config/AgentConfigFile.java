@@ -2,6 +2,7 @@ package io.quorumfence.agent.config;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.CellRules;
 import io.quorumfence.config.DeadlineRules;
@@ -86,7 +87,7 @@ public final class AgentConfigFile {
         try {
             return parse(String.valueOf(path.getFileName()), TextFile.read(path), properties::or);
         } catch (IOException e) {
-            throw StartException.unreadable("cannot read " + path + ": " + e, e);
+            throw StartException.unreadable("cannot read " + Causes.ofFile(path, e), e);
         }
     }
 
@@ -116,7 +117,7 @@ public final class AgentConfigFile {
                 return storages;
             });
         } catch (IOException e) {
-            throw StartException.unreadable("cannot read " + path + ": " + e, e);
+            throw StartException.unreadable("cannot read " + Causes.ofFile(path, e), e);
         } catch (IllegalArgumentException e) {
             throw new StartException(file + ": " + e.getMessage(), e);
         }
@@ -172,7 +173,7 @@ public final class AgentConfigFile {
         boolean softdog = s.choice("accept", false, Map.of("softdog", true));
         Optional<Path> device = s.absolute("device");
         if (softdog && kind != WatchdogKind.DEVICE) {
-            throw s.wrong("accept", "softdog goes with kind: device only");
+            throw s.wrong("accept", "softdog needs kind: device");
         }
         if (kind == WatchdogKind.FIFO_LAB && device.isEmpty()) {
             throw s.wrong("device", "is missing; kind fifo-lab needs the path of its FIFO");
@@ -322,9 +323,8 @@ public final class AgentConfigFile {
             throw s.wrong(
                     "commandTimeout",
                     "2 * " + s.at("connectTimeout") + " + " + s.at("commandTimeout")
-                            + " must be at most T_takeover, but "
-                            + DurationText.of(attempt) + " > " + DurationText.of(budget.takeover())
-                            + ": such an attempt would end after the proof by time");
+                            + " must not exceed the watchdog deadline, but " + DurationText.of(attempt) + " > "
+                            + DurationText.of(budget.takeover()) + ": fencing by time would finish first");
         }
         return ssh;
     }
@@ -339,7 +339,7 @@ public final class AgentConfigFile {
                     "process is for a demonstration without VMs, and needs " + s.at("accept") + ": loopback-demo");
         }
         if (driver != AgentConfig.Driver.PROCESS && demo) {
-            throw s.wrong("accept", "loopback-demo goes with driver: process only");
+            throw s.wrong("accept", "loopback-demo needs driver: process");
         }
         return new AgentConfig.Vms(
                 driver,

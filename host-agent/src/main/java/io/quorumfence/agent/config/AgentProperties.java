@@ -1,6 +1,7 @@
 package io.quorumfence.agent.config;
 
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.DeadlineRules;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.yaml.TextFile;
@@ -57,7 +58,7 @@ public final class AgentProperties {
         try {
             return of(String.valueOf(path.getFileName()), TextFile.read(path));
         } catch (IOException e) {
-            throw StartException.unreadable("cannot read " + path + ": " + e, e);
+            throw StartException.unreadable("cannot read " + Causes.ofFile(path, e), e);
         }
     }
 
@@ -138,8 +139,8 @@ public final class AgentProperties {
                     + " together with the fencer settings of docs/integrations/cloudstack.md");
         } else if (isBypassed() && !ownReaction) {
             warnings.add(file.orElseThrow() + ": " + REACTION
-                    + "=false also switches self-fencing off, so this host is never"
-                    + " proven gone by time or by power. Set selfFence.reaction: on in agent.yaml (or off)");
+                    + "=false also switches self-fencing off, so this host is never fenced by time or by "
+                    + "power. Set selfFence.reaction: on in agent.yaml (or off)");
         }
         action().filter(action -> action.value == SelfFenceAction.STOP_VMS)
                 .ifPresent(action -> warnings.add(action.source + ": CloudStack does not know stop-vms and may take it"

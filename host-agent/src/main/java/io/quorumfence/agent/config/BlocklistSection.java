@@ -46,7 +46,7 @@ final class BlocklistSection {
                 throw one.wrong("addresses", "is empty; list every address from which the host reaches Ceph");
             }
             if (hosts.put(host, List.copyOf(addresses)) != null) {
-                throw one.wrong("host", "'" + host + "' is there twice");
+                throw one.wrong("host", "'" + host + "' is listed twice");
             }
             for (InetAddress address : addresses) {
                 HostId other = owners.put(address, host);

@@ -61,7 +61,7 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
             throw s.wrong(
                     "flight",
                     "must be at least flight, which is " + io.quorumfence.config.DurationText.of(flight)
-                            + ": the last writes of a host may land for so long after it has lost its power");
+                            + ": a host's last writes may land that long after it loses power");
         }
         Duration timeout = s.duration("timeout", Duration.ofSeconds(8), SECOND, MINUTE);
         Duration check = s.duration("check", MINUTE, Duration.ofSeconds(10), HOUR);
@@ -70,7 +70,7 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
             s.list("hosts", one -> {
                 HostId host = member(one, members);
                 if (levels.put(host, levels(one)) != null) {
-                    throw one.wrong("host", "'" + host + "' is there twice");
+                    throw one.wrong("host", "'" + host + "' is listed twice");
                 }
                 onlyItsOwn(one, host, levels);
                 return host;
@@ -87,9 +87,9 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
             if (other != null) {
                 throw s.wrong(
                         "levels",
-                        device.agent() + " with the same parameters is there twice, "
+                        device.agent() + " with the same parameters is listed twice, "
                                 + (other.equals(owner) ? "both under " + host : "under " + other + " and " + owner)
-                                + "; every entry must be one device or outlet, of one host");
+                                + "; each device or outlet belongs to one host");
             }
         })));
     }
@@ -125,19 +125,19 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
         if (NOT_POWER.contains(agent)) {
             throw s.wrong(
                     "agent",
-                    agent + " says off while the host may still run its VMs; "
-                            + "use an agent that switches power, such as fence_ipmilan or fence_redfish");
+                    agent + " reports off while the host may still run its VMs; use an agent that switches power,"
+                            + " such as fence_ipmilan or fence_redfish");
         }
         Map<String, String> parameters = s.has("parameters") ? s.map("parameters", name -> name) : Map.of();
         parameters.forEach((name, value) -> parameter(s, name, value));
         Optional<Path> file = s.absolute("passwordFile");
         List<String> command = s.command("passwordCommand", List.of());
         if (file.isPresent() && !command.isEmpty()) {
-            throw s.wrong("passwordCommand", "goes not with passwordFile; one of the two gives the password");
+            throw s.wrong("passwordCommand", "cannot be combined with passwordFile");
         }
         String name = s.text("passwordName", "password");
         if (!NAME.matcher(name).matches() || canonical(name).equals("missing_as_off")) {
-            throw s.wrong("passwordName", "'" + name + "' is no name of a parameter");
+            throw s.wrong("passwordName", "'" + name + "' is not a parameter name");
         }
         return new PowerDevice(agent, parameters, name, file, command);
     }
@@ -154,14 +154,14 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
             throw s.wrong(key, "names are letters, digits, '_' and '-', values one line of at most 1024 characters");
         }
         if (OURS.contains(name)) {
-            throw s.wrong(key, "is the agent's own to set; leave it out");
+            throw s.wrong(key, "is set by the agent; leave it out");
         }
         if (SECRET.matcher(name).matches() && !name.endsWith("_script")) {
             throw s.wrong(key, "is a secret; put it into a file and name that with passwordFile and passwordName");
         }
         // Fence agents only ask whether the option is present, so even 0 switches it on.
         if (name.equals("missing_as_off")) {
-            throw s.wrong(key, "must be left out: a device that says off of what it does not know proves nothing");
+            throw s.wrong(key, "must be left out: a device that reports an unknown plug as off proves nothing");
         }
         if (name.equals("method") && !value.equals("onoff")) {
             throw s.wrong(key, "must be onoff: a device that switches back on by itself proves nothing");

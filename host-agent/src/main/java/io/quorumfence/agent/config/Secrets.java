@@ -24,7 +24,7 @@ import java.util.List;
  */
 public final class Secrets {
     private static final int DNS = 2;
-    private static final String DEAF = "peers and coordinators cannot ask it anything";
+    private static final String DEAF = "peers and coordinators cannot reach it";
 
     private Secrets() {}
 
@@ -80,8 +80,9 @@ public final class Secrets {
     private static void privateKey(Path file) {
         try {
             if (!Files.readString(file, StandardCharsets.ISO_8859_1).contains("-----BEGIN PRIVATE KEY-----")) {
-                throw new StartException("security.tls.key: " + file + " is no private key in PKCS#8 PEM form; openssl"
-                        + " pkcs8 -topk8 -nocrypt makes it one");
+                throw new StartException("security.tls.key: " + file
+                        + " is not a private key in PKCS#8 PEM form; convert it with openssl pkcs8 -topk8"
+                        + " -nocrypt");
             }
         } catch (IOException e) {
             throw unreadable("security.tls.key", file, e);
@@ -121,7 +122,7 @@ public final class Secrets {
     private static StartException unreadable(String key, Path file, IOException cause) {
         String why = " cannot be read: " + cause.getMessage();
         if (cause instanceof NoSuchFileException) {
-            why = " is not there; the comments of agent.yaml say how to make it";
+            why = " does not exist; the comments in agent.yaml say how to create it";
         } else if (cause instanceof AccessDeniedException) {
             why = " cannot be read by this user; the agent runs as root";
         }

@@ -52,7 +52,9 @@ record SelfFenceSection(
         SelfFenceAction action = from(s, "action", s.choice("action", ACTIONS), properties.action())
                 .orElseGet(() -> s.choice("action", SelfFenceAction.STOP_VMS, ACTIONS));
         if (lostStorage && !action.isEnforceable()) {
-            throw s.wrong("scope", "lost-storage ends VMs, and action " + action.word() + " ends none; say all");
+            throw s.wrong(
+                    "scope",
+                    "lost-storage needs an action that stops VMs, and " + action.word() + " does not; use all");
         }
         boolean on = from(s, "reaction", s.choice("reaction", SWITCH), properties.reaction())
                 .orElseGet(() -> s.choice("reaction", true, SWITCH));
@@ -97,7 +99,7 @@ record SelfFenceSection(
     static Optional<Duration> lostAfter(YamlSection s, boolean stopsVms, Duration preset) {
         Optional<Duration> given = s.text("lostAfter").map(text -> DurationText.parse(s.at("lostAfter"), text));
         if (given.isPresent() && !stopsVms) {
-            throw s.wrong("lostAfter", "goes with selfFence.scope: lost-storage only");
+            throw s.wrong("lostAfter", "needs selfFence.scope: lost-storage");
         }
         if (given.isEmpty() && stopsVms) {
             s.ledger().preset(s.at("lostAfter"), DurationText.of(preset));
@@ -156,7 +158,7 @@ record SelfFenceSection(
                                 .map(text -> AlertTarget.parse(w.at("url"), text)),
                         w.absolute("tokenFile")));
         if (hook.token.isPresent() && hook.url.isEmpty()) {
-            throw s.wrong("webhook.url", "is missing; webhook.tokenFile goes with it");
+            throw s.wrong("webhook.url", "is missing; webhook.tokenFile needs it");
         }
         return new AgentConfig.Alerting(
                 hook.url,

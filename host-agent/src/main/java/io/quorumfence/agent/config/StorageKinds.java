@@ -67,7 +67,8 @@ final class StorageKinds {
     private static RemoteStorage.Tls tls(YamlSection s) {
         RemoteStorage.Tls tls = new RemoteStorage.Tls(file(s, "ca"), file(s, "certificate"), file(s, "key"));
         if (tls.certificate().isPresent() != tls.key().isPresent()) {
-            throw s.wrong(tls.key().isEmpty() ? "key" : "certificate", "is missing; certificate and key go together");
+            throw s.wrong(
+                    tls.key().isEmpty() ? "key" : "certificate", "is missing; certificate and key are needed together");
         }
         return tls;
     }

@@ -9,6 +9,8 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.VmTraits;
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.quorum.Quorum;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,80 +42,103 @@ public final class Alerts {
         s.quarantine
                 .holds()
                 .ifPresent(why -> alerts.add(new StandingAlert(
-                        "release-awaited",
-                        "host " + s.context.self() + " starts no VM before an operator says `qf host release "
-                                + s.context.self() + "`: " + why)));
+                        AlertCode.RELEASE_AWAITED,
+                        s.context.self(),
+                        s.context.self() + " starts no VM until an operator runs `qf host release " + s.context.self()
+                                + "`: " + why + ".")));
         s.permits.addAlerts(alerts);
         s.replica.addCapacityAlerts(s.inventory.vms().size(), alerts);
         s.lease.addAlerts(nowNs, alerts);
-        if (settled && s.local.isJoined() && !s.lease.lives(nowNs)) {
-            alerts.add(new StandingAlert("no-lease", "host " + s.context.self() + " holds no live lease"));
-        }
-        if (settled && s.local.isJoined() && (!s.policy.canArm() || !s.watchdog.isFed())) {
-            alerts.add(new StandingAlert(
-                    "no-time-proof",
-                    "host " + s.context.self() + " promises no end that a watchdog enforces ("
-                            + (s.policy.canArm() ? "its keeper does not feed" : noPromise(s, nowNs))
-                            + "); no permit by time will exist for it"
-                            + (s.watchdog.reported().trouble().isEmpty()
-                                    ? ""
-                                    : ": " + s.watchdog.reported().trouble())));
+        if (settled && s.local.isJoined()) {
+            leaseAndWatchdog(s, nowNs, alerts);
         }
         if (settled && !s.inventory.isComplete() && s.alerting.listMissingNs(nowNs) > window) {
             alerts.add(new StandingAlert(
-                    "vm-list-incomplete", "the VMs of host " + s.context.self() + " could not be listed in full"));
+                    AlertCode.VM_LIST_INCOMPLETE,
+                    s.context.self(),
+                    "The agent on " + s.context.self() + " cannot list all VMs."));
         }
         if (!s.context.hookTrouble().isEmpty()) {
-            alerts.add(new StandingAlert("hook-not-in-force", s.context.hookTrouble()));
+            alerts.add(new StandingAlert(AlertCode.HOOK_NOT_IN_FORCE, s.context.self(), s.context.hookTrouble()));
         }
         if (!s.policy.trouble().isEmpty()) {
             alerts.add(new StandingAlert(
-                    "self-fence-memory",
-                    "the local disk does not keep what the self-fence does: " + s.policy.trouble()));
+                    AlertCode.SELF_FENCE_MEMORY,
+                    s.context.self(),
+                    s.context.self() + " cannot save its self-fencing state on the local disk: " + s.policy.trouble()
+                            + "."));
         }
-        s.alerting.addDeliveryAndCertificateAlerts(alerts);
+        s.alerting.addDeliveryAndCertificateAlerts(AlertSubject.of(s.context.self()), alerts);
         cached(s, alerts);
         s.fencing.addPowerAlerts(alerts);
         s.alerting.addHostKeyAlerts(alerts);
         for (HostId host : new TreeSet<>(s.detector.suspects())) {
-            alerts.add(new StandingAlert("host-suspected", "host " + host + " is silent on both planes"));
+            alerts.add(new StandingAlert(
+                    AlertCode.HOST_SUSPECTED, host, "No heartbeat from " + host + " on any storage or network."));
         }
         s.detector.addAlerts(nowNs, alerts);
         if (!s.briefing.trouble().isEmpty()) {
             alerts.add(new StandingAlert(
-                    AlertCode.NO_STAND_IN.code(),
+                    AlertCode.NO_STAND_IN,
+                    s.context.self(),
                     s.context.self() + " has no stand-in, so its VMs stop if its agent does: " + s.briefing.trouble()));
         }
         s.fencing.addStormAlerts(alerts);
         return alerts;
     }
 
+    private static void leaseAndWatchdog(AgentState s, long nowNs, List<StandingAlert> alerts) {
+        if (!s.lease.lives(nowNs)) {
+            alerts.add(new StandingAlert(
+                    AlertCode.NO_LEASE,
+                    s.context.self(),
+                    s.context.self() + " has no lease, so it starts no VM and fences no peer."));
+        }
+        if (!s.policy.canArm() || !s.watchdog.isFed()) {
+            alerts.add(new StandingAlert(
+                    AlertCode.NO_TIME_PROOF,
+                    s.context.self(),
+                    s.context.self() + " cannot fence itself ("
+                            + (s.policy.canArm() ? "its keeper is not feeding the watchdog" : noPromise(s, nowNs))
+                            + (s.watchdog.reported().trouble().isEmpty()
+                                    ? ""
+                                    : ": " + s.watchdog.reported().trouble())
+                            + "). If it fails, its VMs need SSH or power fencing, or confirm-dead."));
+        }
+    }
+
     /** Where this host stands in its cell. */
     private static void place(AgentState s, List<StandingAlert> alerts) {
         if (s.local.phase() == HostPhase.LATCHED) {
             alerts.add(new StandingAlert(
-                    "lease-lost", "this life of host " + s.context.self() + " is latched; it acts no more"));
+                    AlertCode.LEASE_LOST,
+                    s.context.self(),
+                    s.context.self()
+                            + " lost its lease and is fencing itself. It can rejoin once its VMs are stopped."));
         }
         s.replica
                 .obstacle()
                 .ifPresent(why -> alerts.add(new StandingAlert(
-                        "record-misfit",
-                        why + "; copy members and storages from the agent.yaml of a joined host and restart"
-                                + " this agent, or admit a new host with `qf cell add-host`")));
+                        AlertCode.RECORD_MISFIT,
+                        s.context.self(),
+                        why + ". If this host is new, run `qf cell add-host`. Otherwise copy members and "
+                                + "storages from the agent.yaml of a joined host, and restart this agent.")));
         s.replica.known().ifPresent(record -> {
             if (record.retired().contains(s.context.self())) {
                 boolean out = record.gone().contains(s.context.self());
                 alerts.add(new StandingAlert(
-                        "host-removed",
-                        "host " + s.context.self()
+                        AlertCode.HOST_REMOVED,
+                        s.context.self(),
+                        s.context.self()
                                 + (out
-                                        ? " was taken out of the cell: stop and disable its agent"
-                                        : " leaves the cell as soon as it has no VM")));
+                                        ? " was removed from the cell. Stop and disable its agent."
+                                        : " will leave the cell as soon as it has no VMs.")));
             } else if (!s.local.isJoined() && !s.membership.unaware(record).isEmpty()) {
                 alerts.add(new StandingAlert(
-                        "join-waits",
-                        "host " + s.context.self() + " joins once hosts " + s.membership.unaware(record)
-                                + " have read that it is a member: do their agents run, with it in their agent.yaml?"));
+                        AlertCode.JOIN_WAITS,
+                        s.context.self(),
+                        s.context.self() + " cannot join until " + Phrases.list(s.membership.unaware(record))
+                                + " can see that it was added. Their agents must run and list it in agent.yaml."));
             }
         });
     }
@@ -130,10 +155,10 @@ public final class Alerts {
                 .toList();
         if (!cached.isEmpty()) {
             alerts.add(new StandingAlert(
-                    "vm-disk-cached",
-                    "VMs " + cached
-                            + " have disks whose writes wait in this host's page cache: what it holds may reach a"
-                            + " shared disk after the VM was ended here and started elsewhere; use cache='none'"));
+                    AlertCode.VM_DISK_CACHED,
+                    AlertSubject.of(s.context.self(), cached),
+                    "The page cache of " + s.context.self() + " holds writes of " + Phrases.named("VM", cached)
+                            + ". They could reach the disk after a failover. Set cache='none'."));
         }
     }
 
@@ -171,9 +196,15 @@ public final class Alerts {
         boolean majorityLost = s.lanes.size() - silent.size() < Quorum.majority(s.lanes.size());
         if (majorityLost) {
             alerts.add(new StandingAlert(
-                    "storage-majority-lost", "no answer from storages " + silent + "; nothing can be decided"));
+                    AlertCode.STORAGE_MAJORITY_LOST,
+                    s.context.self(),
+                    s.context.self() + " gets no answer from " + Phrases.named("storage", silent)
+                            + " and has lost the storage majority. It cannot fence a host or issue a permit."));
         } else if (!told.isEmpty()) {
-            alerts.add(new StandingAlert("storage-lost", "no answer from storages " + told));
+            alerts.add(new StandingAlert(
+                    AlertCode.STORAGE_LOST,
+                    s.context.self(),
+                    s.context.self() + " gets no answer from " + Phrases.named("storage", told) + "."));
         }
     }
 }

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +49,20 @@ public final class StatusReport {
 
     /** The report, with the caller's view of the Hazelcast cluster if it has one. */
     public static StatusMessage message(AgentState state, StatusMessage.@Nullable Cluster cluster, long nowNs) {
-        return new StatusReport(state, nowNs).all(cluster);
+        return message(state, cluster, UnaryOperator.identity(), nowNs);
     }
 
-    private StatusMessage all(StatusMessage.@Nullable Cluster cluster) {
+    /** @param alerts makes the report's alerts from those of the core */
+    public static StatusMessage message(
+            AgentState state,
+            StatusMessage.@Nullable Cluster cluster,
+            UnaryOperator<List<StatusMessage.Alert>> alerts,
+            long nowNs) {
+        return new StatusReport(state, nowNs).all(cluster, alerts);
+    }
+
+    private StatusMessage all(
+            StatusMessage.@Nullable Cluster cluster, UnaryOperator<List<StatusMessage.Alert>> alerts) {
         return new StatusMessage(
                 StatusMessage.VERSION,
                 s.context.config().cell().value(),
@@ -73,9 +84,9 @@ public final class StatusReport {
                 s.inventory.vms().stream().map(this::vm).toList(),
                 s.inventory.published().complete(),
                 s.replica.known().map(RecordMessage::of).orElse(null),
-                Alerts.standing(s, nowNs).stream()
-                        .map(alert -> new StatusMessage.Alert(alert.code(), alert.text(), null))
-                        .toList(),
+                alerts.apply(Alerts.collect(s, nowNs).stream()
+                        .map(alert -> StatusMessage.Alert.of(alert.code(), alert.text(), alert.subject()))
+                        .toList()),
                 cluster);
     }
 

@@ -17,7 +17,8 @@ final class SettingChecks {
         if (!cell.reaction().on() || !cell.action().isEnforceable()) {
             return Finding.warn(
                     "self-fence",
-                    "this host never fences itself, so it is never proven gone by time",
+                    "this host never fences itself; if it fails, its VMs need SSH or power fencing, or "
+                            + "confirm-dead",
                     "set selfFence: {reaction: on, action: stop-vms} in agent.yaml");
         }
         return cell.reaction().shadow()

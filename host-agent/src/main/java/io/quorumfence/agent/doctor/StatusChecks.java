@@ -2,6 +2,7 @@ package io.quorumfence.agent.doctor;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.config.DurationText;
+import io.quorumfence.model.message.AlertCode;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -39,30 +40,38 @@ final class StatusChecks {
                                 "holds no lease, in phase " + status.getString("phase"),
                                 "see its alerts, and journalctl -u quorumfence-agent"));
         findings.add(watchdog(config, status.getJsonObject("keeper")));
-        findings.addAll(Finding.orOk(datagrams(config, status), "udp", "hears every host on every plane"));
+        findings.addAll(
+                Finding.orOk(datagrams(config, status), "udp", "receives heartbeats from every host on every network"));
         Finding cache = status.getBoolean("vmsComplete")
                 ? Finding.ok("disk-cache", "no running protected VM uses the host's page cache")
                 : Finding.warn("disk-cache", "not checked: the VMs cannot be listed", "see why virsh list fails");
         for (JsonObject alert : AgentPages.objects(status, "alerts")) {
             String code = alert.getString("code");
             boolean expected =
-                    code.equals("no-time-proof") && config.cell().reaction().shadow();
-            if (code.equals("vm-disk-cached")) {
+                    AlertCode.NO_TIME_PROOF.is(code) && config.cell().reaction().shadow();
+            if (AlertCode.VM_DISK_CACHED.is(code)) {
                 cache = Finding.fail(
                         "disk-cache", alert.getString("text"), "set cache='none' on their disks and restart these VMs");
-            } else if (!expected && !code.equals("certificate")) {
-                findings.add(Finding.warn("alert", alert.getString("text"), "docs/operations/README.md#" + code));
+            } else if (!expected && !AlertCode.CERTIFICATE.is(code)) {
+                findings.add(Finding.warn("alert", alert.getString("text"), remedy(code)));
             }
         }
         findings.add(cache);
         return findings;
     }
 
+    private static String remedy(String code) {
+        return AlertCode.of(code)
+                .map(alert -> alert.remedy() + " See " + alert.anchor())
+                .orElse("see docs/operations/README.md of the agent's release");
+    }
+
     private static Finding watchdog(AgentConfig config, JsonObject keeper) {
         if (config.watchdogPath().isEmpty()) {
             return Finding.warn(
                     "watchdog",
-                    "watchdog.kind is none, so this host is never proven gone by time",
+                    "watchdog.kind is none; if this host fails, its VMs need SSH or power fencing, or "
+                            + "confirm-dead",
                     "configure a watchdog, or power fencing");
         }
         JsonObject device = keeper.getJsonObject("watchdog");
@@ -94,7 +103,7 @@ final class StatusChecks {
                             || ageMs.longValue() > host.getLong("suspectAfterMs")) {
                         findings.add(Finding.fail(
                                 "udp",
-                                "no datagram from " + host.getString("host") + " on plane " + plane.getKey(),
+                                "no heartbeat from " + host.getString("host") + " on network " + plane.getKey(),
                                 "start its agent, open UDP " + config.ports().datagram()
                                         + " in both directions, and check the link"));
                     }

@@ -27,7 +27,7 @@ public final class StorageChecks {
                 .forEach((id, why) -> findings.add(Finding.fail(
                         "storages",
                         id + ": " + why,
-                        "attach the same storage on every host; qf record show tells what it holds")));
+                        "attach the same storage on every host; qf record show prints what it holds")));
         return Finding.orOk(findings, "storages", "all are readable and hold this cell");
     }
 

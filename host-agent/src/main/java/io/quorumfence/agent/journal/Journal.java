@@ -203,7 +203,9 @@ public final class Journal implements AutoCloseable {
     private void open() throws IOException {
         long torn = writer.open();
         if (torn > 0) {
-            alarm.raised(JournalAlarm.TORN, torn + " bytes at the journal's end were torn; kept in a file beside it");
+            alarm.raised(
+                    JournalAlarm.TORN,
+                    "the journal ended in a partial entry of " + torn + " bytes, which is kept in a file beside it");
         }
     }
 

@@ -54,7 +54,7 @@ public final class JournalCheck {
         if (bad.isPresent()) {
             return;
         }
-        Optional<String> wrong = whole ? judge(line) : Optional.of("it has no end (a crash tore it off)");
+        Optional<String> wrong = whole ? judge(line) : Optional.of("it is incomplete, as after a crash");
         bad = wrong.map(why -> new Bad(file.getFileName().toString(), number, why));
         if (wrong.isEmpty()) {
             lines++;
@@ -64,12 +64,13 @@ public final class JournalCheck {
     private Optional<String> judge(byte[] line) {
         Optional<JsonNode> parsed = Line.parse(line);
         if (parsed.isEmpty()) {
-            return Optional.of("it is no journal line");
+            return Optional.of("it is not a journal line");
         }
         JsonNode tree = parsed.get();
         long seq = tree.get(Line.SEQ).asLong();
         if (chain.isPresent() && seq != chain.get().seq() + 1) {
-            return Optional.of("it has number " + seq + " behind " + chain.get().seq());
+            return Optional.of("it has number " + seq + " but follows number "
+                    + chain.get().seq());
         }
         if (chain.isPresent()
                 && !tree.get(Line.PREV).asText().equals(chain.get().hash())) {

@@ -2,6 +2,7 @@ package io.quorumfence.agent.journal;
 
 import io.quorumfence.agent.core.AgentCore;
 import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
@@ -103,7 +104,7 @@ public final class Replay {
             }
             one(line);
         } catch (RuntimeException e) {
-            stop("the core failed at line " + line.seq() + ": " + e);
+            stop("the core failed at line " + line.seq() + ": " + Causes.of(e));
         }
     }
 
@@ -151,7 +152,9 @@ public final class Replay {
             return;
         }
         Decision decided = expected.poll();
-        if (!journalled.equals(decided)) {
+        if (decided == null
+                || decided.nowNs() != journalled.nowNs()
+                || !Wording.isSameDecision(decided.event(), journalled.event())) {
             difference = "line " + seq + ": the journal says " + journalled + ", the core decides "
                     + (decided == null ? "nothing" : decided);
             return;

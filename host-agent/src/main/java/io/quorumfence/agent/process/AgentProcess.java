@@ -15,6 +15,7 @@ import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.core.StatusReport;
+import io.quorumfence.agent.effect.alert.AlertRegistry;
 import io.quorumfence.agent.effect.local.HookPlace;
 import io.quorumfence.agent.effect.local.HookServer;
 import io.quorumfence.agent.effect.local.HookWatch;
@@ -39,6 +40,7 @@ import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.agent.telemetry.AgentMeters;
 import io.quorumfence.agent.telemetry.HostPages;
 import io.quorumfence.agent.telemetry.JournalLog;
+import io.quorumfence.agent.telemetry.KnownVmNames;
 import io.quorumfence.agent.telemetry.Latencies;
 import io.quorumfence.agent.telemetry.ReasonLines;
 import io.quorumfence.agent.telemetry.WithheldActions;
@@ -64,7 +66,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,8 @@ public final class AgentProcess {
     private static final long PULSE_MS = 200;
 
     private final WithheldActions withheld = new WithheldActions();
+    private final KnownVmNames names = new KnownVmNames();
+    private final AlertRegistry alerts = new AlertRegistry(names);
     private final AgentConfig config;
     private final CellConfig cell;
     private final RawClock clock = new RawClock();
@@ -200,7 +203,12 @@ public final class AgentProcess {
         HookServer hook =
                 new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, recovery::refusal, clock::nowNs);
         DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery, local);
-        ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local, guard)));
+        alerts.registerRaised(() -> configAlert);
+        alerts.registerRaised(guard::alert);
+        alerts.register(recovery::alerts);
+        alerts.register(disks.agent()::alerts);
+        recovery.tellNames(names::learn);
+        ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local)));
         return new Callers(
                 new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard, disks);
     }
@@ -231,9 +239,8 @@ public final class AgentProcess {
 
     /** It would tell the new cell of versions and hosts of the old one, and witness by its record (decision 0195). */
     private void endInNewCell() {
-        LOG.error(
-                "a new cell began on the storages: reboot this host. Its agent ends when no protected VM is left here,"
-                        + " and the watchdog then resets a host that was armed");
+        LOG.error("A new cell was initialised on the storages: reboot this host. Its agent exits when no "
+                + "protected VM is left here, and the watchdog then resets the host if it was armed.");
         // Not as long as VMs live by its renewals: they may, by the hosts that are left of the old cell.
         vertx.setPeriodic(PULSE_MS, id -> {
             if (!AgentFacts.hasToLose(requireLoop().state())) {
@@ -263,7 +270,7 @@ public final class AgentProcess {
     private void tellStart(LocalEffects local) {
         configAlert.ifPresent(local::execute);
         LOG.info(
-                "agent of host {} in cell {}: action {}, watchdog {}, {} members, {} storages",
+                "The agent of {} in cell {} has started: action {}, watchdog {}, {} hosts, {} storages.",
                 cell.host(),
                 cell.cell(),
                 cell.action(),
@@ -282,7 +289,7 @@ public final class AgentProcess {
                 clock,
                 keeper,
                 tmpfs,
-                new SelfFenceEffects(config, memory, meters, clock::nowNs, inbox),
+                new SelfFenceEffects(config, memory, meters, names, clock::nowNs, inbox),
                 () -> AgentFacts.life(requireLoop().state()),
                 inbox);
     }
@@ -344,14 +351,12 @@ public final class AgentProcess {
         }
     }
 
-    private ApiSources apiSources(HookServer hook, LocalEffects local, BlocklistGuard guard) {
+    private ApiSources apiSources(HookServer hook, LocalEffects local) {
         HookPlace place = hookPlace();
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
-                () -> withAlerts(
-                        guard,
-                        new JsonObject(Messages.toMap(
-                                StatusReport.message(requireLoop().state(), local.clusterStatus(), clock.nowNs())))),
+                () -> new JsonObject(Messages.toMap(StatusReport.message(
+                        requireLoop().state(), local.clusterStatus(), alerts::with, clock.nowNs()))),
                 meters::scrape,
                 Map.of(
                         "/v1/hook",
@@ -360,17 +365,6 @@ public final class AgentProcess {
                         withheld::page,
                         "/v1/power",
                         () -> HostPages.power(local.powerLooks(), clock.nowNs())));
-    }
-
-    /** Adds the alerts that the core does not know. */
-    private JsonObject withAlerts(BlocklistGuard guard, JsonObject status) {
-        Stream.concat(configAlert.stream(), guard.alert().stream())
-                .forEach(alert -> status.put(
-                        "alerts",
-                        status.getJsonArray("alerts")
-                                .copy()
-                                .add(JsonObject.of("code", alert.code(), "text", alert.text()))));
-        return status;
     }
 
     private static void toPeers(PeerCommand command, PeerDatagrams datagrams, PeerCalls calls) {

@@ -15,8 +15,8 @@ public final class PtraceScope {
     public static Optional<String> notice(Path file) {
         try {
             return Files.readString(file).strip().equals("3")
-                    ? Optional.of("kernel.yama.ptrace_scope: 3; a killed VM with disks on NFS that root may not read is"
-                            + " taken for alive until the next boot")
+                    ? Optional.of("kernel.yama.ptrace_scope is 3: a killed VM with NFS disks that root cannot"
+                            + " read counts as running until the next boot")
                     : Optional.empty();
         } catch (IOException none) {
             return Optional.empty();

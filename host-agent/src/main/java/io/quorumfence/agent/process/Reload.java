@@ -53,25 +53,25 @@ public final class Reload {
             Optional<String> misfit = misfit(config.cell(), inForce, seen.get());
             if (misfit.isPresent()) {
                 LOG.error(
-                        "reload refused, the configuration of the start stays in force: {}; its successor could renew"
-                                + " nothing, and a host with VMs would be reset",
+                        "reload refused, the current configuration stays in force: {}; the restarted "
+                                + "agent could not renew its lease, and a host with VMs would be reset",
                         misfit.get());
                 return;
             }
             StartConfig.checked(next);
             if (!Secrets.macKeys(config.security()).knows(keys.writing())) {
                 LOG.error(
-                        "reload refused, the configuration of the start stays in force: security names MAC key {}"
-                                + " nowhere, with which this cell's blocks are sealed; name its file in"
-                                + " security.acceptedMacKeyFiles until `qf record rekey` has been run",
+                        "reload refused, the current configuration stays in force: the storages use MAC "
+                                + "key {}, which security does not list; keep its file in "
+                                + "security.acceptedMacKeyFiles until `qf-agent record rekey` has run",
                         keys.writing().name());
                 return;
             }
         } catch (RuntimeException e) {
-            LOG.error("reload refused, the configuration of the start stays in force: {}", e.getMessage());
+            LOG.error("reload refused, the current configuration stays in force: {}", e.getMessage());
             return;
         }
-        LOG.info("reload: the configuration is right; this process ends for its successor");
+        LOG.info("reload: the configuration is valid; the agent restarts with it");
         end.run();
     }
 
@@ -83,23 +83,24 @@ public final class Reload {
         if (!next.cell().equals(inForce.cell())
                 || !next.host().equals(inForce.host())
                 || !next.storageIds().equals(inForce.storageIds())) {
-            return Optional.of("cell, host or storages are others than this agent's");
+            return Optional.of("cell, host or storages differ from those of the running agent");
         }
         List<HostId> hosts = next.hosts();
         CellRecord record =
                 seen.record().orElseGet(() -> CellRecord.first(inForce.cell(), inForce.hosts(), inForce.storageIds()));
         if (!record.leads(hosts)) {
             return Optional.of("members are " + hosts + " and must begin with those of the cell record, "
-                    + record.members() + ", where one that was taken out keeps its place, with 'removed: true'");
+                    + record.members() + "; a removed host keeps its place, with 'removed: true'");
         }
         if (hosts.size() > seen.capacity()) {
-            return Optional.of("members has " + hosts.size() + " hosts, and the storages room for " + seen.capacity());
+            return Optional.of(
+                    "members has " + hosts.size() + " hosts, but the storages have room for " + seen.capacity());
         }
         return next.members().stream()
                 .filter(member -> member.removed() && !isOut(member.host(), seen.record()))
                 .findFirst()
-                .map(member -> "members says that " + member.host() + " is removed, the cell record does not; first"
-                        + " qf cell remove-host " + member.host());
+                .map(member -> "members marks " + member.host()
+                        + " as removed, but the cell record does not; first run qf cell remove-host " + member.host());
     }
 
     private static boolean isOut(HostId host, Optional<CellRecord> record) {

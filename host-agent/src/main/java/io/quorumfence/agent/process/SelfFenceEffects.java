@@ -8,6 +8,7 @@ import io.quorumfence.agent.effect.alert.StandingAlerts;
 import io.quorumfence.agent.effect.local.HostActions;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.message.VmNames;
 import io.quorumfence.model.observation.Observation;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ final class SelfFenceEffects {
             AgentConfig config,
             SelfFenceFile memory,
             MeterRegistry meters,
+            VmNames names,
             LongSupplier clockNs,
             Consumer<Observation> inbox) {
         this.memory = memory;
@@ -40,7 +42,7 @@ final class SelfFenceEffects {
                         deeds.restartCommand()),
                 clockNs,
                 inbox);
-        standing = new StandingAlerts(meters);
+        standing = new StandingAlerts(meters, names);
         AgentConfig.Alerting told = config.alerting();
         boolean receiver = told.webhook().isPresent() || !told.command().isEmpty();
         AlertSpec spec = new AlertSpec(
@@ -52,7 +54,7 @@ final class SelfFenceEffects {
                 told.timeout(),
                 told.retryFor(),
                 FIRST_PAUSE);
-        alerts = receiver ? Optional.of(new AlertDelivery(spec, meters, inbox, clockNs)) : Optional.empty();
+        alerts = receiver ? Optional.of(new AlertDelivery(spec, names, meters, inbox, clockNs)) : Optional.empty();
     }
 
     /** Whether it was one of its commands. */

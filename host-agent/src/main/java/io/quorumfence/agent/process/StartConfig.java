@@ -9,8 +9,12 @@ import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.effect.local.RunDirectory;
 import io.quorumfence.agent.effect.local.TmpfsState;
 import io.quorumfence.agent.probe.clock.KernelBoot;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Member;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.wire.Layout;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,13 +76,15 @@ public record StartConfig(
             return next;
         } catch (StartException wrong) {
             StartConfig last = checked(armedUnder(file, copy -> true).orElseThrow(() -> wrong));
-            String text = "host " + last.explained.config().cell().host() + " runs on its last good configuration: "
+            HostId self = last.explained.config().cell().host();
+            String text = self + " runs on its last good configuration: "
                     + wrong.getMessage()
-                    + ". Correct this and reload the agent; it will not join the cell after a reboot";
+                    + ". Correct this and reload the agent, or it will not join the cell after a reboot.";
             return new StartConfig(
                     last.explained,
                     last.warnings,
-                    Optional.of(new LocalCommand.DeliverAlert("config-rejected", text, true)));
+                    Optional.of(new LocalCommand.DeliverAlert(
+                            AlertCode.CONFIG_REJECTED.code(), text, true, AlertSubject.of(self))));
         }
     }
 
@@ -87,7 +93,7 @@ public record StartConfig(
         try {
             LastGoodConfig.of(explained).keep(file, explained.config().run());
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("cannot keep a copy of {} ({}); run qf-agent --check before each restart", file, e.toString());
+            LOG.warn("cannot keep a copy of {} ({}); run qf-agent --check before each restart", file, Causes.of(e));
         }
     }
 
@@ -97,7 +103,7 @@ public record StartConfig(
                     LastGoodConfig.find(file).filter(wanted).map(LastGoodConfig::parse);
             return last.isPresent() && new RunDirectory(last.get().config().run()).isArmed() ? last : Optional.empty();
         } catch (IOException | StartException | IllegalArgumentException e) {
-            LOG.warn("the last good configuration is unusable: {}", e.toString());
+            LOG.warn("the last good configuration is unusable: {}", Causes.of(e));
             return Optional.empty();
         }
     }

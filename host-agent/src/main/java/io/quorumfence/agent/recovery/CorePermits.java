@@ -6,6 +6,7 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
@@ -53,8 +54,8 @@ public final class CorePermits implements OwnPermits {
         CompletableFuture<ReplyCommand> answer = new CompletableFuture<>();
         waiting.put(id, answer);
         inbox.accept(new RequestObservation.RedeemAsked(id, permit, vm));
-        ReplyCommand.ReplyRefused none =
-                new ReplyCommand.ReplyRefused(id, "not-redeemed", "the agent did not redeem the permit", false);
+        ReplyCommand.ReplyRefused none = new ReplyCommand.ReplyRefused(
+                id, StartRefusal.NOT_REDEEMED.code(), "the agent did not redeem the permit", false);
         ReplyCommand reply = answer.completeOnTimeout(none, 5, TimeUnit.MINUTES).join();
         waiting.remove(id);
         if (reply instanceof ReplyCommand.ReplyPermit given && given.permit().stage() == PermitStage.REDEEMED) {

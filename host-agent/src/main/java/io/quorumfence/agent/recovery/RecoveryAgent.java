@@ -9,15 +9,19 @@ import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.message.ActiveAlert;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.wire.api.StatusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,9 +37,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -158,14 +164,21 @@ public final class RecoveryAgent {
         return permits.before(others);
     }
 
-    /** Adds recovery's routes to the agent's API, and its alerts to the status. */
+    /** Adds recovery's routes to the agent's API. */
     public ApiSources extend(ApiSources api) {
-        return new ApiSources(
-                api.health(),
-                () -> ownAlerts.addTo(alerts.addTo(api.status().get(), System.nanoTime()), System.nanoTime()),
-                api.scrape(),
-                api.pages(),
-                calls());
+        return new ApiSources(api.health(), api.status(), api.scrape(), api.pages(), calls());
+    }
+
+    /** The coordinators' alerts that this agent relays, and its own about guests and uplinks. */
+    public List<StatusMessage.Alert> alerts() {
+        long nowNs = System.nanoTime();
+        return Stream.concat(alerts.standing(nowNs).stream(), ownAlerts.standing(nowNs).stream())
+                .toList();
+    }
+
+    /** From now on, tells the name of each VM that enters the catalog or changes there. Must not block. */
+    public void tellNames(BiConsumer<VmId, String> names) {
+        replica.tellNames(names);
     }
 
     /** Only members get definitions, and no call accepts one: agents fetch them from each other. */
@@ -200,7 +213,11 @@ public final class RecoveryAgent {
 
     private CompletableFuture<Record> poll(RecoveryCalls.Poll poll) {
         enable();
-        alerts.polled(poll.alerts(), System.nanoTime());
+        alerts.polled(
+                poll.alerts().stream()
+                        .map(alert -> new ActiveAlert(alert.code(), alert.text(), AlertSubject.CELL))
+                        .toList(),
+                System.nanoTime());
         return loaded.thenCompose(done -> replica.changed(poll.cursor(), POLL_WAIT_MS))
                 .thenApplyAsync(
                         news -> new RecoveryCalls.Report(
@@ -243,7 +260,7 @@ public final class RecoveryAgent {
                 LOG.warn(
                         "recovery cannot keep its catalog in {}: {}; next attempt in 10 s",
                         spec.catalog(),
-                        e.toString());
+                        Causes.of(e));
                 LockSupport.parkNanos(SAVE_RETRY_NS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -1,9 +1,8 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.model.command.LocalCommand;
-import io.quorumfence.model.recovery.RecoveryCalls.Notice;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.model.message.ActiveAlert;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,37 +19,35 @@ final class RelayedAlerts {
     private record Seen(long firstNs, long lastNs) {}
 
     private final Consumer<LocalCommand> deliver;
-    private final Map<Notice, Seen> standing = new LinkedHashMap<>();
+    private final Map<ActiveAlert, Seen> standing = new LinkedHashMap<>();
 
     RelayedAlerts(Consumer<LocalCommand> deliver) {
         this.deliver = deliver;
     }
 
-    synchronized void polled(List<Notice> alerts, long nowNs) {
-        for (Notice alert : alerts) {
+    synchronized void polled(List<ActiveAlert> alerts, long nowNs) {
+        for (ActiveAlert alert : alerts) {
             if (!standing.containsKey(alert)) {
-                deliver.accept(new LocalCommand.DeliverAlert(alert.code(), alert.text(), true));
+                deliver.accept(new LocalCommand.DeliverAlert(alert.code(), alert.text(), true, alert.subject()));
             }
             standing.merge(alert, new Seen(nowNs, nowNs), (old, now) -> new Seen(old.firstNs(), nowNs));
         }
         Map.copyOf(standing).forEach((alert, seen) -> {
             if (nowNs - seen.lastNs() > KEPT_NS) {
                 standing.remove(alert);
-                deliver.accept(new LocalCommand.DeliverAlert(alert.code(), alert.text(), false));
+                deliver.accept(new LocalCommand.DeliverAlert(alert.code(), alert.text(), false, alert.subject()));
             }
         });
     }
 
-    /** The agent's status with these alerts added to its own. */
-    synchronized JsonObject addTo(JsonObject status, long nowNs) {
-        JsonArray all = new JsonArray().addAll(status.getJsonArray("alerts"));
-        standing.forEach((alert, seen) -> all.add(JsonObject.of(
-                "code",
-                alert.code(),
-                "text",
-                alert.text(),
-                "sinceMs",
-                TimeUnit.NANOSECONDS.toMillis(nowNs - seen.firstNs()))));
-        return status.put("alerts", all);
+    synchronized List<StatusMessage.Alert> standing(long nowNs) {
+        return standing.entrySet().stream()
+                .map(alert -> StatusMessage.Alert.of(
+                                alert.getKey().code(),
+                                alert.getKey().text(),
+                                alert.getKey().subject())
+                        .since(TimeUnit.NANOSECONDS.toMillis(
+                                nowNs - alert.getValue().firstNs())))
+                .toList();
     }
 }

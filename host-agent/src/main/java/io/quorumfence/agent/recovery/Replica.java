@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
@@ -14,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -26,6 +28,7 @@ final class Replica {
     private final Map<HostId, BeatMarks> heard = new ConcurrentHashMap<>();
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
     private volatile BeatMarks marks = BeatMarks.NONE;
+    private BiConsumer<VmId, String> names = (vm, name) -> {};
 
     Replica(RecoveryCore core) {
         this.core = core;
@@ -42,11 +45,19 @@ final class Replica {
             return step.apply(core);
         } finally {
             if (catalog.sequence() != before) {
+                catalog.since(before)
+                        .vms()
+                        .forEach(entry ->
+                                names.accept(entry.vm(), entry.profile().name()));
                 waiting.forEach(reader -> reader.complete(true));
                 waiting.clear();
             }
             notifyAll();
         }
+    }
+
+    synchronized void tellNames(BiConsumer<VmId, String> names) {
+        this.names = names;
     }
 
     void run(Consumer<RecoveryCore> step) {

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
 import java.io.IOException;
 import java.util.Optional;
@@ -34,8 +35,8 @@ final class StartGuard {
         }
         return host.replica()
                 .call(core -> core.startRefusal(asked.vm(), host.cell().get()))
-                .<ReplyCommand>map(
-                        why -> new ReplyCommand.ReplyRefused(asked.reply(), "definition-superseded", why, false))
+                .<ReplyCommand>map(why -> new ReplyCommand.ReplyRefused(
+                        asked.reply(), HostRefusal.DEFINITION_SUPERSEDED.code(), why, false))
                 .or(() -> installFirmware(asked));
     }
 
@@ -51,7 +52,7 @@ final class StartGuard {
         } catch (IOException e) {
             return Optional.of(new ReplyCommand.ReplyRefused(
                     asked.reply(),
-                    "firmware-state",
+                    HostRefusal.FIRMWARE_STATE.code(),
                     "its UEFI variables or TPM state cannot be put in place: " + e.getMessage(),
                     false));
         }

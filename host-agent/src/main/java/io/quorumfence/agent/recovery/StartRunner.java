@@ -60,9 +60,9 @@ final class StartRunner {
                 .orElse("");
         host.hypervisor().invalidate(order.vm());
         if (failure.isEmpty()) {
-            LOG.info("recovery started VM {} ({}) with permit {}", name, order.vm(), order.permit());
+            LOG.info("Recovery started VM {} ({}) on this host with permit {}.", name, order.vm(), order.permit());
         } else {
-            LOG.warn("recovery could not start VM {} ({}): {}", name, order.vm(), failure);
+            LOG.warn("Recovery could not start VM {} ({}) on this host: {}", name, order.vm(), failure);
             host.permits().end(order.permit(), false);
         }
     }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.setup;
 
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.process.StartConfig;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.ConfigException;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
@@ -69,7 +70,7 @@ public record CellFile(
         try {
             return parse(String.valueOf(path.getFileName()), TextFile.read(path));
         } catch (IOException e) {
-            throw StartException.unreadable("cannot read " + path + ": " + e, e);
+            throw StartException.unreadable("cannot read " + Causes.ofFile(path, e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ public record CellKeys(Path directory) {
                 CellKeyFiles.in(directory, DAYS).make(name, addresses);
             }
         } catch (GeneralSecurityException | OperatorCreationException e) {
-            throw new IOException("cannot make the keys of " + name + " in " + directory + ": " + e, e);
+            throw new IOException("cannot create the keys of " + name + " in " + directory + ": " + Causes.of(e), e);
         }
         StringBuilder script = new StringBuilder();
         try (Stream<Path> files = Files.walk(folder)) {

@@ -67,7 +67,7 @@ public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps 
     static String withHostKey(String config, HostSurvey survey) {
         HostId id = survey.host().id();
         List<Member> members =
-                GeneratedFiles.parse("a sibling's agent.yaml", config).cell().members();
+                GeneratedFiles.parse("a peer's agent.yaml", config).cell().members();
         Member member = members.stream()
                 .filter(one -> one.host().equals(id) && !one.removed())
                 .findFirst()

@@ -49,7 +49,7 @@ public final class LocalAgent {
                 // The copy first: once it is new, the old process has ended and cannot be the one that answers.
                 Optional<JsonObject> status = isLoaded() ? pages.status() : Optional.empty();
                 Optional<String> obstacle = status.isEmpty()
-                        ? Optional.of("no agent answers that has read the present " + FILE)
+                        ? Optional.of("no running agent has read the current " + FILE)
                         : obstacle(status.get());
                 if (obstacle.isEmpty()) {
                     return "joined; self-fence "
@@ -76,7 +76,7 @@ public final class LocalAgent {
                                 .map(peer::getLong)
                                 .anyMatch(ageMs -> ageMs != null && ageMs <= peer.getLong("suspectAfterMs"))) {
                     throw new StartException(
-                            "another machine still beats as " + host + "; switch it off for good first");
+                            "another machine still sends heartbeats as " + host + "; power it off for good first");
                 }
             }
         }

@@ -7,7 +7,6 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.command.StorageCommand;
-import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.step.Core;
@@ -135,13 +134,11 @@ public final class AgentLoop {
                 awakeNs = nowNs;
             }
             movedNs = nowNs;
-            for (JournalEvent event : step.events()) {
-                LOG.info("{}", event);
-            }
+
             gate.append(step.events(), nowNs);
             step.commands().forEach(this::dispatch);
         } catch (Throwable e) { // a stack that overflows, too: an agent that lives and does nothing loses its lease
-            LOG.error("the core failed on {}; this process ends for its successor", observation, e);
+            LOG.error("internal error while handling {}; the agent exits so that systemd restarts it", observation, e);
             crash.run();
         }
     }
@@ -169,7 +166,10 @@ public final class AgentLoop {
     }
 
     private void refuse(Command command, String why) {
-        LOG.warn("not carried out: {}: {}", command.getClass().getSimpleName(), why);
+        LOG.warn(
+                "a decision was not carried out: {} command={}",
+                why,
+                command.getClass().getSimpleName());
         Undone.observationOf(command, why, clock.getAsLong()).ifPresent(this::offer);
         Undone.replyOf(command, why).ifPresent(effectors.replies());
     }

@@ -9,6 +9,7 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.command.StorageCommand;
+import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
@@ -61,7 +62,8 @@ public final class Undone {
     /** A reply that may not be given becomes a refusal. */
     public static Optional<ReplyCommand> replyOf(Command command, String why) {
         return command instanceof ReplyCommand reply
-                ? Optional.of(new ReplyCommand.ReplyRefused(reply.reply(), "journal-unavailable", why, true))
+                ? Optional.of(
+                        new ReplyCommand.ReplyRefused(reply.reply(), HostRefusal.JOURNAL_UNAVAILABLE.code(), why, true))
                 : Optional.empty();
     }
 }

@@ -18,19 +18,19 @@ public final class AgentMeters {
                         "quorumfence.lease.remaining.seconds",
                         loop,
                         l -> AgentFacts.leaseRemainingSeconds(l.state(), clock.getAsLong()))
-                .description("time left of this host's lease, 0 without a live one")
+                .description("remaining time of this host's lease, 0 without a lease")
                 .register(meters);
         Gauge.builder("quorumfence.lease.used.ratio", loop, l -> AgentFacts.leaseUsed(l.state(), clock.getAsLong()))
-                .description("how much of the lease is used up; at 1 the self-fence acts")
+                .description("used share of the lease; at 1 the host fences itself")
                 .register(meters);
         Gauge.builder("quorumfence.armed", loop, l -> AgentFacts.isArmed(l.state()) ? 1 : 0)
-                .description("1 while the keeper holds a finite expiry and both majorities know")
+                .description("1 while the watchdog is armed and both majorities know it")
                 .register(meters);
         Gauge.builder("quorumfence.suspects", loop, l -> AgentFacts.suspects(l.state()))
-                .description("hosts this one suspects")
+                .description("hosts that this host suspects")
                 .register(meters);
         Gauge.builder("quorumfence.record.version", loop, l -> AgentFacts.recordVersion(l.state()))
-                .description("newest decided version of the cell record known here")
+                .description("newest version of the cell record that this host knows")
                 .register(meters);
         Gauge.builder("quorumfence.loop.delay.worst.seconds", loop, AgentLoop::takeWorstDelaySeconds)
                 .description("worst delay of the agent's event loop since the last scrape")
@@ -40,19 +40,20 @@ public final class AgentMeters {
 
     public static void bindWatchdog(MeterRegistry meters, AgentLoop loop, KeeperPort keeper) {
         Gauge.builder("quorumfence.watchdog.open", loop, l -> AgentFacts.isWatchdogOpen(l.state()) ? 1 : 0)
-                .description("1 while the keeper is alive and its watchdog is open; 0: nothing is released by time")
+                .description(
+                        "1 while the keeper runs and its watchdog is open; at 0 this host cannot fence " + "itself")
                 .register(meters);
         Gauge.builder(
                         "quorumfence.watchdog.timeout.seconds",
                         keeper,
                         k -> k.words().watchdogMs() / 1e3)
-                .description("timeout that the watchdog really has")
+                .description("actual timeout of the watchdog")
                 .register(meters);
         Gauge.builder("quorumfence.watchdog.nowayout", keeper, k -> k.report().nowayout() ? 1 : 0)
-                .description("1 when its driver never disarms")
+                .description("1 if the watchdog cannot be switched off")
                 .register(meters);
         Gauge.builder("quorumfence.watchdog.last.reset", keeper, k -> k.report().lastResetByWatchdog() ? 1 : 0)
-                .description("1 when the driver says that it reset this host the last time")
+                .description("1 if the watchdog caused the last reboot")
                 .register(meters);
         Gauge.builder("quorumfence.keeper.gap.worst.seconds", keeper, KeeperPort::worstGapSeconds)
                 .description("longest time between two ticks of the keeper")
@@ -73,7 +74,7 @@ public final class AgentMeters {
                             "quorumfence.storage.latency.seconds",
                             loop,
                             l -> AgentFacts.storageLatencySeconds(l.state(), storage))
-                    .description("time the last finished operation took")
+                    .description("duration of the last finished operation")
                     .tag("storage", storage.value())
                     .register(meters);
         }

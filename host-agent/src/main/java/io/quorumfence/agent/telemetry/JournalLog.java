@@ -8,6 +8,7 @@ import io.quorumfence.agent.journal.JournalStart;
 import io.quorumfence.agent.journal.SpareJournal;
 import io.quorumfence.agent.shell.EventLog;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,18 @@ public final class JournalLog implements EventLog {
     private final Journal journal;
     private final SpareJournal spare;
     private final ReasonLines lines;
+    private final KnownVmNames names;
+    private final DecisionLog decisions;
     private final WithheldActions withheld;
 
     public JournalLog(AgentConfig config, UUID boot, ReasonLines lines, WithheldActions withheld) {
+        this(config, boot, lines, withheld, new KnownVmNames());
+    }
+
+    /** @param names learns the names of this host's VMs here */
+    public JournalLog(AgentConfig config, UUID boot, ReasonLines lines, WithheldActions withheld, KnownVmNames names) {
+        this.names = names;
+        decisions = new DecisionLog(names);
         this.withheld = withheld;
         this.lines = lines;
         Map<String, String> about = Map.of(
@@ -68,6 +78,7 @@ public final class JournalLog implements EventLog {
     @Override
     public CompletionStage<Void> append(List<JournalEvent> events, long nowNs) {
         lines.say(events); // a datagram, at once: it is out whatever the journal's disk does
+        decisions.say(events);
         long wallMs = System.currentTimeMillis();
         withheld.note(events, wallMs);
         return spare.keep(events, nowNs, wallMs, journal.append(events, nowNs, wallMs));
@@ -76,5 +87,8 @@ public final class JournalLog implements EventLog {
     @Override
     public void observed(Observation observation, long nowNs) {
         journal.observe(observation, nowNs, System.currentTimeMillis());
+        if (observation instanceof LocalObservation.VmsListed listed) {
+            names.learn(listed.vms());
+        }
     }
 }

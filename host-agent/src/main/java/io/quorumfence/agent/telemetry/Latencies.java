@@ -51,7 +51,7 @@ public final class Latencies {
             planes.put(
                     plane,
                     Timer.builder("quorumfence.plane.acknowledgement")
-                            .description("time from a round of requests to a peer's answer on this plane")
+                            .description("round-trip time of a heartbeat to a peer on this network")
                             .tag("plane", plane.value())
                             .serviceLevelObjectives(BUCKETS)
                             .register(meters));

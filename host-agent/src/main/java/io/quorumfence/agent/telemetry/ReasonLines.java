@@ -2,21 +2,33 @@ package io.quorumfence.agent.telemetry;
 
 import io.quorumfence.agent.effect.local.Syslog;
 import io.quorumfence.agent.effect.local.Syslog.Severity;
+import io.quorumfence.agent.journal.EventSentence;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.VmNames;
 import java.util.List;
 import java.util.Optional;
 
 /** Which decisions are also said to the host's log, before they take effect, and how urgent they are. */
 public final class ReasonLines {
     private final Syslog syslog;
+    private final VmNames names;
 
     public ReasonLines(Syslog syslog) {
+        this(syslog, VmNames.NONE);
+    }
+
+    public ReasonLines(Syslog syslog, VmNames names) {
         this.syslog = syslog;
+        this.names = names;
     }
 
     void say(List<JournalEvent> events) {
         for (JournalEvent event : events) {
-            severity(event).ifPresent(severity -> syslog.say(severity, event.toString()));
+            severity(event)
+                    .ifPresent(severity -> syslog.say(
+                            severity,
+                            DecisionLog.line(EventSentence.of(event), names) + " event="
+                                    + event.getClass().getSimpleName()));
         }
     }
 

@@ -9,10 +9,10 @@ import io.quorumfence.agent.vmdisk.core.DiskCalls;
 import io.quorumfence.agent.vmdisk.core.DiskCommand;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation.VmsReported;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.wire.api.StatusMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,7 +48,7 @@ public final class DiskAgent {
         this.peers = new DiskPeers(peers, calls);
         this.inbox = inbox;
         this.deliverAlert = deliverAlert;
-        watch = new DiskWatch(spec, new DiskWatch.Outlets(this::alerts, this::carryOut));
+        watch = new DiskWatch(spec, new DiskWatch.Outlets(this::found, this::carryOut));
     }
 
     /** Returns at once. */
@@ -60,7 +60,7 @@ public final class DiskAgent {
         return watch;
     }
 
-    /** Adds the peers' routes to the agent's API, and the alerts to its status. */
+    /** Adds the peers' routes to the agent's API. */
     public ApiSources extend(ApiSources api) {
         List<ApiCall<?>> all = new ArrayList<>(api.calls());
         all.add(new ApiCall<>(DiskPeers.QUESTION, true, DiskCalls.Question.class, calls, this::answer));
@@ -68,7 +68,7 @@ public final class DiskAgent {
             inbox.accept(report);
             return CompletableFuture.completedFuture(new Heard(true));
         }));
-        return new ApiSources(api.health(), () -> withAlerts(api.status().get()), api.scrape(), api.pages(), all);
+        return new ApiSources(api.health(), api.status(), api.scrape(), api.pages(), all);
     }
 
     private CompletableFuture<Record> answer(DiskCalls.Question question) {
@@ -95,7 +95,7 @@ public final class DiskAgent {
         }
     }
 
-    private void alerts(List<DiskAlert> alerts) {
+    private void found(List<DiskAlert> alerts) {
         Map<DiskAlert, Long> before = standing;
         Map<DiskAlert, Long> now = new LinkedHashMap<>();
         alerts.forEach(
@@ -109,18 +109,20 @@ public final class DiskAgent {
         if (isRaised) {
             LOG.warn("{} alert={} vm={}", alert.text(), alert.code().code(), alert.vm());
         }
-        deliverAlert.accept(new LocalCommand.DeliverAlert(alert.code().code(), alert.text(), isRaised));
+        AlertSubject subject = AlertSubject.of(spec.settings().cell().host(), List.of(alert.vm()));
+        deliverAlert.accept(new LocalCommand.DeliverAlert(alert.code().code(), alert.text(), isRaised, subject));
     }
 
-    private JsonObject withAlerts(JsonObject status) {
-        JsonArray all = new JsonArray().addAll(status.getJsonArray("alerts"));
+    /** The alerts that stand. */
+    public List<StatusMessage.Alert> alerts() {
         long nowNs = spec.nowNs().getAsLong();
-        standing.forEach((alert, sinceNs) -> all.add(new JsonObject()
-                .put("code", alert.code().code())
-                .put("text", alert.text())
-                .put("sinceMs", TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs))
-                .put("host", spec.settings().cell().host().value())
-                .put("vms", JsonArray.of(JsonObject.of("vm", alert.vm().toString(), "name", alert.name())))));
-        return status.put("alerts", all);
+        List<StatusMessage.Alert> all = new ArrayList<>();
+        standing.forEach((alert, sinceNs) -> all.add(new StatusMessage.Alert(
+                alert.code().code(),
+                alert.text(),
+                TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs),
+                spec.settings().cell().host().value(),
+                List.of(new StatusMessage.AlertVm(alert.vm().toString(), alert.name())))));
+        return all;
     }
 }

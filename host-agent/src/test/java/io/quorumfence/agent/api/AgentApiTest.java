@@ -295,8 +295,8 @@ class AgentApiTest {
                 "h2", PeerJson.PROMISE_PATH, new JsonObject().put("v", 2).put("anything", true));
         assertThat(reply.status()).isEqualTo(409);
         assertThat(reply.problem())
-                .isEqualTo("version-mismatch: this agent speaks version 1 of the calls between agents, "
-                        + "the caller 2; bring both to one release");
+                .isEqualTo("version-mismatch: this agent uses version 1 of the peer protocol and "
+                        + "the caller version 2; upgrade both to the same release");
     }
 
     @ParameterizedTest

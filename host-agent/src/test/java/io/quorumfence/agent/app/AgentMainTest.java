@@ -71,7 +71,7 @@ class AgentMainTest {
     @Test
     void aWrongCommandLineIsAUsageError() {
         assertThat(run("--confg", "x")).isEqualTo(64);
-        assertThat(line()).startsWith("qf-agent: Unknown option").endsWith("; --help lists what it takes");
+        assertThat(line()).startsWith("qf-agent: Unknown option").endsWith("; see --help");
     }
 
     /** A disk that gives an error now may answer in a moment, and after a 78 nobody starts this agent again. */
@@ -87,7 +87,7 @@ class AgentMainTest {
     void aFileThatIsNotThereOrNotRightIsAConfigurationError() throws IOException {
         assertThat(run("--config", directory.resolve("none.yaml").toString())).isEqualTo(78);
         assertThat(line()).startsWith("qf-agent: cannot read ");
-        assertRefused(78, "cell: lab1", "name: lab1", "agent.yaml: 'name' is no key of this version; use 'cell'");
+        assertRefused(78, "cell: lab1", "name: lab1", "agent.yaml: 'name' is not a key of this version; use 'cell'");
     }
 
     @Test
@@ -96,8 +96,8 @@ class AgentMainTest {
                 78,
                 "profile: fast",
                 "profile: fast\ndeadlines: {self: 1s}",
-                "agent.yaml: deadlines.self must be at least 4 * deadlines.beat, but 1s < 2s: a lease must outlive lost"
-                        + " rounds; raise self or lower beat");
+                "agent.yaml: deadlines.self must be at least 4 * deadlines.beat, but 1s < 2s: the lease must outlast"
+                        + " several lost heartbeats; raise self or lower beat");
     }
 
     @Test
@@ -117,7 +117,7 @@ class AgentMainTest {
         Files.delete(directory.resolve("mac.key"));
         Files.writeString(file, text);
         assertThat(run("--check", "--config", file.toString())).isEqualTo(78);
-        assertThat(line()).startsWith("qf-agent: security.macKeyFile: ").contains(" is not there; ");
+        assertThat(line()).startsWith("qf-agent: security.macKeyFile: ").contains(" does not exist; ");
         assertThat(out.toString()).doesNotContain("right");
     }
 
@@ -128,7 +128,8 @@ class AgentMainTest {
         assertRefused(78, "", "", "security.macKeyFile: " + key + ": a MAC key is one line of 64 hex digits");
         assertThat(err.toString()).doesNotContain("topsecret");
         Files.delete(key);
-        assertRefused(78, "", "", "security.macKeyFile: " + key + " is not there; the comments of agent.yaml say how");
+        assertRefused(
+                78, "", "", "security.macKeyFile: " + key + " does not exist; the comments in agent.yaml say how");
     }
 
     @Test
@@ -148,9 +149,13 @@ class AgentMainTest {
     void tlsFilesThatAreMissingOrOfAnotherKindAreNamed() throws IOException {
         String ca = directory.resolve("ca.pem").toString();
         String key = directory.resolve("h1.key").toString();
-        assertRefused(78, ca, ca + "x", "security.tls.ca: " + ca + "x is not there; ");
+        assertRefused(78, ca, ca + "x", "security.tls.ca: " + ca + "x does not exist; ");
         assertRefused(78, ca, key, "security.tls.ca: " + key + " holds no certificate in PEM form");
-        assertRefused(78, key, ca, "security.tls.key: " + ca + " is no private key in PKCS#8 PEM form; openssl pkcs8");
+        assertRefused(
+                78,
+                key,
+                ca,
+                "security.tls.key: " + ca + " is not a private key in PKCS#8 PEM form; convert it with openssl pkcs8");
     }
 
     @Test
@@ -180,7 +185,7 @@ class AgentMainTest {
 
     @Test
     void aRunDirectoryOnADiskIsUnavailable() throws IOException {
-        assertRefused(69, "", "", "run: " + directory.resolve("run") + " is not on a tmpfs; what is kept there must");
+        assertRefused(69, "", "", "run: " + directory.resolve("run") + " is not on a tmpfs; its contents must");
     }
 
     /** Nobody starts an agent again that has ended with 78. Here a library finds no place to be unpacked to. */

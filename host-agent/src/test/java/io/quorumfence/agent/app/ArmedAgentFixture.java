@@ -58,7 +58,7 @@ abstract class ArmedAgentFixture {
         startAgent();
         String uuid = UUID.randomUUID().toString();
         vm = new ProcessBuilder(program.toString(), "-c", "read -r line", "-uuid", uuid).start();
-        awaitLine("ArmedChanged[armed=true"); // for its VM
+        awaitLine("This host arms its watchdog"); // for its VM
     }
 
     /** With an address of this run's own; the ports are the product's. */

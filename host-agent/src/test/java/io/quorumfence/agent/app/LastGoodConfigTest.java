@@ -62,7 +62,7 @@ class LastGoodConfigTest extends ArmedAgentFixture {
                 good.replace("/run\n", "/rnu\n"),
                 "run: cannot change",
                 good.replace("mac.key", "mac.kye"),
-                "mac.kye is not there",
+                "mac.kye does not exist",
                 good.replaceAll("libvirt: .*", "")
                         .replace("s1.cell}", "s1.cell, mount: " + directory + "}")
                         .replace(".1}}", ".l}}"),

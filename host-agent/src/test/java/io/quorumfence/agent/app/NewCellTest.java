@@ -13,7 +13,7 @@ class NewCellTest extends ArmedAgentFixture {
         String config = Files.readString(directory.resolve("agent.yaml"));
         Files.writeString(directory.resolve("other.yaml"), config.replace("/run\n", "/other-run\n"));
         initialise("other.yaml", "--force-erase");
-        awaitLine("a new cell began on the storages");
+        awaitLine("A new cell was initialised on the storages");
 
         assertThat(agent.waitFor(2, TimeUnit.SECONDS)).as("ended with its VM").isFalse();
         vm.getOutputStream().close();

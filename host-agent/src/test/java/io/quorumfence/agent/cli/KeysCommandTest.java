@@ -63,9 +63,9 @@ class KeysCommandTest {
         keys("--days", "29", "kvm1");
 
         assertThat(CertificateWatch.trouble(security(), new HostId("kvm1")))
-                .contains("security.tls.ca: ", "security.tls.certificate: ", "ends at 20");
+                .contains("security.tls.ca: ", "security.tls.certificate: ", "expires at 20");
         Files.delete(of("kvm1", "tls/host.key"));
-        assertThat(CertificateWatch.trouble(security(), new HostId("kvm1"))).contains("host.key is not there");
+        assertThat(CertificateWatch.trouble(security(), new HostId("kvm1"))).contains("host.key does not exist");
     }
 
     /** The new one is trusted, and this host's certificate still hangs on the old one. */
@@ -83,7 +83,7 @@ class KeysCommandTest {
         Files.copy(old.resolve("kvm1/tls/host.pem"), of("kvm1", "tls/host.pem"), StandardCopyOption.REPLACE_EXISTING);
         assertThat(CertificateWatch.trouble(security(), new HostId("kvm1")))
                 .startsWith("security.tls.ca: ")
-                .contains("ends at 20");
+                .contains("expires at 20");
     }
 
     private AgentConfig.Security security() {

@@ -97,7 +97,7 @@ class StorageInitTest {
         assertRefused("security.macKeyFile: " + directory.resolve("mac.key") + ": a MAC key is one line of 64 hex");
         assertThat(err.toString()).doesNotContain("topsecret");
         Files.delete(directory.resolve("mac.key"));
-        assertRefused("security.macKeyFile: " + directory.resolve("mac.key") + " is not there; ");
+        assertRefused("security.macKeyFile: " + directory.resolve("mac.key") + " does not exist; ");
     }
 
     @Test

@@ -99,8 +99,7 @@ class AgentConfigFileTest {
         assertThat(config.ports()).isEqualTo(new AgentConfig.Ports(7443, 7444, 5701));
         assertThat(config.ssh().keyFile()).isEmpty();
         assertThat(config.vms().driver()).isEqualTo(AgentConfig.Driver.LIBVIRT);
-        assertThat(config.notices())
-                .containsExactly("watchdog.kind: none; no VM of this host will ever be released by time");
+        assertThat(config.notices()).containsExactly("watchdog.kind: none; this host is never fenced by time");
     }
 
     @Test
@@ -112,15 +111,15 @@ class AgentConfigFileTest {
         AgentConfig sooner = read(MINIMAL + "selfFence: {scope: lost-storage, lostAfter: 1m}\n");
         assertThat(sooner.selfFence().lostAfter()).contains(Duration.ofMinutes(1));
         assertThat(sooner.cell().storages().get(0).care().lostAfter()).contains(Duration.ofMinutes(1));
-        assertThat(refusalOf(MINIMAL + "selfFence: {lostAfter: 1m}\n")).contains("selfFence.lostAfter: goes with");
+        assertThat(refusalOf(MINIMAL + "selfFence: {lostAfter: 1m}\n")).contains("selfFence.lostAfter: needs");
         assertThat(refusalOf(MINIMAL + "selfFence: {scope: lost-storage, lostAfter: 1s}\n"))
                 .contains("selfFence.lostAfter");
         assertThat(refusalOf(MINIMAL + "selfFence: {scope: some}\n"))
                 .contains("selfFence.scope: 'some' must be one of");
         assertThat(refusalOf(MINIMAL + "selfFence: {scope: lost-storage, action: log-only}\n"))
-                .contains("selfFence.scope: lost-storage ends VMs, and action log-only ends none");
+                .contains("selfFence.scope: lost-storage needs an action that stops VMs, and log-only does not");
         String lost = MINIMAL.replace("path: /dev/vdb", "path: /dev/vdb, lostAfter: 1m");
-        assertThat(refusalOf(lost)).contains("storages[0].lostAfter: goes with selfFence.scope: lost-storage only");
+        assertThat(refusalOf(lost)).contains("storages[0].lostAfter: needs selfFence.scope: lost-storage");
         assertThat(read(lost + "selfFence: {scope: lost-storage}\n")
                         .cell()
                         .storages()
@@ -146,7 +145,7 @@ class AgentConfigFileTest {
                 .isEqualTo(Profile.FAST.deadlines().beat());
         assertThat(config.watchdogPath()).contains(Path.of("/run/dog"));
         assertThat(config.notices())
-                .containsExactly("deadlines: a failover by time takes up to 22s, profile fast publishes 15s");
+                .containsExactly("deadlines: a failover by time takes up to 22s; with profile fast alone it takes 15s");
     }
 
     @Test
@@ -179,7 +178,7 @@ class AgentConfigFileTest {
                 .isEqualTo("libvirt.driver: process is for a demonstration without VMs, and needs libvirt.accept:"
                         + " loopback-demo");
         assertThat(refusalOf(MINIMAL + "libvirt: {accept: loopback-demo}\n"))
-                .isEqualTo("libvirt.accept: loopback-demo goes with driver: process only");
+                .isEqualTo("libvirt.accept: loopback-demo needs driver: process");
         assertThat(refusalOf(MINIMAL + "libvirt: {driver: process, accept: loopback-demo}\n"))
                 .startsWith("members[0].addresses.management: '10.0.0.1' is not in 127.0.0.0/8; ");
     }
@@ -192,7 +191,7 @@ class AgentConfigFileTest {
                         "macKeyFile:",
                         "mackeyfile:",
                         "unknown key 'mackeyfile' in security; did you mean 'macKeyFile'?"),
-                Arguments.of("storages:", "disks:", "'disks' is no key of this version; use 'storages'"),
+                Arguments.of("storages:", "disks:", "'disks' is not a key of this version; use 'storages'"),
                 Arguments.of(
                         "cell: lab1", "cell:", "cell: is empty; give a value or leave the key out for the default"),
                 Arguments.of(
@@ -226,9 +225,7 @@ class AgentConfigFileTest {
                         "kind: fifo-lab",
                         "watchdog.device: is missing; kind fifo-lab needs the path of its FIFO"),
                 Arguments.of(
-                        "kind: none",
-                        "kind: none, accept: softdog",
-                        "watchdog.accept: softdog goes with kind: device only"),
+                        "kind: none", "kind: none, accept: softdog", "watchdog.accept: softdog needs kind: device"),
                 Arguments.of("[management]", "management", "planes: must be a list"),
                 Arguments.of("10.0.0.1", "[10.0.0.1]", "members[0].addresses.management: must be a single value"),
                 Arguments.of("/etc/q/mac.key", "mac.key", "security.macKeyFile: 'mac.key' must be an absolute path"));
@@ -243,19 +240,20 @@ class AgentConfigFileTest {
 
     static Stream<Arguments> refusesAnAddedLineByName() {
         return Stream.of(
-                Arguments.of("nodes: []", "'nodes' is no key of this version; use 'members'"),
-                Arguments.of("heartbeat: 1s", "'heartbeat' is no key of this version; use 'deadlines.beat'"),
+                Arguments.of("nodes: []", "'nodes' is not a key of this version; use 'members'"),
+                Arguments.of("heartbeat: 1s", "'heartbeat' is not a key of this version; use 'deadlines.beat'"),
                 Arguments.of(
-                        "deadlines: {lease: 1s}", "'deadlines.lease' is no key of this version; use 'deadlines.self'"),
+                        "deadlines: {lease: 1s}",
+                        "'deadlines.lease' is not a key of this version; use 'deadlines.self'"),
                 Arguments.of(
                         "deadlines: {beat: 500}",
-                        "deadlines.beat: '500' has no unit; write a whole number and ms, s, m or h, "
-                                + "such as 500ms or 2s"),
+                        "deadlines.beat: '500' has no unit; write a number and ms, s, m or h, "
+                                + "such as 500ms or 1.5s"),
                 Arguments.of("deadlines: {bete: 1s}", "unknown key 'bete' in deadlines; did you mean 'beat'?"),
                 Arguments.of(
                         "deadlines: {suspect: 1s}",
                         "deadlines.suspect must be at least 2 * deadlines.beat, but 1s < 2s: one lost "
-                                + "round must not make a suspect; raise suspect or lower beat"),
+                                + "heartbeat must not raise a suspicion; raise suspect or lower beat"),
                 Arguments.of("rho: 1.5", "rho: '1.5' must be a whole number, 0 to 200000"),
                 Arguments.of("rho: 300000", "rho: '300000' must be a whole number, 0 to 200000"),
                 Arguments.of("ports: {http: 70000}", "ports.http: '70000' must be a whole number, 1 to 65535"),
@@ -265,11 +263,12 @@ class AgentConfigFileTest {
                 Arguments.of("ssh: {commandTimeout: 1s}", "ssh.commandTimeout: 1s is out of range, 4s to 1m"),
                 Arguments.of(
                         "ssh: {commandTimeout: 40s}",
-                        "ssh.commandTimeout: 2 * ssh.connectTimeout + ssh.commandTimeout must be at most T_takeover, "
-                                + "but 43s > 28047ms: such an attempt would end after the proof by time"),
+                        "ssh.commandTimeout: 2 * ssh.connectTimeout + ssh.commandTimeout must not exceed"
+                                + " the watchdog deadline, "
+                                + "but 43s > 28047ms: fencing by time would finish first"),
                 Arguments.of(
                         "storm: {limit: 2}",
-                        "storm.limit: 2 is out of range, 0 (the published share) to 1: at least one "
+                        "storm.limit: 2 is out of range, 0 (a third of the hosts) to 1: at least one "
                                 + "host of 1 must be left"),
                 Arguments.of("libvirt: 7", "libvirt: must be a mapping of keys to values"),
                 Arguments.of("cell: twice", "is not YAML: Duplicate field 'cell' (line 12)"));
@@ -306,7 +305,7 @@ class AgentConfigFileTest {
         String members = "  - {host: h1, addresses: {management: 10.0.0.1}}\n";
         String two = MINIMAL.replace(members, members + "  - {host: h2, addresses: {management: 10.0.0.2}}\n");
         assertThat(refusalOf(two + "power:\n  hosts:\n" + hosts))
-                .contains("fence_ipmilan with the same parameters is there twice")
+                .contains("fence_ipmilan with the same parameters is listed twice")
                 .contains(first.equals(second) ? "both under h1" : "under h1 and h2");
     }
 

@@ -177,8 +177,8 @@ class AgentPropertiesTest {
         assertThat(out.toString())
                 .contains("deadlines.self = 10s    [profile normal]")
                 .contains("cell = lab1    [agent.yaml:1]")
-                .contains("Too low: a stall of both planes kills healthy VMs.")
-                .contains("(T_self 10s + T_act 3s + 2 * T_wd 5s) * (1 + rho) / (1 - rho) + margin 5s = 28047ms")
+                .contains("Too low: a short outage of storage and network stops healthy VMs.")
+                .contains("(self 10s + act 3s + 2 * watchdog 5s) * (1 + rho) / (1 - rho) + margin 5s = 28047ms")
                 .contains("self-fence in force: stop-vms;");
     }
 
@@ -199,7 +199,7 @@ class AgentPropertiesTest {
         assertThat(ended).hasValue(0);
         Files.writeString(file, YAML.replace("lab1", "lab2"));
         assertThat(Reload.misfit(AgentConfigFile.read(file).cell(), inForce, seen))
-                .contains("cell, host or storages are others than this agent's");
+                .contains("cell, host or storages differ from those of the running agent");
         assertThat(Reload.misfit(AgentConfigFile.read(before).cell(), inForce, seen))
                 .isEmpty();
     }

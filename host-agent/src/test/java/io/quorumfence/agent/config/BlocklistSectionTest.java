@@ -47,7 +47,7 @@ class BlocklistSectionTest {
             value = {
                 "`` | cephBlocklist.hosts: does not list member h2",
                 "{host: h9, addresses: [192.0.2.9]} | 'h9' is not among members",
-                "{host: h1, addresses: [192.0.2.9]} | 'h1' is there twice",
+                "{host: h1, addresses: [192.0.2.9]} | 'h1' is listed twice",
                 "{host: h2, addresses: []} | hosts[1].addresses: is empty",
                 "{host: h2, addresses: [kvm2]} | 'kvm2' is not the IP address of a host",
                 "{host: h2, addresses: [0.0.0.0]} | '0.0.0.0' is not the IP address of a host",

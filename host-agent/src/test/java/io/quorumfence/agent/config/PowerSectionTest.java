@@ -41,7 +41,7 @@ class PowerSectionTest {
                 "{hosts: [{host: h9, levels: LEVEL}]}"
                         + " | power.hosts[0].host: 'h9' is not among members, which are [h1, h2]",
                 "{hosts: [{host: h1, levels: LEVEL}, {host: h1, levels: LEVEL}]}"
-                        + " | power.hosts[1].host: 'h1' is there twice",
+                        + " | power.hosts[1].host: 'h1' is listed twice",
                 "{hosts: [{host: h1, levels: LEVEL}, {host: h2, levels: LEVEL}]}"
                         + " | fence_ipmilan with the same parameters",
                 "{hosts: [{host: h1, levels: []}]} | power.hosts[0].levels: 0 entries, must be 1 to 4",
@@ -50,7 +50,7 @@ class PowerSectionTest {
                 "{hosts: [{host: h1, levels: [{devices: [{agent: fence_x, parameters: {password: x}}]}]}]}"
                         + " | parameters.password: is a secret; put it into a file",
                 "{hosts: [{host: h1, levels: [{devices: [{agent: fence_x, parameters: {action: on}}]}]}]}"
-                        + " | parameters.action: is the agent's own to set; leave it out",
+                        + " | parameters.action: is set by the agent; leave it out",
                 "{hosts: [{host: h1, levels: [{devices: [{agent: fence_x, parameters: {method: cycle}}]}]}]}"
                         + " | parameters.method: must be onoff",
                 "{hosts: [{host: h1, levels: [{devices: [{agent: fence_virsh, parameters: {missing_as_off: '1'}}]}]}]}"
@@ -59,7 +59,7 @@ class PowerSectionTest {
                         + " | passwordFile: 'secret' must be an absolute path",
                 "{hosts: [{host: h1, levels: [{devices: [{agent: fence_x, passwordFile: /s,"
                         + " passwordCommand: [/c]}]}]}]}"
-                        + " | passwordCommand: goes not with passwordFile",
+                        + " | passwordCommand: cannot be combined with passwordFile",
                 "{fligth: 1s} | did you mean 'flight'?"
             })
     void whatIsWrongWithPowerIsSaid(String power, String line) {
@@ -107,10 +107,10 @@ class PowerSectionTest {
             value = {
                 "fence_virsh | missing_as_off: 0 | parameters.missing_as_off: must be left out",
                 "fence_virsh | missing-as-off: 1 | parameters.missing-as-off: must be left out",
-                "fence_virsh | debug-file: /log | parameters.debug-file: is the agent's own to set",
+                "fence_virsh | debug-file: /log | parameters.debug-file: is set by the agent",
                 "fence_ipmilan | hexadecimal-kg: ab | parameters.hexadecimal-kg: is a secret",
-                "fence_sbd | plug: h1 | fence_sbd says off while the host may still run its VMs",
-                "fence_mpath | plug: h1 | fence_mpath says off while the host may still run its VMs"
+                "fence_sbd | plug: h1 | fence_sbd reports off while the host may still run its VMs",
+                "fence_mpath | plug: h1 | fence_mpath reports off while the host may still run its VMs"
             })
     void refusesUnsafeDevicesInEverySpelling(String agent, String parameter, String line) {
         String device = "{agent: " + agent + ", parameters: {" + parameter + "}}";

@@ -58,7 +58,7 @@ class EarlyWarningTest {
         JournalEvent.LeaseWarned warned = (JournalEvent.LeaseWarned) half.get(0);
         assertThat(warned.percent()).isEqualTo(50);
         assertThat(warned.remainingMs()).isEqualTo(3_000);
-        assertThat(warned.then()).isEqualTo("selfFence.action stop-vms ends 1 protected VM");
+        assertThat(warned.then()).isEqualTo("selfFence.action stop-vms stops 1 protected VM");
         assertThat(warned.planes()).contains("renewed by storage 3000 ms ago, by network never; s1 answered never");
         assertThat(codesAt(3_000)).containsExactly("lease-half-used");
         assertThat(eventsAt(4_000)).isEmpty();
@@ -89,7 +89,8 @@ class EarlyWarningTest {
         assertThat(CoreFixture.events(out))
                 .anyMatch(event -> event instanceof JournalEvent.SelfFenceStarted started
                         && started.action()
-                                .startsWith("STOP_VMS because lease ended: renewed by storage 6000 ms ago, by network"
+                                .startsWith("stop-vms because its lease expired: last renewed by storage"
+                                        + " 6000 ms ago, by network"
                                         + " never; s1 answered never"));
     }
 

@@ -51,7 +51,7 @@ class QuarantineTest {
         state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(claim()), List.of())));
         Out out = joinsAnew();
         assertThat(CoreFixture.events(out))
-                .contains(new JournalEvent.ReleaseAwaited(SELF, "its life 4 was fenced with token 9"));
+                .contains(new JournalEvent.ReleaseAwaited(SELF, "it was fenced (incarnation 4, fence claim 9)"));
         assertThat(CoreFixture.commands(out)).contains(new LocalCommand.StoreBarrier(Quarantine.ANY));
         assertThat(Alerts.standing(state, nowNs()))
                 .extracting(Alerts.Alert::code)

@@ -116,7 +116,7 @@ class JournalTest {
             append(journal, "a");
         }
         Files.writeString(newest(), "{\"seq\":3,\"prev\":\"12", StandardOpenOption.APPEND);
-        assertThat(JournalCheck.verify(dir).bad().orElseThrow().why()).contains("has no end");
+        assertThat(JournalCheck.verify(dir).bad().orElseThrow().why()).contains("is incomplete");
         try (Journal journal = start()) {
             append(journal, "b");
         }

@@ -101,7 +101,7 @@ class KeeperDeviceTest {
     private static void assertOwed(Process keeper) throws Exception {
         Litter.Result result = Litter.end(keeper);
         assertThat(result.code()).isEqualTo(69);
-        assertThat(result.err()).endsWith("qf-keeper: a reset is owed: the watchdog is not opened again\n");
+        assertThat(result.err()).endsWith("qf-keeper: the host must be reset, so the watchdog is not opened again\n");
     }
 
     @Test
@@ -116,7 +116,7 @@ class KeeperDeviceTest {
 
     @Test
     void refusesADeviceThatDoesNotTellItsTimeout() throws Exception {
-        assertRefused(start(GOOD, -1, "2000"), "the watchdog does not tell its timeout");
+        assertRefused(start(GOOD, -1, "2000"), "the watchdog does not report its timeout");
     }
 
     @Test
@@ -132,7 +132,7 @@ class KeeperDeviceTest {
         String said;
         do {
             said = keeper.errorReader().readLine();
-        } while (said != null && !said.contains("asked for 2000 ms, it does 60000 ms"));
+        } while (said != null && !said.contains("asked for 2000 ms, got 60000 ms"));
         assertThat(said).isNotNull();
     }
 

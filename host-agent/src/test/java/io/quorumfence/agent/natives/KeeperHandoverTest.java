@@ -152,7 +152,7 @@ class KeeperHandoverTest {
         Process old = run.start("fifo");
         Litter.Result other = litter.run(run.command("none", "--take-over").toArray(String[]::new));
         assertThat(other.code()).isEqualTo(69);
-        assertThat(other.err()).contains("guards with another kind of watchdog").hasLineCount(1);
+        assertThat(other.err()).contains("uses another kind of watchdog").hasLineCount(1);
         run.page().awaitFeeds(5);
         assertThat(old.isAlive()).isTrue();
         Process successor = takeOver();

@@ -53,7 +53,7 @@ class LaneStuckTest {
 
         Litter.Result second = Litter.end(closed(command()));
         assertThat(second.code()).isEqualTo(3);
-        assertThat(second.err()).contains("the predecessor (pid " + pid + ") still holds the lane");
+        assertThat(second.err()).contains("the previous qf-lane process (pid " + pid + ") still holds the storage");
 
         storage.release();
         Litter.await("the old lane is gone", () -> Litter.ended(pid));

@@ -158,7 +158,8 @@ class LaneTest {
 
         assertThat(second.code()).isEqualTo(3);
         assertThat(second.err())
-                .isEqualTo("lane s1: the predecessor (pid " + first.process().pid() + ") still holds the lane\n");
+                .isEqualTo("lane s1: the previous qf-lane process (pid "
+                        + first.process().pid() + ") still holds the storage\n");
     }
 
     @Test

@@ -20,6 +20,6 @@ class PtraceScopeTest {
         assertThat(PtraceScope.notice(file)).isEmpty();
         Files.writeString(file, "3\n");
         assertThat(PtraceScope.notice(file))
-                .hasValueSatisfying(line -> assertThat(line).startsWith("kernel.yama.ptrace_scope: 3; "));
+                .hasValueSatisfying(line -> assertThat(line).startsWith("kernel.yama.ptrace_scope is 3: "));
     }
 }

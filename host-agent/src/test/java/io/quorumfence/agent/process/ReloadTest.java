@@ -53,7 +53,7 @@ class ReloadTest {
                 .hasValueSatisfying(why -> assertThat(why).startsWith("members are [h1, h3, h2] and must begin with"));
         assertThat(Reload.misfit(cell(ONE), old, seen)).isPresent();
         assertThat(Reload.misfit(cell(ONE, TWO, THREE), old, new Reload.Seen(Optional.empty(), 2)))
-                .contains("members has 3 hosts, and the storages room for 2");
+                .contains("members has 3 hosts, but the storages have room for 2");
     }
 
     @Test
@@ -62,7 +62,7 @@ class ReloadTest {
         CellConfig marked = cell(ONE, "  - {host: h2, removed: true}\n", THREE);
         CellRecord record = CellRecord.first(old.cell(), old.hosts(), old.storageIds());
         assertThat(Reload.misfit(marked, old, new Reload.Seen(Optional.of(record), 16)))
-                .hasValueSatisfying(why -> assertThat(why).contains("first qf cell remove-host h2"));
+                .hasValueSatisfying(why -> assertThat(why).contains("first run qf cell remove-host h2"));
 
         CellRecord joined = next(record, new RecordChange.Join(new HostId("h1"), new Incarnation(1, new UUID(1, 1))));
         CellRecord without = next(joined, new RecordChange.RemoveHost(new HostId("h2"), false));

@@ -10,6 +10,7 @@ import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.effect.alert.StandingAlerts;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.model.message.VmNames;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ class SelfFenceEffectsTest {
                 AgentConfigFile.read(Path.of("../conf/agent.yaml")),
                 new SelfFenceFile(directory, directory, ignored -> {}),
                 meters,
+                VmNames.NONE,
                 System::nanoTime,
                 ignored -> {});
         ListAppender<ILoggingEvent> lines = new ListAppender<>();

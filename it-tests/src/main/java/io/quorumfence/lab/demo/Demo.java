@@ -41,15 +41,15 @@ public final class Demo {
      * @return whether all was as promised
      */
     public boolean play(Function<Consumer<String>, DemoCell> boot) {
-        screen.title("Quorumfence: a host is lost, its VM comes back by itself, once");
-        screen.line("Booting the cell (some 20 s).");
+        screen.title("Quorumfence: a host fails, and its VM restarts on another host, exactly once");
+        screen.line("Booting the cell (about 20 s).");
         try (DemoCell cell = boot.apply(screen::event)) {
             screen.line("This is " + cell.description() + ".");
             caveat(cell);
             settle(cell);
             refusedWhileItLives(cell);
             refusedWhileCut(cell);
-            screen.title("4. The power of " + HOME + " is cut. Nobody asks for anything from here on.");
+            screen.title("4. The power of " + HOME + " is cut. From here on, no operator is involved.");
             long lostNs = cell.powerOff(HOME);
             Optional<Decision> allowed = allowed(cell, lostNs);
             allowed.ifPresent(decision -> once(cell, decision, lostNs));
@@ -71,25 +71,26 @@ public final class Demo {
             }
         });
         whoSeesWhom(cell);
-        expect(cell.works(HOME), "the VM works on " + HOME);
+        expect(cell.works(HOME), "the VM runs on " + HOME);
     }
 
     private void refusedWhileItLives(DemoCell cell) {
-        screen.title("2. Somebody believes that " + HOME + " is lost, and asks to start its VM on " + ELSEWHERE + ".");
+        screen.title("2. A caller wrongly believes that " + HOME + " has failed, and asks to start its VM on "
+                + ELSEWHERE + ".");
         refused(cell, "while-it-lives");
     }
 
     private void refusedWhileCut(DemoCell cell) {
-        screen.title("3. The management network of " + HOME + " is cut: the management software sees nothing of it.");
+        screen.title("3. The management network of " + HOME + " is cut, so it looks dead to the management software.");
         long workedBefore = cell.workCount(HOME);
         cell.cutManagement(HOME);
         watch(cell, CUT_FOR);
         whoSeesWhom(cell);
         refused(cell, "while-cut");
-        expect(cell.works(HOME) && cell.workCount(HOME) > workedBefore, "the VM never stopped working on " + HOME);
+        expect(cell.works(HOME) && cell.workCount(HOME) > workedBefore, "the VM kept running on " + HOME);
         cell.healManagement(HOME);
         boolean healed = LiveCell.reached(() -> nobodySuspects(cell), Duration.ofSeconds(20));
-        expect(healed, "the network is whole again, everybody sees everybody, nobody was fenced");
+        expect(healed, "the network is restored, all hosts see each other, and no host was fenced");
     }
 
     private void refused(DemoCell cell, String name) {
@@ -97,7 +98,7 @@ public final class Demo {
         tell(decision);
         expect(
                 decision.verdict().equals("REFUSE"),
-                "refused, after " + seconds(decision.answeredNs() - decision.askedNs()) + "; nothing was changed");
+                "refused after " + seconds(decision.answeredNs() - decision.askedNs()) + "; nothing was changed");
     }
 
     private Optional<Decision> allowed(DemoCell cell, long lostNs) {
@@ -118,7 +119,10 @@ public final class Demo {
         expect(
                 inTime,
                 String.format(
-                        Locale.ROOT, "allowed %s after the power loss, the budget is %.0f s", seconds(took), budget));
+                        Locale.ROOT,
+                        "restart allowed %s after the power loss; the limit is %.0f s",
+                        seconds(took),
+                        budget));
         summary.add("power loss to ALLOW           " + seconds(took));
         return decision.verdict().equals("ALLOW") ? Optional.of(decision) : Optional.empty();
     }
@@ -128,16 +132,16 @@ public final class Demo {
                 "5. The agent of " + ELSEWHERE + " redeems the permit and starts the VM from its stored definition.");
         boolean works = LiveCell.reached(() -> cell.works(ELSEWHERE), Duration.ofSeconds(60));
         long workingNs = System.nanoTime();
-        expect(works, "the VM works on " + ELSEWHERE);
+        expect(works, "the VM runs on " + ELSEWHERE);
         watch(cell, Duration.ofSeconds(3));
         expect(!cell.works(HOME) && cell.works(ELSEWHERE), "and nowhere else");
         expect(cell.startCount(ELSEWHERE) == 1, "it was started there exactly once");
-        summary.add("permit to a working VM        " + seconds(workingNs - decision.answeredNs()));
-        summary.add("power loss to a working VM    " + seconds(workingNs - lostNs));
+        summary.add("permit to a running VM        " + seconds(workingNs - decision.answeredNs()));
+        summary.add("power loss to a running VM    " + seconds(workingNs - lostNs));
     }
 
     private void close(DemoCell cell, long lostNs) {
-        screen.title("Judged from outside, by disks, processes, answers and records:");
+        screen.title("Independent checks of disks, processes, answers and records:");
         for (Map.Entry<String, Finding> finding : cell.judge(lostNs).entrySet()) {
             String words = finding.getKey() + " " + finding.getValue().verdict().shown() + ": "
                     + finding.getValue().why();
@@ -151,7 +155,7 @@ public final class Demo {
         caveat(cell);
         summary.forEach(line -> screen.line("  " + line));
         if (broken.isEmpty()) {
-            screen.good("all was as promised");
+            screen.good("all checks passed");
         } else {
             broken.forEach(screen::bad);
         }
@@ -174,14 +178,14 @@ public final class Demo {
         if (met) {
             screen.good(what);
         } else {
-            broken.add("not so: " + what);
-            screen.bad("not so: " + what);
+            broken.add("FAILED: " + what);
+            screen.bad("FAILED: " + what);
         }
     }
 
     /** Ages of the last sign of each host, by storage and by network, as each host sees it. */
     private void whoSeesWhom(DemoCell cell) {
-        screen.line("  who sees whom: age of the last sign by storage / by network");
+        screen.line("  age of each host's last heartbeat, on storage / on the network");
         for (String observer : cell.hosts()) {
             StringBuilder row = new StringBuilder("    " + observer + " sees ");
             cell.view(observer).map(View::sights).orElse(List.of()).forEach(sight -> row.append(cellOf(sight)));

@@ -42,9 +42,8 @@ public final class LiveDemoCell implements DemoCell {
     public static DemoCell inBoxes(Consumer<String> progress) {
         return new LiveDemoCell(
                 LiveCell.boot(plan(), Checkout.find(), new Timeline(), progress),
-                "three hosts, each with its own kernel namespaces, libvirtd, sshd, QEMU and agent; "
-                        + "two networks and a third; three shared storages; one VM that writes its disk five times a"
-                        + " second",
+                "three hosts, each with its own kernel namespaces, libvirtd, sshd, QEMU and agent; three "
+                        + "networks; three shared storages; one VM that writes its disk five times a second",
                 "");
     }
 

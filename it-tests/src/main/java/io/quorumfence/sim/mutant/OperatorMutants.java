@@ -23,8 +23,8 @@ final class OperatorMutants {
                 Mutant.of("a-peers-sight-leaves-the-word", "0050")
                         .core(
                                 "PromiseCollecting.java",
-                                "OperatorWord.drop(s, work.suspect, \"host-seen\"",
-                                "if (s.works.isEmpty()) OperatorWord.drop(s, work.suspect, \"host-seen\"")
+                                "OperatorWord.drop(",
+                                "if (s.works.isEmpty()) OperatorWord.drop(")
                         .shownBy("WORDPEER"),
                 Mutant.of("a-word-needs-forgotten-counts", "0050")
                         .core("OperatorWord.java", "TimeProof.mayBeBlocked(", "TimeProof.isBlocked(")

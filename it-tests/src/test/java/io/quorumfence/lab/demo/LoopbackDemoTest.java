@@ -58,7 +58,7 @@ class LoopbackDemoTest {
 
         assertThat(screen).contains("LOOPBACK CELL: no real VMs, no libvirt").contains("REFUSE (host-alive)");
         assertThat(screen)
-                .contains("✓ the VM never stopped working on h1")
+                .contains("✓ the VM kept running on h1")
                 .contains("ALLOW (time)")
                 .contains("✓ and nowhere else")
                 .contains("✓ it was started there exactly once")
@@ -70,7 +70,7 @@ class LoopbackDemoTest {
         // Nothing but the budget may be missed, and that only by a machine that runs other tests beside this one.
         assertThat(screen.lines().filter(line -> line.contains("✗")))
                 .as(screen)
-                .allMatch(line -> line.contains("the budget is") || line.contains("I7 violated"));
+                .allMatch(line -> line.contains("the limit is") || line.contains("I7 violated"));
         assertThat(kept || secondsToAllow(screen) < 2 * Profile.FAST.budget().toSeconds())
                 .as(screen)
                 .isTrue();

@@ -10,6 +10,7 @@ import io.quorumfence.model.SelfFenceMemory;
 import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.record.CellRecord;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +111,11 @@ public sealed interface LocalCommand extends Command {
     record StoreMemory(long op, SelfFenceMemory memory) implements LocalCommand {}
 
     /** Tell people; answered by AlertDelivered once it is settled. Nothing waits for it. */
-    record DeliverAlert(String code, String text, boolean raised) implements LocalCommand {}
+    record DeliverAlert(String code, String text, boolean raised, AlertSubject subject) implements LocalCommand {
+        public DeliverAlert(String code, String text, boolean raised) {
+            this(code, text, raised, AlertSubject.CELL);
+        }
+    }
 
     /** List now; answered by VmsListed with the same question. */
     record ListVms(long question) implements LocalCommand {}

@@ -64,6 +64,10 @@ public enum HostRefusal implements RefusalCode {
             "no-answer",
             "The hook got no usable answer from the agent.",
             "Run systemctl status quorumfence-agent on the host."),
+    NOT_UNDERSTOOD(
+            "not-understood",
+            "The agent does not understand the hook's question.",
+            "Install the hook of the agent's release."),
     HOOK_OFF(
             "hook-off",
             "The hook asked an agent whose hook.mode is off.",

@@ -32,7 +32,7 @@ public final class Dependencies {
                 List<VmEntry> found = find(word);
                 named.computeIfAbsent(entry.vm(), vm -> new ArrayList<>()).addAll(found);
                 if (found.isEmpty()) {
-                    problem(entry.vm(), "its policy after names " + word + ", which is no VM of this cell");
+                    problem(entry.vm(), "its policy after names " + word + ", which is not a VM of this cell");
                 }
             }
         }

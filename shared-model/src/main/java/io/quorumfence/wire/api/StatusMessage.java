@@ -7,6 +7,8 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.message.VmNames;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -196,6 +198,29 @@ public record StatusMessage(
             @Nullable List<AlertVm> vms) {
         public Alert(String code, @Nullable String text, @Nullable Long sinceMs) {
             this(code, text, sinceMs, null, null);
+        }
+
+        public static Alert of(String code, String text, AlertSubject subject) {
+            List<AlertVm> vms = subject.vms().stream()
+                    .map(vm -> new AlertVm(vm.toString(), null))
+                    .toList();
+            return new Alert(
+                    code, text, null, subject.host().map(HostId::value).orElse(null), vms.isEmpty() ? null : vms);
+        }
+
+        public Alert since(long ms) {
+            return new Alert(code, text, ms, host, vms);
+        }
+
+        /** With the known names in its text and beside its VMs. */
+        public Alert named(VmNames names) {
+            List<AlertVm> named = vms == null
+                    ? null
+                    : vms.stream()
+                            .map(vm -> new AlertVm(
+                                    vm.vm(), names.of(VmId.of(vm.vm())).orElse(vm.name())))
+                            .toList();
+            return new Alert(code, text == null ? null : names.in(text), sinceMs, host, named);
         }
     }
 

@@ -39,7 +39,7 @@ record ValueRule(String expected, Predicate<JsonNode> holds) {
             List<String> names = Arrays.stream(type.getEnumConstants())
                     .map(value -> ((Enum<?>) value).name())
                     .toList();
-            return new ValueRule("a known " + type.getSimpleName(), json -> names.contains(json.asText()));
+            return new ValueRule("one of " + String.join(", ", names), json -> names.contains(json.asText()));
         }
         return type == List.class
                 ? new ValueRule("a list", JsonNode::isArray)

@@ -153,7 +153,7 @@ final class BlocklistCheck {
             liftNext(pass, turn);
         } else if (result instanceof BlocklistInput.SocketsRead read) {
             if (read.sending()) {
-                stayListed(pass, "its kernel still sends data of ended processes", turn);
+                stayListed(pass, "its kernel is still sending data of stopped processes", turn);
             } else {
                 call(pass, new BlocklistCommand.Remove(self, pass.own.element(), turn.nowNs() + timeoutNs), turn);
             }
@@ -186,7 +186,7 @@ final class BlocklistCheck {
         if (turn.agent().between() || turn.agent().renewedNs() > awaiting.sinceNs()) {
             call(awaiting.pass(), new BlocklistCommand.ReadSockets(turn.nowNs() + timeoutNs), turn);
         } else if (turn.nowNs() - awaiting.sinceNs() >= timeoutNs) {
-            stayListed(awaiting.pass(), "its old VMs are not proven gone", turn);
+            stayListed(awaiting.pass(), "its old VMs are not proven stopped", turn);
         }
     }
 

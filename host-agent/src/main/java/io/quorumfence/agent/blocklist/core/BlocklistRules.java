@@ -3,6 +3,8 @@ package io.quorumfence.agent.blocklist.core;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.CellRecord;
 import java.util.List;
 import java.util.Optional;
@@ -10,8 +12,8 @@ import java.util.Set;
 
 /** Which hosts must be on the blocklist, and whether a permit or a start has to wait for it. Pure. */
 final class BlocklistRules {
-    static final String UNCONFIRMED = "blocklist-unconfirmed";
-    static final String SELF_LISTED = "host-blocklisted";
+    static final String UNCONFIRMED = StartRefusal.BLOCKLIST_UNCONFIRMED.code();
+    static final String SELF_LISTED = HostRefusal.HOST_BLOCKLISTED.code();
 
     private BlocklistRules() {}
 

@@ -5,13 +5,15 @@ import io.quorumfence.agent.blocklist.core.BlocklistRules.Refusal;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Decides when to check the blocklist, and keeps the findings. */
 final class BlocklistWatch {
-    static final String ALERT = "ceph-blocklist";
+    static final String ALERT = AlertCode.CEPH_BLOCKLIST.code();
 
     private static final Duration AT_REST = Duration.ofMinutes(1);
 
@@ -58,11 +60,12 @@ final class BlocklistWatch {
     private void updateAlert(Turn turn) {
         String trouble = findings.trouble();
         if (trouble.isEmpty()) {
-            alert.ifPresent(
-                    raised -> turn.issue(new BlocklistCommand.Alert(new DeliverAlert(ALERT, raised.text(), false))));
+            alert.ifPresent(raised -> turn.issue(
+                    new BlocklistCommand.Alert(new DeliverAlert(ALERT, raised.text(), false, raised.subject()))));
             alert = Optional.empty();
         } else if (checkedNs - untroubledNs >= ALERT_AFTER.toNanos()) {
-            DeliverAlert raised = new DeliverAlert(ALERT, trouble + "; this host starts no VM meanwhile", true);
+            DeliverAlert raised = new DeliverAlert(
+                    ALERT, trouble + ". " + self + " starts no VM meanwhile.", true, AlertSubject.of(self));
             if (alert.isEmpty()) {
                 turn.issue(new BlocklistCommand.Alert(raised));
             }

@@ -168,7 +168,7 @@ record CellPicture(
                         name(reading),
                         "",
                         -1,
-                        "old: knows version " + version + ", the cell is at " + newest.version()));
+                        "outdated: has version " + version + ", and the cell is at version " + newest.version()));
             }
         }
         return findings;

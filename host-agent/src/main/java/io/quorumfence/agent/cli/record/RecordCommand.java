@@ -2,8 +2,8 @@ package io.quorumfence.agent.cli.record;
 
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.effect.storage.StorageReader;
+import io.quorumfence.cause.Causes;
 import java.io.PrintWriter;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -48,7 +48,7 @@ public final class RecordCommand implements Runnable {
         try {
             return work.call();
         } catch (StartException | IllegalArgumentException e) {
-            err.println("qf record: " + Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            err.println("qf record: " + Causes.of(e));
             return USAGE;
         }
     }

@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
         name = "migrate",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = RecordCommand.USAGE,
-        description =
-                "Takes the storages to format 2, one after the other. Agents and VMs may run. Run it on one host.",
+        description = "Migrates the storages to format 2, one after the other. Agents and VMs may keep running."
+                + " Run it on one host.",
         footer = {"", "Exit codes: 0 all have format 2; 1 refused or interrupted, run it again; 64 usage."})
 final class RecordMigrate implements Callable<Integer> {
     @Option(

@@ -7,6 +7,7 @@ import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.effect.storage.StorageReader;
 import io.quorumfence.agent.effect.storage.StorageReading;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.wire.MacKeys;
@@ -53,7 +54,7 @@ final class RecordOptions {
     @Option(
             names = "--limit",
             paramLabel = "SECONDS",
-            description = "give a storage up after this (default: ${DEFAULT-VALUE})")
+            description = "how long to wait for a storage (default: ${DEFAULT-VALUE})")
     private int limitSeconds = 20;
 
     boolean wantsJson() {
@@ -119,7 +120,7 @@ final class RecordOptions {
             }
             return found;
         } catch (IOException e) {
-            throw new StartException("the directory " + path + " cannot be read: " + e, e);
+            throw new StartException("the directory " + path + " cannot be read: " + Causes.of(e), e);
         }
     }
 

@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
         name = "rekey",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = RecordCommand.USAGE,
-        description = "Writes what no agent writes again with the new MAC key, and says what still needs the old one."
-                + " Agents may run.",
+        description = "Rewrites with the new MAC key the blocks that no agent rewrites, and lists what still "
+                + "needs the old key. Agents may keep running.",
         footer = {
             "",
             "Exit codes: 0 nothing needs an older key; 1 something does, run it again; 64 usage; 69 not readable."
@@ -55,7 +55,7 @@ final class RecordRekey implements Callable<Integer> {
         for (StorageSpec storage : all.cell().storages()) {
             try {
                 StorageRekey.Outcome outcome = rekey.change(storage);
-                out.println("storage " + storage.id() + ": " + outcome.written() + " copies written anew, "
+                out.println("storage " + storage.id() + ": " + outcome.written() + " copies rewritten, "
                         + (outcome.waiting().isEmpty() ? "no older key is needed" : "an older key is still needed"));
                 outcome.waiting().forEach(line -> out.println("  " + line));
                 worst = Math.max(worst, outcome.waiting().isEmpty() ? RecordCommand.FINE : RecordCommand.FINDINGS);

@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
         name = "repair",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = RecordCommand.USAGE,
-        description = "Makes a replaced or damaged storage anew from the others. The cell's agents must be stopped.")
+        description = "Rebuilds a replaced or damaged storage from the others. The cell's agents must be " + "stopped.")
 final class RecordRepair implements Callable<Integer> {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -58,12 +58,15 @@ final class RecordRepair implements Callable<Integer> {
             description = "agent.yaml of this host (default: ${DEFAULT-VALUE})")
     private Path config = Path.of("/etc/quorumfence/agent.yaml");
 
-    @Option(names = "--confirm", paramLabel = "NAME", description = "the storage's id again, instead of the question")
+    @Option(
+            names = "--confirm",
+            paramLabel = "NAME",
+            description = "the storage's id again, to skip the confirmation prompt")
     private @Nullable String confirmed;
 
     @Option(
             names = "--force-erase",
-            description = "also when it holds a storage of another name or cell, or data that is not Quorumfence's")
+            description = "even if it holds a storage of another name or cell, or data that is not " + "Quorumfence's")
     private boolean forceErase;
 
     @Spec
@@ -121,14 +124,14 @@ final class RecordRepair implements Callable<Integer> {
                     + "; nothing was changed");
         }
         if (!missing.isEmpty()) {
-            return Optional.of("storage " + String.join(", ", missing) + " cannot be read, and what only it knows would"
-                    + " be forgotten; nothing was changed");
+            return Optional.of("storage " + String.join(", ", missing)
+                    + " cannot be read, and data that only it holds would be lost; nothing was changed");
         }
         CellRecord record = picture.record().get();
         return record.leads(cell.hosts()) && record.storages().equals(cell.storageIds())
                 ? Optional.empty()
-                : Optional.of("the record speaks of hosts " + record.members() + " and storages " + record.storages()
-                        + ", agent.yaml of others; nothing was changed");
+                : Optional.of("the record has hosts " + record.members() + " and storages " + record.storages()
+                        + ", which differ from agent.yaml; nothing was changed");
     }
 
     private void explain(StorageSpec chosen, CellPicture picture, CellConfig cell, StorageReading now) {
@@ -137,11 +140,11 @@ final class RecordRepair implements Callable<Integer> {
         String state = CellPicture.of(List.of(now), List::of).findings().stream()
                 .findFirst()
                 .map(CellPicture.Finding::detail)
-                .orElse("it looks whole, record version "
+                .orElse("it looks intact, record version "
                         + now.newest().map(CellRecord::version).orElse(0L));
         out.println("repair of storage " + chosen.id() + " (" + chosen.path() + ") of cell " + cell.cell());
         out.println("  now: " + state);
-        out.println("  it will be erased and written anew with the record (version " + record.version()
+        out.println("  it will be erased and rewritten with the record (version " + record.version()
                 + " or newer), every host's vote and all mail, taken from "
                 + picture.readings().stream().map(CellPicture::name).collect(Collectors.joining(", ")));
         out.println("  on those, the ballot of host " + cell.host() + " is raised above all others");
@@ -154,7 +157,7 @@ final class RecordRepair implements Callable<Integer> {
     private boolean isConfirmed(StorageId wanted) throws IOException {
         String typed = confirmed;
         if (typed == null) {
-            spec.commandLine().getOut().print("type the storage's id to go on: ");
+            spec.commandLine().getOut().print("type the storage's id to continue: ");
             spec.commandLine().getOut().flush();
             typed = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
         }

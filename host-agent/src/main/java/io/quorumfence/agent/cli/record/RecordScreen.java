@@ -6,6 +6,7 @@ import io.quorumfence.model.Exemption;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.record.CellRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ record RecordScreen(CellPicture picture) {
         String where = "cell " + known.cell() + ", record version " + known.version() + ", read from " + read + " of "
                 + known.storages().size() + " storages";
         if (!picture.hasMajority()) {
-            return "UNKNOWN  " + where + ": no majority, a newer version may lie on the others";
+            return "UNKNOWN  " + where + ": no majority, so the others may hold a newer version";
         }
         return (picture.findings().isEmpty() ? "FINE  " : "FINDINGS  ")
                 + where
@@ -74,7 +75,8 @@ record RecordScreen(CellPicture picture) {
     }
 
     private static List<String> hosts(CellRecord record) {
-        List<String[]> rows = new ArrayList<>(List.of(new String[][] {{"HOST", "STATE", "LIFE", "KERNEL BOOT"}}));
+        List<String[]> rows =
+                new ArrayList<>(List.of(new String[][] {{"HOST", "STATE", "INCARNATION", "KERNEL BOOT"}}));
         for (HostId host : record.members()) {
             Optional<HostEntry> entry = record.host(host);
             rows.add(new String[] {
@@ -92,7 +94,7 @@ record RecordScreen(CellPicture picture) {
             return List.of("no claims");
         }
         List<String[]> rows =
-                new ArrayList<>(List.of(new String[][] {{"TOKEN", "SUSPECT", "LIFE", "BY", "STAGE", "PROOF"}}));
+                new ArrayList<>(List.of(new String[][] {{"TOKEN", "SUSPECT", "INCARNATION", "BY", "STAGE", "PROOF"}}));
         for (Claim claim : record.claims()) {
             rows.add(new String[] {
                 claim.token().toString(),
@@ -101,7 +103,8 @@ record RecordScreen(CellPicture picture) {
                 claim.claimer().value(),
                 claim.stage().name(),
                 claim.proof()
-                        .map(proof -> proof.rung() + " " + proof.level() + ": " + proof.evidence())
+                        .map(proof ->
+                                proof.rung().code() + ", " + Phrases.words(proof.level()) + ": " + proof.evidence())
                         .orElse("-")
             });
         }

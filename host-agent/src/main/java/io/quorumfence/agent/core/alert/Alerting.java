@@ -7,6 +7,8 @@ import io.quorumfence.agent.core.reaction.PolicyView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.EffectObservation;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -21,7 +23,7 @@ import java.util.TreeMap;
 public final class Alerting {
     private static final long EVERY_NS = 500 * Timing.MILLI;
     /** Told of itself by status and metrics: an alert that cannot be delivered must not ask for another delivery. */
-    private static final String OWN = "alert-undelivered";
+    private static final AlertCode OWN = AlertCode.ALERT_UNDELIVERED;
 
     private final PolicyView policy;
 
@@ -93,8 +95,8 @@ public final class Alerting {
     }
 
     private static void deliver(StandingAlert alert, boolean raised, Out out) {
-        if (!alert.code().equals(OWN)) {
-            out.command(new LocalCommand.DeliverAlert(alert.code(), alert.text(), raised));
+        if (!OWN.is(alert.code())) {
+            out.command(new LocalCommand.DeliverAlert(alert.code(), alert.text(), raised, alert.subject()));
         }
     }
 
@@ -111,7 +113,7 @@ public final class Alerting {
         if (delivered.ok()) {
             undelivered = "";
         } else {
-            undelivered = "alert " + delivered.code() + " reached nobody: " + delivered.detail();
+            undelivered = "Alert " + delivered.code() + " was not delivered: " + delivered.detail() + ".";
             out.event(new JournalEvent.AlertUndelivered(delivered.code(), delivered.detail()));
         }
     }
@@ -138,18 +140,23 @@ public final class Alerting {
     }
 
     public void addDeliveryAndCertificateAlerts(List<StandingAlert> alerts) {
+        addDeliveryAndCertificateAlerts(AlertSubject.CELL, alerts);
+    }
+
+    public void addDeliveryAndCertificateAlerts(AlertSubject self, List<StandingAlert> alerts) {
         if (!undelivered.isEmpty()) {
-            alerts.add(new StandingAlert(OWN, undelivered));
+            alerts.add(new StandingAlert(OWN, self, undelivered));
         }
         if (!certificates.isEmpty()) {
-            alerts.add(new StandingAlert("certificate", certificates));
+            alerts.add(new StandingAlert(AlertCode.CERTIFICATE, self, certificates));
         }
     }
 
     public void addHostKeyAlerts(List<StandingAlert> alerts) {
         strangeKeys.forEach((host, key) -> alerts.add(new StandingAlert(
-                "ssh-host-key",
-                "host " + host + " is not the one that its ssh.hostKey names: " + key
-                        + "; nobody logs in at such an address, so sibling-ssh may prove nothing for it")));
+                AlertCode.SSH_HOST_KEY,
+                host,
+                host + " presented an SSH key other than its ssh.hostKey: " + key
+                        + ". SSH fencing does not log in at that address.")));
     }
 }

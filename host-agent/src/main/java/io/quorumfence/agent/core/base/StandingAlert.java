@@ -1,4 +1,20 @@
 package io.quorumfence.agent.core.base;
 
-/** A condition that an operator should know of: a stable code and one line. */
-public record StandingAlert(String code, String text) {}
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
+
+/** A condition that an operator should know of: a stable code, one line, and what it concerns. */
+public record StandingAlert(String code, String text, AlertSubject subject) {
+    public StandingAlert(String code, String text) {
+        this(code, text, AlertSubject.CELL);
+    }
+
+    public StandingAlert(AlertCode code, AlertSubject subject, String text) {
+        this(code.code(), text, subject);
+    }
+
+    public StandingAlert(AlertCode code, HostId host, String text) {
+        this(code, AlertSubject.of(host), text);
+    }
+}

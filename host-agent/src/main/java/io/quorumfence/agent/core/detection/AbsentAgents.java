@@ -24,6 +24,6 @@ final class AbsentAgents {
                 + "If another host fails, "
                 + (failsOver ? "its VMs are still recovered" : "its VMs stay down until you run `qf host confirm-dead`")
                 + (keepsMajority ? "." : ", and " + host + " fences itself.");
-        return new StandingAlert(AlertCode.AGENT_AWAY.code(), text);
+        return new StandingAlert(AlertCode.AGENT_AWAY, host, text);
     }
 }

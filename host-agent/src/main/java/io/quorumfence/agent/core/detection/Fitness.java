@@ -49,11 +49,11 @@ public final class Fitness {
                 .standingClaimOn(context.self(), local.requireLife())
                 .isPresent();
         if (claimed || lease.isHeld()) {
-            return Optional.of("claimed itself");
+            return Optional.of("it is being fenced itself");
         }
         return detector.seesWell(suspect, nowNs)
                 ? Optional.empty()
-                : Optional.of("its own view of the storages is not proven");
+                : Optional.of("its own reads of the storages are not up to date");
     }
 
     /**
@@ -63,7 +63,7 @@ public final class Fitness {
      */
     public Optional<String> unfitToWitness(HostId suspect, boolean confirmedDead, long nowNs) {
         if (!lease.lives(nowNs) || !replica.isRead()) {
-            return Optional.of("no live lease of its own");
+            return Optional.of("it has no lease itself");
         }
         CellRecord record = replica.known().orElseThrow();
         long window = detector.suspectNs(suspect);
@@ -78,7 +78,7 @@ public final class Fitness {
         }
         return 2 * reached >= others
                 ? Optional.empty()
-                : Optional.of("reaches " + reached + " of " + others + " other hosts");
+                : Optional.of("it reaches only " + reached + " of " + others + " other hosts");
     }
 
     /** Whether another host need not agree about a suspect that was confirmed dead: it is silent, or has no agent. */

@@ -10,6 +10,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
 import java.util.List;
@@ -227,6 +228,6 @@ final class DiskStops {
     /** Why a VM that was stopped here does not start here again. */
     static Optional<Refusal> barred(DiskState s, VmId vm) {
         return Optional.ofNullable(s.stops.get(vm))
-                .map(stop -> new Refusal("storage-lost", "one of its disks fails on host " + s.self()));
+                .map(stop -> new Refusal(HostRefusal.STORAGE_LOST, "one of its disks fails on host " + s.self()));
     }
 }

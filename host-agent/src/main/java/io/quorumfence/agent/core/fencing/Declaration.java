@@ -12,6 +12,7 @@ import io.quorumfence.model.Opinion;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.quorum.Quorum;
@@ -73,7 +74,7 @@ final class Declaration {
         }
         Optional<String> unfit = s.unfit(suspect, nowNs);
         if (unfit.isPresent()) {
-            s.lastRefusal.put(suspect, "not fit to judge: " + unfit.get());
+            s.lastRefusal.put(suspect, "this host cannot fence it: " + unfit.get());
             s.replica.readAgain(nowNs);
             return;
         }
@@ -100,7 +101,7 @@ final class Declaration {
     }
 
     private static String stormCode(FencingState s, HostId suspect, Incarnation life) {
-        return StormLimit.endsWithLease(s, suspect, life) ? "lease-running" : StormLimit.CODE;
+        return StormLimit.endsWithLease(s, suspect, life) ? CellRefusal.LEASE_RUNNING.code() : StormLimit.CODE;
     }
 
     /** An open claim is taken up by its own claimer's next process, or when its claimer went silent or lives anew. */
@@ -131,11 +132,11 @@ final class Declaration {
             return;
         }
         if (!proves && !shellWorks && Withdrawal.isLeftToOthers(s, work)) {
-            Withdrawal.seen(s, work, "this host is shut down", nowNs, out);
+            Withdrawal.seen(s, work, "this host is shutting down", nowNs, out);
             return;
         }
         if (!proves && !shellWorks && Withdrawal.isUseless(s, work, nowNs)) {
-            Withdrawal.seen(s, work, "not fit to judge for too long", nowNs, out);
+            Withdrawal.seen(s, work, "this host has been unable to fence for too long", nowNs, out);
             return;
         }
         renewLock(s, work, nowNs, out);
@@ -179,7 +180,7 @@ final class Declaration {
     /** The lock saves work and carries no safety: without an answer the attempt goes on, and the claim decides. */
     private static void locked(FencingState s, FenceWork work, LockAnswer answer, long nowNs, Out out) {
         if (answer == LockAnswer.HELD_ELSEWHERE && !isLockStuck(s, work.suspect, nowNs)) {
-            end(s, work, "lock-held", "another sibling works on it", nowNs, out);
+            end(s, work, CellRefusal.LOCK_HELD.code(), "another host is fencing it", nowNs, out);
             return;
         }
         work.locked = answer == LockAnswer.ACQUIRED;
@@ -211,8 +212,8 @@ final class Declaration {
     private static void opinionsDue(FencingState s, FenceWork work, long nowNs, Out out) {
         if (work.opinions.containsValue(Opinion.SEEN)) {
             s.seenByPeerNs.put(work.suspect, nowNs);
-            end(s, work, "seen-by-peer", "a peer sees the suspect", nowNs, out);
-            OperatorWord.drop(s, work.suspect, "host-seen", "another host sees it", out);
+            end(s, work, CellRefusal.SEEN_BY_PEER.code(), "a peer still sees it", nowNs, out);
+            OperatorWord.drop(s, work.suspect, CellRefusal.HOST_SEEN.code(), "another host sees it", out);
             return;
         }
         CellRecord record = s.record().orElseThrow();
@@ -228,7 +229,13 @@ final class Declaration {
         int needed =
                 Quorum.blocking(OperatorWord.witnesses(s, work.suspect, record).size());
         if (silent < needed) {
-            end(s, work, "too-few-opinions", silent + " of " + needed + " needed hosts judge it silent", nowNs, out);
+            end(
+                    s,
+                    work,
+                    CellRefusal.TOO_FEW_OPINIONS.code(),
+                    "only " + silent + " of the " + needed + " required hosts confirm its silence",
+                    nowNs,
+                    out);
             return;
         }
         claim(s, work, nowNs, out);
@@ -240,7 +247,13 @@ final class Declaration {
         if (work.takeOverFrom != null) {
             Optional<Claim> open = record.openClaimOn(work.suspect, work.life);
             if (open.isEmpty()) {
-                end(s, work, "claim-lost", "the claim ended before it could be taken over", nowNs, out);
+                end(
+                        s,
+                        work,
+                        CellRefusal.CLAIM_LOST.code(),
+                        "the fence claim closed before this host could take it over",
+                        nowNs,
+                        out);
                 return;
             }
             change = new RecordChange.TakeOver(open.get().token(), work.takeOverFrom, s.self(), s.local.requireLife());
@@ -257,7 +270,8 @@ final class Declaration {
                 .flatMap(entry -> record.openClaimOn(wanted.suspect(), entry.incarnation()))
                 .filter(open -> open.claimer().equals(s.self()));
         if (found.isEmpty() || claim.isEmpty()) {
-            found.ifPresent(work -> end(s, work, "claim-lost", "the claim is no longer open", nowNs, out));
+            found.ifPresent(work ->
+                    end(s, work, CellRefusal.CLAIM_LOST.code(), "the fence claim is no longer open", nowNs, out));
             return;
         }
         FenceWork work = found.get();
@@ -269,7 +283,7 @@ final class Declaration {
                         : new JournalEvent.ClaimTakenOver(work.token, work.suspect, work.takeOverFrom));
         work.enter(FenceWork.Stage.MAILING, nowNs);
         if (!SuspectLease.mayFence(s, work, nowNs)) {
-            work.detail = "waits for the end of its lease";
+            work.detail = "waiting for its lease to expire";
         }
     }
 
@@ -278,7 +292,7 @@ final class Declaration {
         byId(s, wanted.work()).ifPresent(work -> {
             String code =
                     refused.code().equals(StormLimit.CODE) ? stormCode(s, work.suspect, work.life) : refused.code();
-            String why = code.equals(refused.code()) ? refused.detail() : "it is claimed when its lease is over";
+            String why = code.equals(refused.code()) ? refused.detail() : "fencing begins when its lease has expired";
             end(s, work, code, why, nowNs, out);
         });
     }

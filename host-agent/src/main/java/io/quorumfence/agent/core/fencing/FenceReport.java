@@ -4,6 +4,7 @@ import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import java.util.Locale;
@@ -55,23 +56,24 @@ final class FenceReport {
     static void powerAlerts(FencingState s, List<StandingAlert> alerts) {
         s.powerTrouble.forEach((host, why) -> {
             if (!why.isEmpty()) {
-                alerts.add(
-                        new StandingAlert("power-device", "power could not prove host " + host + " off now: " + why));
+                alerts.add(new StandingAlert(
+                        AlertCode.POWER_DEVICE, host, "Power fencing would fail for " + host + ": " + why + "."));
             }
         });
         s.powerLooks
                 .wrong()
                 .forEach(host -> alerts.add(new StandingAlert(
-                        "power-device",
-                        "the fence device of host " + host
-                                + " says off, and the host was heard after that: wrong device"
-                                + " or parameters; power is not used against it until a look says on")));
+                        AlertCode.POWER_DEVICE,
+                        host,
+                        "The fence device of " + host
+                                + " reports it as off, but it is sending heartbeats. Check the device's address and"
+                                + " plug. Power fencing skips this host until the device reports it as on.")));
     }
 
     static void stormAlerts(FencingState s, List<StandingAlert> alerts) {
         s.lastRefusal.forEach((host, why) -> {
             if (why.startsWith(StormLimit.CODE) && s.detector.isSuspected(host)) {
-                alerts.add(new StandingAlert("storm-guard", "host " + host + ": " + why));
+                alerts.add(new StandingAlert(AlertCode.STORM_GUARD, host, host + " is not being fenced: " + why + "."));
             }
         });
     }

@@ -44,7 +44,7 @@ final class Ladder {
         // A claimer that was paused wakes with an old view: it looks again before it acts on anybody.
         Optional<String> unfit = s.unfit(work.suspect, nowNs);
         if (unfit.isPresent()) {
-            work.detail = "waits: " + unfit.get();
+            work.detail = "this host cannot continue: " + unfit.get();
             if (needsOnlyTime(s, work, nowNs)) {
                 byTime(s, work, nowNs);
             }
@@ -116,15 +116,14 @@ final class Ladder {
         work.detail = time.reason();
         boolean open = time.possible() && nowNs > time.opensNs() && PowerRung.mayProve(s, work, nowNs);
         if (open && !contradicted(s, work, time.opensNs(), nowNs)) {
-            long waitedMs = (nowNs - work.sinceNs) / Timing.MILLI;
+
             prove(
                     s,
                     work,
                     new Proof(
                             Rung.TIME,
                             time.terms().orElseThrow().timeLevel(),
-                            "silent past T_takeover of its own terms, " + work.promises.size() + " promises, climbed "
-                                    + waitedMs + " ms"),
+                            work.suspect + " has been silent past its watchdog deadline"),
                     nowNs);
         }
     }
@@ -149,7 +148,7 @@ final class Ladder {
         boolean asks = work.sshReading || work.sshRunning || work.round.isOn() || LentShells.isOut(s, work.suspect);
         boolean soon = nowNs - work.climbedNs < FIRST_ANSWER_NS;
         if (opensNs < work.climbedNs && work.sshVerdict == null && asks && soon) {
-            work.detail = "its time is over; waits for the first shell";
+            work.detail = "its watchdog deadline has passed; waiting for the first SSH attempt";
             return true;
         }
         boolean alive = hasSsh(s, work.suspect) && work.sshVerdict == SshVerdict.STILL_ALIVE;
@@ -157,8 +156,8 @@ final class Ladder {
             return false;
         }
         work.detail = work.outlived
-                ? "still alive past its own deadline: its watchdog failed"
-                : "still alive when last asked; asking again";
+                ? "it is still running after its watchdog deadline, so its watchdog failed"
+                : "a VM was still running at the last SSH attempt; trying again";
         return true;
     }
 
@@ -182,7 +181,7 @@ final class Ladder {
             work.sshNextNs = nowNs + SSH_AGAIN_NS;
             boolean unreachable = done.verdict() == SshVerdict.UNREACHABLE;
             if (unreachable && work.stage == FenceWork.Stage.CLIMBING && NextSibling.begin(s, work)) {
-                work.detail = "sibling-ssh: " + done.evidence();
+                work.detail = "SSH fencing: " + done.evidence();
                 out.event(new JournalEvent.SshAttempted(
                         work.requireToken(), work.suspect, done.verdict(), done.evidence()));
                 return; // what an earlier attempt saw stands until a sibling has looked, too
@@ -198,10 +197,10 @@ final class Ladder {
         work.sshVerdict = dead && unseen.isPresent() ? SshVerdict.AMBIGUOUS : said;
         work.sshNextNs = nowNs + SSH_AGAIN_NS;
         work.outlived = work.outlived || outlives(s, work, nowNs);
-        work.detail = "sibling-ssh: " + evidence
+        work.detail = "SSH fencing: " + evidence
                 + unseen.filter(permit -> dead)
-                        .map(permit -> "; permit " + permit.id() + " was redeemed there and VM " + permit.vm()
-                                + " was never seen: its start may be under way")
+                        .map(permit -> "; permit " + permit.id() + " was redeemed there, so VM " + permit.vm()
+                                + " may still be starting")
                         .orElse("");
         out.event(new JournalEvent.SshAttempted(work.requireToken(), work.suspect, work.sshVerdict, evidence));
         if (work.sshVerdict == SshVerdict.CONFIRMED_DEAD && work.stage == FenceWork.Stage.CLIMBING) {

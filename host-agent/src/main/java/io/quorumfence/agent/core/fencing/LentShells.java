@@ -43,11 +43,11 @@ final class LentShells {
             reply(asked, known.answer, out);
         } else if (isOfAnEarlierProcess(s, asked, nowNs)) {
             // No refusal: what that process began for this very question may be at the suspect still.
-            reply(asked, ShellAnswer.of(ShellAnswer.Kind.BUSY, "an earlier process of this agent was asked"), out);
+            reply(asked, ShellAnswer.of(ShellAnswer.Kind.BUSY, "this agent has restarted since the request"), out);
         } else if (known != null && known.isLaterThan(asked)) {
-            reply(asked, ShellAnswer.of(ShellAnswer.Kind.REFUSED, "a later question came before this one"), out);
+            reply(asked, ShellAnswer.of(ShellAnswer.Kind.REFUSED, "a newer request has replaced this one"), out);
         } else if (known != null && known.isUnderWay() || ownShell(s, suspect, nowNs)) {
-            reply(asked, ShellAnswer.of(ShellAnswer.Kind.BUSY, "a shell is there already"), out);
+            reply(asked, ShellAnswer.of(ShellAnswer.Kind.BUSY, "an SSH attempt is already under way"), out);
         } else {
             begin(s, asked, nowNs, out);
         }
@@ -61,7 +61,7 @@ final class LentShells {
     private static void begin(FencingState s, ShellAsked asked, long nowNs, Out out) {
         Optional<String> refusal = refusal(s, asked, nowNs);
         ShellAnswer answer = refusal.map(why -> ShellAnswer.of(ShellAnswer.Kind.REFUSED, why))
-                .orElseGet(() -> ShellAnswer.of(ShellAnswer.Kind.RUNNING, "reads the record"));
+                .orElseGet(() -> ShellAnswer.of(ShellAnswer.Kind.RUNNING, "reading the cell record"));
         LentShell shell = new LentShell(s.nextId(), asked, answer, nowNs);
         // Kept also when refused: the same question may be delivered twice, and must not begin something then.
         s.lent.put(asked.claim().suspect(), shell);
@@ -75,7 +75,7 @@ final class LentShells {
     /** A storage majority that is slow, or gone: what is read too late sends nobody. */
     private static void expire(FencingState s, LentShell shell, long nowNs) {
         if (shell.isUnderWay() && !shell.sent && !isFresh(s, shell.question, nowNs)) {
-            shell.answer = ShellAnswer.of(ShellAnswer.Kind.REFUSED, "the record was not read in time");
+            shell.answer = ShellAnswer.of(ShellAnswer.Kind.REFUSED, "the cell record was not read in time");
         }
     }
 
@@ -91,7 +91,7 @@ final class LentShells {
             return;
         }
         shell.sent = true;
-        shell.answer = ShellAnswer.of(ShellAnswer.Kind.RUNNING, "its shell is under way");
+        shell.answer = ShellAnswer.of(ShellAnswer.Kind.RUNNING, "its SSH attempt is under way");
         Claim claim = asked.claim();
         out.event(new JournalEvent.ShellLent(claim.token(), claim.suspect(), asked.asker()));
         // No exemption begins or ends while the claim stands (decision 0042), so the claimer spares the same.
@@ -111,25 +111,25 @@ final class LentShells {
         Claim claim = asked.claim();
         HostId suspect = claim.suspect();
         if (suspect.equals(s.self()) || !s.peers.contains(suspect) || !Ladder.hasSsh(s, suspect)) {
-            return Optional.of("no ssh target is configured for " + suspect);
+            return Optional.of("members[].ssh is not configured for " + suspect);
         }
         if (s.config.reaction().shadow()) {
             return Optional.of("mode is shadow");
         }
         if (!isFresh(s, asked, nowNs)) {
-            return Optional.of("the question is too old");
+            return Optional.of("the request is too old");
         }
         if (nowNs - asked.echo()
                 > asked.waitNs() - s.config.ladder().shellTimeout().toNanos()) {
-            return Optional.of("its shell may take longer than the question is waited for");
+            return Optional.of("its SSH attempt may take longer than the requesting host waits");
         }
         if (!s.witness.hasPromised(claim.token())) {
-            return Optional.of("this host has not promised under token " + claim.token());
+            return Optional.of("this host has made no promise for fence claim " + claim.token());
         }
         if (!s.detector.isSuspected(suspect)) {
             return Optional.of("this host does not suspect " + suspect);
         }
-        return s.unfit(suspect, nowNs).map(why -> "not fit to judge: " + why);
+        return s.unfit(suspect, nowNs).map(why -> "this host cannot fence it: " + why);
     }
 
     /** The number is this process's own: its clock at an acknowledgement that the asker has had since. */
@@ -155,8 +155,7 @@ final class LentShells {
         boolean lives = record.isJoined(wanted.suspect(), wanted.incarnation());
         return stands && lives
                 ? Optional.empty()
-                : Optional.of(
-                        "the record does not show token " + wanted.token() + " as open and " + asked.asker() + "'s");
+                : Optional.of("the cell record shows no open fence claim " + wanted.token() + " by " + asked.asker());
     }
 
     /** True when it was the end of a shell that was sent for somebody else. */

@@ -65,7 +65,7 @@ final class Mailing {
                         beat.phase() == HostPhase.JOINED && beat.incarnation().equals(work.life))
                 .isPresent();
         if (moved && work.stage.ordinal() <= FenceWork.Stage.RAISING.ordinal()) {
-            Withdrawal.seen(s, work, "its beat moved on storage " + lane.id(), nowNs, out);
+            Withdrawal.seen(s, work, "it wrote a new heartbeat to storage " + lane.id(), nowNs, out);
             return;
         }
         (mailed.stage() == MailStage.HOLD ? work.held : work.raised).add(lane.id());

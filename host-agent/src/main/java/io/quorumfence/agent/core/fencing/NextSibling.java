@@ -10,6 +10,7 @@ import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
@@ -41,7 +42,10 @@ final class NextSibling {
     static void named(FencingState s, RequestObservation.SiblingsNamed named, Out out) {
         if (!s.peers.contains(named.suspect())) {
             out.command(new ReplyCommand.ReplyRefused(
-                    named.reply(), "unknown-host", named.suspect() + " is no sibling of host " + s.self(), false));
+                    named.reply(),
+                    ApiRefusal.UNKNOWN_HOST.code(),
+                    named.suspect() + " is not a peer of host " + s.self(),
+                    false));
             return;
         }
         s.vetted.put(named.suspect(), named.siblings());
@@ -86,7 +90,12 @@ final class NextSibling {
         } else if (nowNs >= round.openUntilNs) {
             round.end();
             Ladder.verdict(
-                    s, work, SshVerdict.AMBIGUOUS, "host " + sibling + " never told the end of its shell", nowNs, out);
+                    s,
+                    work,
+                    SshVerdict.AMBIGUOUS,
+                    "host " + sibling + " never reported the result of its SSH attempt",
+                    nowNs,
+                    out);
         } else if (nowNs - round.repeatedNs >= REPEAT_NS) {
             ask(s, work, sibling, nowNs, out);
         }
@@ -97,7 +106,7 @@ final class NextSibling {
         Optional<PeerView> first = candidates(s, work).stream().findFirst();
         if (first.isEmpty() || !mayAsk) {
             round.end();
-            Ladder.verdict(s, work, SshVerdict.UNREACHABLE, "nobody who was asked reaches it", nowNs, out);
+            Ladder.verdict(s, work, SshVerdict.UNREACHABLE, "no peer that was asked can reach it", nowNs, out);
             return;
         }
         HostId sibling = first.get().host();
@@ -177,7 +186,7 @@ final class NextSibling {
 
     private static void goOn(FencingState s, FenceWork work, String detail, long nowNs, Out out) {
         work.round.asked = null;
-        work.detail = "sibling-ssh: " + detail;
+        work.detail = "SSH fencing: " + detail;
         if (work.stage == FenceWork.Stage.CLIMBING && candidates(s, work).isEmpty()) {
             work.round.end();
             Ladder.verdict(s, work, SshVerdict.UNREACHABLE, detail, nowNs, out);

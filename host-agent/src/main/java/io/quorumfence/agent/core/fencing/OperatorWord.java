@@ -14,6 +14,10 @@ import io.quorumfence.model.Rung;
 import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.RequestObservation.ConfirmDeadAsked;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.EndedLives;
@@ -35,7 +39,7 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
     static void asked(FencingState s, ConfirmDeadAsked asked, long nowNs, Out out) {
         Optional<Refusal> no = refusal(s, asked, nowNs);
         if (no.isPresent()) {
-            String what = "confirm-dead " + asked.host() + " by " + asked.by();
+            String what = "confirmation by " + asked.by() + " that " + asked.host() + " is dead";
             out.event(new JournalEvent.RequestRefused(
                     what, no.get().code(), no.get().detail()));
             out.command(new ReplyCommand.ReplyRefused(
@@ -53,30 +57,33 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
     private static Optional<Refusal> refusal(FencingState s, ConfirmDeadAsked asked, long nowNs) {
         HostId host = asked.host();
         if (host.equals(s.self())) {
-            return no("host-seen", "this is the agent of host " + host + ", and it lives");
+            return no(
+                    CellRefusal.HOST_SEEN.code(),
+                    "the agent of host " + host + " is running and received this request");
         }
         if (!s.lease.lives(nowNs) || !s.replica.isRead() || s.record().isEmpty()) {
-            return no("agent-unfit", "host " + s.self() + " holds no live lease");
+            return no(HostRefusal.AGENT_UNFIT.code(), "host " + s.self() + " has no lease");
         }
         if (s.config.reaction().shadow()) {
-            return no("shadow", "host " + s.self() + " runs in mode shadow and claims nobody");
+            return no("shadow", "host " + s.self() + " is in shadow mode and fences no host");
         }
         CellRecord record = s.record().get();
         HostEntry entry = record.hosts().get(host);
         if (entry == null) {
-            return no("unknown-host", "host " + host + " has never joined");
+            return no(ApiRefusal.UNKNOWN_HOST.code(), "host " + host + " has never joined");
         }
         if (!entry.incarnation().equals(asked.life())) {
             return no(
-                    "stale-incarnation",
-                    "the record shows life " + entry.incarnation().counter() + " of host " + host
-                            + ", the word speaks of life " + asked.life().counter() + "; look again");
+                    CellRefusal.STALE_INCARNATION.code(),
+                    "host " + host + " is in incarnation " + entry.incarnation().counter()
+                            + ", but the confirmation names incarnation "
+                            + asked.life().counter() + "; check the host again");
         }
         if (isProven(record, host, entry.incarnation())) {
-            return no("already-proven", "the end of host " + host + " is proven already");
+            return no(CellRefusal.ALREADY_PROVEN.code(), "host " + host + " is already fenced");
         }
         if (!s.detector.isSuspected(host)) {
-            return no("host-seen", seen(s, host, entry.incarnation(), nowNs));
+            return no(CellRefusal.HOST_SEEN.code(), seen(s, host, entry.incarnation(), nowNs));
         }
         return Optional.empty();
     }
@@ -86,9 +93,9 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
     }
 
     private static String seen(FencingState s, HostId host, Incarnation life, long nowNs) {
-        return "host " + s.self() + " does not suspect host " + host + ": a beat changed "
-                + s.detector.storageAge(host, life, nowNs) / Timing.MILLI + " ms ago, it was heard "
-                + s.detector.networkAge(host, nowNs) / Timing.MILLI + " ms ago";
+        return "host " + s.self() + " does not suspect host " + host + ": its last heartbeat came "
+                + s.detector.storageAge(host, life, nowNs) / Timing.MILLI + " ms ago on storage and "
+                + s.detector.networkAge(host, nowNs) / Timing.MILLI + " ms ago on the network";
     }
 
     private static boolean isProven(CellRecord record, HostId host, Incarnation life) {
@@ -104,13 +111,13 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
         for (OperatorWord word : List.copyOf(s.words.values())) {
             HostEntry entry = record.hosts().get(word.host);
             if (entry == null || !entry.incarnation().equals(word.life)) {
-                drop(s, word.host, "stale-incarnation", "another life of it has joined", out);
+                drop(s, word.host, CellRefusal.STALE_INCARNATION.code(), "the host has rejoined", out);
             } else if (isProven(record, word.host, word.life)) {
                 s.words.remove(word.host);
             } else if (!s.detector.isSuspected(word.host)) {
-                drop(s, word.host, "host-seen", "this host sees it", out);
+                drop(s, word.host, CellRefusal.HOST_SEEN.code(), "this host sees it", out);
             } else if (nowNs - word.sinceNs > KEPT_NS + 2 * s.lanes.decisionDelayNs()) {
-                drop(s, word.host, "no-proof-in-time", "nothing was decided with it in 60 s", out);
+                drop(s, word.host, CellRefusal.NO_PROOF_IN_TIME.code(), "it led to no proof within 60 s", out);
             }
         }
     }
@@ -119,7 +126,7 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
     static void drop(FencingState s, HostId host, String code, String why, Out out) {
         OperatorWord word = s.words.remove(host);
         if (word != null) {
-            s.lastRefusal.put(host, code + ": the word of operator " + word.by + " is dropped: " + why);
+            s.lastRefusal.put(host, code + ": the confirmation by " + word.by + " was dropped: " + why);
             out.event(new JournalEvent.ConfirmationDropped(host, word.life, word.by, code, why));
         }
     }
@@ -153,7 +160,12 @@ record OperatorWord(HostId host, Incarnation life, String by, String why, boolea
             return Optional.empty();
         }
         if (work.sshVerdict == SshVerdict.STILL_ALIVE) {
-            drop(s, work.suspect, "still-alive", "a shell found a VM of it alive", out);
+            drop(
+                    s,
+                    work.suspect,
+                    StartRefusal.STILL_ALIVE.code(),
+                    "SSH fencing found a VM still running on " + work.suspect,
+                    out);
             return Optional.empty();
         }
         boolean shellIsDue = Ladder.hasSsh(s, work.suspect) && (work.sshRunning || awaitsSsh(s, work, nowNs));

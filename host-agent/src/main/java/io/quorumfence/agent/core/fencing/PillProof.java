@@ -36,7 +36,6 @@ final class PillProof {
         return new Proof(
                 Rung.PILL,
                 ProofLevel.VMS_GONE,
-                "life " + work.life.counter() + " obeyed token " + work.requireToken()
-                        + ": latched, its VMs verified gone behind the latch");
+                work.suspect + " read the fence claim, stopped its VMs and confirmed it on storage");
     }
 }

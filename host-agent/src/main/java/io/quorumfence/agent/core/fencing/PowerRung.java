@@ -41,9 +41,9 @@ final class PowerRung {
     private static final int LEFT_SUSPICIONS = 5;
 
     private static final String UNWITNESSED =
-            "power: this agent has not seen the host alive since it started, so the host may be booting";
-    private static final String UNBOUND =
-            "power: this host has no end of its own that a watchdog enforces, so it switches nobody off";
+            "power fencing waits: this agent has not seen the host alive since it started, so the host "
+                    + "may be booting";
+    private static final String UNBOUND = "power fencing needs a working watchdog on this host";
     private static final long SLACK_NS = 300 * Timing.MILLI;
     /** Past its deadline by that, a call is not waited for but ended. */
     private static final long OVERDUE_NS = 2_000 * Timing.MILLI;
@@ -104,7 +104,7 @@ final class PowerRung {
      */
     private static boolean isDue(FencingState s, FenceWork work, long nowNs) {
         if (s.powerLooks.isWrong(work.suspect)) {
-            work.power.detail = "power: its device says off of a host that is heard, so it is not used";
+            work.power.detail = "power fencing is not used: the fence device reports a running host as off";
             return false;
         }
         return saysOff(s, work) || (SuspectLease.isOver(s, work, nowNs) && StormLimit.mayHurt(s, work, nowNs));
@@ -152,7 +152,7 @@ final class PowerRung {
     static void leaveToOthers(FencingState s, FenceWork work, long nowNs, Out out) {
         PowerWork p = work.power;
         p.detail = p.offSeenNs > Timing.NEVER
-                ? "power: its device says off, and was never heard to say on while the host was seen"
+                ? "power fencing: the fence device reports off, but never reported on while the host was " + "running"
                 : UNWITNESSED;
         if (!hasWitnessed(s, work) && !Ladder.hasSsh(s, work.suspect)) {
             leave(s, work, UNWITNESSED, nowNs, out);
@@ -235,7 +235,7 @@ final class PowerRung {
         }
         // The suspicion may be of a later life of the host: the claim is not on that one (seed 2077927080).
         if (!s.record().orElseThrow().isJoined(work.suspect, work.life)) {
-            p.detail = "power: " + work.suspect + " lives anew, so nothing is switched off";
+            p.detail = "power fencing is not needed: " + work.suspect + " has rejoined";
             return;
         }
         TimeProof.Judgement time = TimeProof.judge(s, work, nowNs);
@@ -243,7 +243,7 @@ final class PowerRung {
         if (time.possible()) {
             deadline = Math.min(deadline, time.opensNs() - s.timing.powerFlightNs() - SLACK_NS);
             if (deadline - nowNs < WORTH_NS) {
-                p.detail = "power: left to the time rung, which is about to open";
+                p.detail = "power fencing is not needed: the watchdog deadline is about to pass";
                 return;
             }
         }

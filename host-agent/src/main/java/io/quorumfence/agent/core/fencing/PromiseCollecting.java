@@ -6,6 +6,7 @@ import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
@@ -80,12 +81,13 @@ final class PromiseCollecting {
             }
             switch (given.answer().kind()) {
                 case SEEN -> {
-                    OperatorWord.drop(s, work.suspect, "host-seen", "host " + given.peer() + " sees it", out);
+                    OperatorWord.drop(
+                            s, work.suspect, CellRefusal.HOST_SEEN.code(), "host " + given.peer() + " sees it", out);
                     if (work.stage.ordinal() <= FenceWork.Stage.RAISING.ordinal()) {
                         Withdrawal.seen(s, work, "host " + given.peer() + " sees it", nowNs, out);
                     }
                 }
-                case REFUSED -> work.detail = "host " + given.peer() + " refused its promise";
+                case REFUSED -> work.detail = "host " + given.peer() + " refused to stop renewing its lease";
                 case PROMISED -> {
                     long age = given.answer().ageNs();
                     work.promises.put(

@@ -6,6 +6,7 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Rung;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.ChangeResult;
 import io.quorumfence.record.RecordChange;
@@ -18,7 +19,7 @@ import java.util.Set;
  * running host: a host that fences itself has done so once it is silent past its lease.
  */
 final class StormLimit {
-    static final String CODE = "storm-guard";
+    static final String CODE = StartRefusal.STORM_GUARD.code();
 
     private StormLimit() {}
 

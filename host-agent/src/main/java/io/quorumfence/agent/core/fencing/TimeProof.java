@@ -12,6 +12,7 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.ShownTerms;
 import io.quorumfence.model.Terms;
+import io.quorumfence.model.message.Markers;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.EndedLives;
@@ -29,6 +30,8 @@ import java.util.stream.Stream;
  * only T_takeover after the last moment at which anybody could have renewed it.
  */
 final class TimeProof {
+    private static final String UNARMED = Markers.UNARMED + " its watchdog was not armed at its last heartbeat";
+
     /**
      * What the rung says now.
      *
@@ -52,7 +55,7 @@ final class TimeProof {
             return Judgement.no(missing.get(), terms);
         }
         long last = Math.max(lastOnStorages(s, host, life), ownAck(s, host));
-        return new Judgement(true, last + wait(s, terms.get()), "estimated from this host's own view", terms);
+        return new Judgement(true, last + wait(s, terms.get()), "estimated by this host alone", terms);
     }
 
     /** For the claimer, with the promises it holds. */
@@ -64,9 +67,10 @@ final class TimeProof {
         }
         CellRecord record = s.record().orElseThrow();
         if (!isBlocked(s, work, record)) {
-            return Judgement.no("promises do not meet every majority the host may renew with", terms);
+            return Judgement.no("too few peers have promised to stop renewing its lease", terms);
         }
-        return new Judgement(true, lastSeen(s, work, record) + wait(s, terms.get()), "waits for T_takeover", terms);
+        return new Judgement(
+                true, lastSeen(s, work, record) + wait(s, terms.get()), "waiting for its watchdog deadline", terms);
     }
 
     private static Optional<Terms> terms(FencingState s, FenceWork work) {
@@ -79,19 +83,19 @@ final class TimeProof {
 
     private static Optional<String> missing(FencingState s, HostId host, Optional<Terms> terms) {
         if (terms.isEmpty()) {
-            return Optional.of("terms-unknown: no beat of this life was seen");
+            return Optional.of("terms-unknown: no heartbeat has been seen since it joined");
         }
         Terms t = terms.get();
         if (!t.action().isEnforceable()) {
             return Optional.of(unenforced(t.action()));
         }
         if (!t.watchdog().isCounted() || t.watchdogNs() == 0) {
-            return Optional.of("no-watchdog: the host promised no watchdog");
+            return Optional.of("no-watchdog: the host has no watchdog");
         }
         if (t.promisesIdleEnd() && !holdsProtectedVm(s, host)) {
             return Optional.empty();
         }
-        return t.armed() ? Optional.empty() : Optional.of("unarmed: the host's last beat promised no expiry");
+        return t.armed() ? Optional.empty() : Optional.of(UNARMED);
     }
 
     /** An enforcing host starts a VM only under a permit in the record, and gets none while it is claimed. */
@@ -242,7 +246,7 @@ final class TimeProof {
                 + switch (action) {
                     case SHADOW -> "no permit by time; mode is shadow";
                     case DISARMED -> "no permit by time; its reaction is switched off";
-                    case COOLDOWN -> "no permit by time now; its self-fence is in its cooldown";
+                    case COOLDOWN -> "no permit by time now; it is in its self-fencing cooldown";
                     default -> "no permit by time ever; selfFence.action is " + action.word();
                 };
     }

@@ -73,7 +73,7 @@ public final class LocalHost implements HostView {
     @Override
     public Incarnation requireLife() {
         if (life == null) {
-            throw new IllegalStateException("host " + context.self() + " acts without a life at " + phase);
+            throw new IllegalStateException("host " + context.self() + " acts without an incarnation at " + phase);
         }
         return life;
     }

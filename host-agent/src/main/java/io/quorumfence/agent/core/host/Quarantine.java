@@ -13,6 +13,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.Optional;
@@ -60,7 +61,7 @@ public final class Quarantine {
         if (!barriers.contains(ANY)) {
             return Optional.empty();
         }
-        return Optional.of(quarantineWhy.isEmpty() ? "an earlier life of it was fenced" : quarantineWhy);
+        return Optional.of(quarantineWhy.isEmpty() ? "it was fenced earlier" : quarantineWhy);
     }
 
     /**
@@ -106,19 +107,21 @@ public final class Quarantine {
         if (fenced.isEmpty() && !formerLatched) {
             return;
         }
-        quarantineWhy = fenced.map(claim ->
-                        "its life " + claim.incarnation().counter() + " was fenced with token " + claim.token())
-                .orElse("its life " + formerCounter + " ended itself");
+        quarantineWhy = fenced.map(claim -> "it was fenced (incarnation "
+                        + claim.incarnation().counter() + ", fence claim " + claim.token() + ")")
+                .orElse("it fenced itself (incarnation " + formerCounter + ")");
         bar(out);
         out.event(new JournalEvent.ReleaseAwaited(context.self(), quarantineWhy));
     }
 
     public void releaseAsked(RequestObservation.ReleaseAsked asked, Out out) {
         if (holds().isEmpty()) {
-            String detail = "host " + context.self() + " waits for no release"
-                    + (config.rejoin() == Rejoin.OPERATOR ? "" : "; it comes back by itself (rejoin: automatic)");
-            out.event(new JournalEvent.RequestRefused("release by " + asked.by(), "nothing-to-release", detail));
-            out.command(new ReplyCommand.ReplyRefused(asked.reply(), "nothing-to-release", detail, false));
+            String detail = "host " + context.self() + " is not waiting for a release"
+                    + (config.rejoin() == Rejoin.OPERATOR ? "" : "; it rejoins by itself (rejoin: automatic)");
+            out.event(new JournalEvent.RequestRefused(
+                    "release by " + asked.by(), CellRefusal.NOTHING_TO_RELEASE.code(), detail));
+            out.command(
+                    new ReplyCommand.ReplyRefused(asked.reply(), CellRefusal.NOTHING_TO_RELEASE.code(), detail, false));
             return;
         }
         barriers.lift(ANY, out);

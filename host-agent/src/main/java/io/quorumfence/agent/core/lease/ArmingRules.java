@@ -47,8 +47,8 @@ final class ArmingRules {
 
     private static String why(LeaseState s, ArmingDemand demand) {
         return s.inventory.vms().isEmpty() && demand.powerFences()
-                ? "it is about to switch a host off"
-                : "a protected VM is here or on its way";
+                ? "it is about to power off a peer"
+                : "a protected VM runs or is starting here";
     }
 
     private static void go(LeaseState s, Arming.State next, String why, Out out) {

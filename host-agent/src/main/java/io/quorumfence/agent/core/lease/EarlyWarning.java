@@ -6,6 +6,7 @@ import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.AlertCode;
 import java.util.List;
 
 /**
@@ -62,18 +63,18 @@ final class EarlyWarning {
         String vms = s.inventory.vms().size() + " protected VM"
                 + (s.inventory.vms().size() == 1 ? "" : "s") + (s.inventory.isComplete() ? "" : " or more");
         return acts.isEnforceable()
-                ? "selfFence.action " + action + " ends " + vms
-                : "selfFence.action " + action + ": nothing is enforced, " + vms + " run on";
+                ? "selfFence.action " + action + " stops " + vms
+                : "selfFence.action " + action + " leaves " + vms + " running";
     }
 
     /** Which plane last renewed, and what each storage is doing: what to look at. */
     static String planes(LeaseState s, long nowNs) {
-        StringBuilder text = new StringBuilder("renewed by storage ").append(age(s.renewals.storageNs, nowNs));
+        StringBuilder text = new StringBuilder("last renewed by storage ").append(age(s.renewals.storageNs, nowNs));
         text.append(", by network ").append(age(s.renewals.networkNs, nowNs));
         for (Lane lane : s.lanes.all()) {
             text.append("; ").append(lane.id()).append(" answered ").append(age(lane.okEndNs(), nowNs));
             if (lane.isBusy()) {
-                text.append(", waits for ")
+                text.append(", pending for ")
                         .append((nowNs - lane.opStartedNs()) / Timing.MILLI)
                         .append(" ms");
             } else {
@@ -91,11 +92,12 @@ final class EarlyWarning {
         int warned = level(s, nowNs);
         if (warned > 0) {
             alerts.add(new StandingAlert(
-                    warned == HALF ? "lease-half-used" : "lease-nearly-used",
-                    "host " + s.self() + " was renewed by nobody for " + warned + " % of its lease; "
-                            + (100 - warned) * (s.selfNs() / Timing.MILLI) / 100
-                            + " ms after that mark it ends, unless a majority of the storages or of the hosts answers,"
-                            + " and " + then(s)));
+                    warned == HALF ? AlertCode.LEASE_HALF_USED : AlertCode.LEASE_NEARLY_USED,
+                    s.self(),
+                    s.self() + " has not renewed its lease for " + warned
+                            + " % of the lease time. Unless a majority of the storages or of the hosts answers "
+                            + "within another " + (100 - warned) * (s.selfNs() / Timing.MILLI) / 100 + " ms, " + then(s)
+                            + "."));
         }
     }
 }

@@ -21,6 +21,9 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.observation.RequestObservation.MemberAsked;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
@@ -110,7 +113,7 @@ public final class Membership {
 
     private Optional<Refusal> refuse(MemberAsked asked, long nowNs) {
         if (!lease.lives(nowNs) || !replica.isRead()) {
-            return Optional.of(new Refusal("agent-unfit", "host " + context.self() + " holds no live lease"));
+            return Optional.of(new Refusal(HostRefusal.AGENT_UNFIT, "host " + context.self() + " has no lease"));
         }
         CellRecord record = replica.known().orElseThrow();
         return asked.add() ? notListed(asked.host()) : stillHas(asked.host(), record);
@@ -122,9 +125,9 @@ public final class Membership {
         return configured.contains(host)
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        "not-configured",
-                        "members of agent.yaml on host " + context.self() + " are " + configured + ", without " + host
-                                + "; add it at the end on every host, reload, and ask again"));
+                        CellRefusal.NOT_CONFIGURED,
+                        "members in agent.yaml on host " + context.self() + " are " + configured + ", without " + host
+                                + "; append it on every host, reload and retry"));
     }
 
     /** Its VMs are moved first: a host that leaves is asked for nothing, and nothing is stopped on it. */
@@ -144,9 +147,9 @@ public final class Membership {
         return complete && vms == 0
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        "vms-present",
+                        CellRefusal.VMS_PRESENT,
                         complete
-                                ? "host " + host + " lists " + vms + " VMs; move them away or stop them first"
+                                ? "host " + host + " has " + Phrases.count(vms, "VM") + "; migrate or stop them first"
                                 : "host " + host + " could not list its VMs"));
     }
 
@@ -182,7 +185,7 @@ public final class Membership {
 
     private static void refuse(MemberAsked asked, String code, String detail, Out out) {
         out.event(new JournalEvent.RequestRefused(
-                (asked.add() ? "add host " : "remove host ") + asked.host(), code, detail));
+                (asked.add() ? "addition of host " : "removal of host ") + asked.host(), code, detail));
         out.command(new ReplyCommand.ReplyRefused(asked.reply(), code, detail, true));
     }
 
@@ -228,7 +231,7 @@ public final class Membership {
             latch.latch(
                     nowNs,
                     out,
-                    local.goesDown() ? "this host is shut down" : "an operator took this host out of the cell");
+                    local.goesDown() ? "this host was shut down" : "an operator removed this host from the cell");
         }
     }
 

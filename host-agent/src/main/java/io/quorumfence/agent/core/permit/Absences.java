@@ -9,6 +9,7 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.command.ReplyCommand.Absence;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.EffectObservation.BarrierStored;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
 import io.quorumfence.model.observation.RequestObservation.AbsenceAsked;
@@ -30,7 +31,8 @@ final class Absences {
     /** Rule 10: the barrier first, then the list; what starts after the barrier needs a new permit. */
     static void absenceAsked(PermitState s, AbsenceAsked asked, long nowNs, Out out) {
         if (!s.local.isJoined() || !s.replica.isRead()) {
-            PermitDesk.refuse(asked.reply(), "agent-unfit", "host " + s.self() + " has not joined", true, out);
+            PermitDesk.refuse(
+                    asked.reply(), HostRefusal.AGENT_UNFIT.code(), "host " + s.self() + " has not joined", true, out);
             return;
         }
         s.absences.put(asked.reply(), new AbsenceWait(asked.reply(), asked.vm(), nowNs, 0));
@@ -54,7 +56,12 @@ final class Absences {
                 out.command(new LocalCommand.ListVms(question));
             } else {
                 s.absences.remove(wait.reply());
-                PermitDesk.refuse(wait.reply(), "barrier-failed", "the start barrier could not be stored", true, out);
+                PermitDesk.refuse(
+                        wait.reply(),
+                        HostRefusal.BARRIER_FAILED.code(),
+                        "the start barrier could not be stored",
+                        true,
+                        out);
             }
         }
     }
@@ -81,23 +88,23 @@ final class Absences {
             detail = "listed as running here";
         } else if (!listed.complete()) {
             answer = Absence.UNKNOWN;
-            detail = "the list of VMs could not be read in full";
+            detail = "the VM list is incomplete";
         } else if (listed.unnamed()) {
             answer = Absence.UNKNOWN;
-            detail = "a start is in flight, and libvirt does not say yet of which VM";
+            detail = "libvirt is starting a VM that it has not named yet";
         } else if (s.starts.values().stream().anyMatch(start -> start.vm().equals(wait.vm()))) {
             answer = Absence.UNKNOWN;
-            detail = "its start is being asked for here";
+            detail = "a start of it is pending here";
         } else if (s.disks.mayStillWrite(wait.vm()).isPresent()) {
             answer = Absence.UNKNOWN;
             detail = "its last writes may still be on their way to storage "
                     + s.disks.mayStillWrite(wait.vm()).get();
         } else if (redeemed.isPresent()) {
             answer = Absence.UNKNOWN;
-            detail = "permit " + redeemed.get().id() + " was redeemed here, and its end is not decided yet";
+            detail = "permit " + redeemed.get().id() + " was redeemed here and has not ended yet";
         } else {
             answer = Absence.ABSENT;
-            detail = "not here; it starts here only with a new permit";
+            detail = "it is not here, and starts here only with a new permit";
         }
         out.event(new JournalEvent.HostSaid(wait.vm(), answer.name(), detail));
         out.command(new ReplyCommand.ReplyAbsence(
@@ -138,7 +145,11 @@ final class Absences {
             if (nowNs - wait.sinceNs() > ABSENCE_WAIT_NS) {
                 s.absences.remove(wait.reply());
                 PermitDesk.refuse(
-                        wait.reply(), "no-answer-in-time", "the host could not list its VMs in time", true, out);
+                        wait.reply(),
+                        HostRefusal.NO_ANSWER_IN_TIME.code(),
+                        "the host could not list its VMs in time",
+                        true,
+                        out);
             }
         }
     }

@@ -12,6 +12,8 @@ import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.RequestObservation.GrantAsked;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.PermitBasis;
@@ -30,7 +32,7 @@ final class GrantRules {
         if (no.isPresent()) {
             String code = no.get().code();
             String detail = no.get().detail();
-            out.event(new JournalEvent.RequestRefused("permit for " + asked.vm(), code, detail));
+            out.event(new JournalEvent.RequestRefused("permit for VM " + asked.vm(), code, detail));
             out.command(new ReplyCommand.ReplyRefused(asked.reply(), code, detail, true));
             return;
         }
@@ -48,13 +50,14 @@ final class GrantRules {
 
     private static Optional<Refusal> refuse(PermitState s, GrantAsked asked, long nowNs) {
         if (!s.lease.lives(nowNs) || !s.replica.isRead() || s.record().isEmpty()) {
-            return Optional.of(new Refusal("agent-unfit", "host " + s.self() + " holds no live lease"));
+            return Optional.of(new Refusal(HostRefusal.AGENT_UNFIT, "host " + s.self() + " has no lease"));
         }
         if (asked.destination().equals(s.self()) && s.local.goesDown()) {
-            return Optional.of(new Refusal("agent-unfit", "host " + s.self() + " is being shut down"));
+            return Optional.of(new Refusal(HostRefusal.AGENT_UNFIT, "host " + s.self() + " is being shut down"));
         }
         if (asked.destination().equals(s.self()) && s.quarantine.holds().isPresent()) {
-            return Optional.of(new Refusal("quarantine", "host " + s.self() + " waits for an operator's release"));
+            return Optional.of(
+                    new Refusal(HostRefusal.QUARANTINE, "host " + s.self() + " waits for an operator's release"));
         }
         Optional<Refusal> elsewhere = s.record().get().members().stream()
                 .filter(host -> !host.equals(asked.lastHost()))
@@ -104,7 +107,8 @@ final class GrantRules {
         boolean fresh = s.detector.storageAge(host, says.life(), nowNs) < s.detector.suspectNs(host);
         if (beat.isEmpty() || !fresh) {
             return Optional.of(new Refusal(
-                    "silent-host-may-have-it", "no beat of the new life of " + host + " is seen advancing here"));
+                    StartRefusal.SILENT_HOST_MAY_HAVE_IT,
+                    "this host has seen no new heartbeat of " + host + " since it rejoined"));
         }
         return listed(asked.vm(), host, beat.get());
     }
@@ -126,7 +130,8 @@ final class GrantRules {
     static Optional<Refusal> notRunningAt(PermitState s, Permit held, long nowNs) {
         HostId host = held.destination();
         if (s.detector.isSuspected(host)) {
-            return Optional.of(new Refusal("source-unfit", "host " + host + " is silent on both planes"));
+            return Optional.of(new Refusal(
+                    StartRefusal.SOURCE_UNFIT, "host " + host + " sends no heartbeat on any storage or network"));
         }
         Optional<Beat> beat = s.lanes
                 .newestBeat(host)
@@ -135,11 +140,13 @@ final class GrantRules {
         boolean fresh = s.detector.storageAge(host, held.destinationIncarnation(), nowNs)
                 < s.detector.suspectNs(host) + s.lanes.sightingDelayNs();
         if (beat.isEmpty() || !fresh) {
-            return Optional.of(new Refusal("source-unfit", "no beat of host " + host + " is seen advancing here"));
+            return Optional.of(
+                    new Refusal(StartRefusal.SOURCE_UNFIT, "this host sees no new heartbeat of host " + host));
         }
         return beat.get().vms().names(held.vm())
                 ? Optional.empty()
-                : Optional.of(new Refusal("source-unseen", "host " + host + " does not list it in its newest beat"));
+                : Optional.of(new Refusal(
+                        StartRefusal.SOURCE_UNSEEN, "the latest heartbeat of host " + host + " does not list the VM"));
     }
 
     private static Optional<Refusal> heldAt(PermitState s, VmId vm, HostId host) {
@@ -153,7 +160,8 @@ final class GrantRules {
             return Optional.empty(); // its beats may be on storages that were made anew, or that the cell has no more
         }
         if (beat.isEmpty()) {
-            return Optional.of(new Refusal("silent-host-may-have-it", "no beat of host " + host + " was seen"));
+            return Optional.of(new Refusal(
+                    StartRefusal.SILENT_HOST_MAY_HAVE_IT, "this host has seen no heartbeat of host " + host));
         }
         boolean over = record.standingClaimOn(host, beat.get().incarnation())
                         .filter(claim -> claim.isProven() && record.speaksOf(claim, vm))
@@ -164,21 +172,23 @@ final class GrantRules {
 
     private static Optional<Refusal> listed(VmId vm, HostId host, Beat beat) {
         if (beat.vms().names(vm)) {
-            return Optional.of(new Refusal("vm-seen-elsewhere", "host " + host + " lists it in its newest beat"));
+            return Optional.of(new Refusal(
+                    StartRefusal.VM_SEEN_ELSEWHERE, "the latest heartbeat of host " + host + " lists the VM"));
         }
         return beat.vms().complete()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        "silent-host-may-have-it",
-                        "host " + host + " could not list all its VMs; a cut list means any VM"));
+                        StartRefusal.SILENT_HOST_MAY_HAVE_IT,
+                        "host " + host + " could not list all its VMs, so it may have this one"));
     }
 
     private static Optional<Refusal> heldHere(PermitState s, VmId vm) {
         if (s.inventory.lists(vm)) {
-            return Optional.of(new Refusal("vm-seen-elsewhere", "host " + s.self() + " lists it"));
+            return Optional.of(new Refusal(StartRefusal.VM_SEEN_ELSEWHERE, "host " + s.self() + " lists the VM"));
         }
         return s.inventory.isComplete()
                 ? Optional.empty()
-                : Optional.of(new Refusal("silent-host-may-have-it", "host " + s.self() + " could not list its VMs"));
+                : Optional.of(new Refusal(
+                        StartRefusal.SILENT_HOST_MAY_HAVE_IT, "host " + s.self() + " could not list its VMs"));
     }
 }

@@ -15,6 +15,10 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation.ArrivalAsked;
@@ -48,10 +52,10 @@ final class HookDesk {
 
     private static void asked(PermitState s, StartWait wait, long remains, Out out) {
         if (s.config.hook().mode() == HookMode.OFF) {
-            refuse(s, wait, "hook-off", "this agent's hook.mode is off", out);
+            refuse(s, wait, HostRefusal.HOOK_OFF.code(), "this agent's hook.mode is off", out);
         } else if (remains != 0) {
-            String detail = "process " + remains + " is a qemu of this VM, or of one that it does not name";
-            refuse(s, wait, "process-remains", detail, out);
+            String detail = "qemu process " + remains + " belongs to this VM, or to a VM that cannot be identified";
+            refuse(s, wait, HostRefusal.PROCESS_REMAINS.code(), detail, out);
         } else {
             s.starts.put(wait.reply(), wait);
         }
@@ -79,7 +83,7 @@ final class HookDesk {
         if (wait.decided().isPresent()) {
             String no = finish(s, wait, wait.decided().get(), nowNs, out);
             if (!no.isEmpty()) {
-                refuse(s, wait, no, "the claim is given back; try again", out);
+                refuse(s, wait, no, "the host gave up its ownership of the VM before the start; try again", out);
                 giveBack(s, wait.decided().get(), nowNs);
             }
             return;
@@ -88,24 +92,28 @@ final class HookDesk {
         if (s.local.phase() == HostPhase.LATCHED || s.local.goesDown()) {
             String why = s.local.goesDown()
                     ? "host " + s.self() + " is being shut down"
-                    : "this life of host " + s.self() + " is latched";
-            refuse(s, wait, "agent-unfit", why, out);
+                    : "host " + s.self() + " lost its lease and is fencing itself";
+            refuse(s, wait, HostRefusal.AGENT_UNFIT.code(), why, out);
             return;
         }
         Optional<String> quarantine = s.quarantine.holds();
         if (quarantine.isPresent()) {
             String detail = "host " + s.self() + " waits for an operator's release: " + quarantine.get();
-            refuse(s, wait, "quarantine", detail, out);
+            refuse(s, wait, HostRefusal.QUARANTINE.code(), detail, out);
             return;
         }
         boolean fit = s.lease.lives(nowNs) && s.replica.isRead();
         // Of a VM that its host leaves alone the keeper promises nothing; its claim is taken all the same.
         boolean armed = s.lease.isArmed() || !s.policy.canArm() || s.replica.spares(wait.vm());
         if (late) {
-            String code = fit ? armed ? "no-answer-in-time" : "not-armed-in-time" : "agent-unfit";
+            String code = fit
+                    ? armed ? HostRefusal.NO_ANSWER_IN_TIME.code() : HostRefusal.NOT_ARMED_IN_TIME.code()
+                    : HostRefusal.AGENT_UNFIT.code();
             String detail = fit
-                    ? armed ? "the record did not answer" : "the armed terms did not reach a majority"
-                    : "host " + s.self() + " holds no live lease";
+                    ? armed
+                            ? "the quorum storages did not answer"
+                            : "a majority did not learn that the watchdog is armed"
+                    : "host " + s.self() + " did not get a lease";
             refuse(s, wait, code, detail + " in time; try again", out);
         } else if (!wait.deciding() && fit && armed) {
             decide(s, wait, nowNs, out);
@@ -116,19 +124,19 @@ final class HookDesk {
     private static String finish(PermitState s, StartWait wait, StartWait.Decided decided, long nowNs, Out out) {
         boolean fit = s.lease.lives(nowNs) && s.quarantine.holds().isEmpty();
         if (!fit || isClaimed(s, s.record().orElseThrow())) {
-            return "agent-unfit";
+            return HostRefusal.AGENT_UNFIT.code();
         }
         long id = decided.claim().id();
         boolean stands =
                 s.record().orElseThrow().permit(id).filter(Permit::isOpen).isPresent();
         if (!stands || s.ending.contains(id)) {
-            return "permit-ended";
+            return StartRefusal.PERMIT_ENDED.code();
         }
         if (decided.lost()) {
-            return "not-stored";
+            return HostRefusal.NOT_STORED.code();
         }
         if (nowNs - wait.askedNs() > s.config.hook().answerNs()) {
-            return "no-answer-in-time";
+            return HostRefusal.NO_ANSWER_IN_TIME.code();
         }
         if (decided.version() <= s.replica.storedVersion()) {
             admit(s, wait, decided.claim(), decided.spentBelow(), out);
@@ -150,13 +158,13 @@ final class HookDesk {
         }
         CellRecord record = s.record().orElseThrow();
         if (isClaimed(s, record)) {
-            refuse(s, wait, "boot-barrier", "a claim stands on host " + s.self(), out);
+            refuse(s, wait, HostRefusal.BOOT_BARRIER.code(), "a fence claim on host " + s.self() + " is open", out);
             return;
         }
         if (own.isEmpty() && isFull(s)) {
-            String detail =
-                    "host " + s.self() + " has the " + s.replica.capacity().hostVms() + " VMs that its beats can list";
-            refuse(s, wait, "host-full", detail, out);
+            String detail = "host " + s.self() + " already has "
+                    + s.replica.capacity().hostVms() + " VMs, the most that its heartbeat can list";
+            refuse(s, wait, HostRefusal.HOST_FULL.code(), detail, out);
             return;
         }
         if (MoveDesk.isMove(s, wait, own)) {
@@ -338,9 +346,13 @@ final class HookDesk {
 
     static void alerts(PermitState s, List<StandingAlert> alerts) {
         s.glass.forEach((vm, glass) -> alerts.add(new StandingAlert(
-                "start-forced", "VM " + vm + " was let start on host " + s.self() + ": " + glass.what())));
+                AlertCode.START_FORCED,
+                AlertSubject.of(s.self(), List.of(vm)),
+                "VM " + vm + " was started on " + s.self() + " through break-glass: " + glass.what() + ".")));
         s.refusedClaims.forEach((vm, no) -> alerts.add(new StandingAlert(
-                no.code().equals("permit-exists") ? "vm-claimed-elsewhere" : "vm-unclaimed",
-                "VM " + vm + " runs on host " + s.self() + " without a claim: " + no.code() + ", " + no.detail())));
+                StartRefusal.PERMIT_EXISTS.is(no.code()) ? AlertCode.VM_CLAIMED_ELSEWHERE : AlertCode.VM_UNCLAIMED,
+                AlertSubject.of(s.self(), List.of(vm)),
+                "VM " + vm + " runs on " + s.self() + ", which cannot record that it owns the VM (" + no.code() + "): "
+                        + no.detail() + ".")));
     }
 }

@@ -10,6 +10,7 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.RecordChange;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,7 @@ final class MoveDesk {
         Optional<Permit> reserved = reservation(s, wait, own);
         if (reserved.isEmpty() && !own.isEmpty()) {
             String detail = "permit " + own.get(0).id() + " for host " + s.self() + " has not ended yet; try again";
-            HookDesk.refuse(s, wait, "migration-under-way", detail, out);
+            HookDesk.refuse(s, wait, StartRefusal.MIGRATION_UNDER_WAY.code(), detail, out);
             return;
         }
         List<Permit> held = s.replica.permits().stream()
@@ -51,13 +52,14 @@ final class MoveDesk {
                 .toList();
         if (held.isEmpty()) {
             String detail =
-                    "no host is known to hold a claim of this VM; the host that runs it takes one as soon as it can";
-            HookDesk.refuse(s, wait, "no-source", detail, out);
+                    "no host owns this VM yet; the host that runs it records its ownership as soon as it " + "can";
+            HookDesk.refuse(s, wait, StartRefusal.NO_SOURCE.code(), detail, out);
             return;
         }
         if (wait.way().incoming() && held.get(0).id() >= wait.way().knownBelow()) {
-            String detail = "host " + held.get(0).destination() + " has it since this migration began; try again";
-            HookDesk.refuse(s, wait, "no-source", detail, out);
+            String detail = "host " + held.get(0).destination()
+                    + " has taken over the VM since this migration began; try again";
+            HookDesk.refuse(s, wait, StartRefusal.NO_SOURCE.code(), detail, out);
             return;
         }
         // If there is another one, the record refuses.

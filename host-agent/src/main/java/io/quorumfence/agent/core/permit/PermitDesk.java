@@ -10,6 +10,8 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.EffectObservation.RecordStored;
 import io.quorumfence.model.observation.RequestObservation.EndAsked;
 import io.quorumfence.model.observation.RequestObservation.RedeemAsked;
@@ -57,22 +59,32 @@ final class PermitDesk {
 
     static void redeemAsked(PermitState s, RedeemAsked asked, long nowNs, Out out) {
         if (!s.lease.lives(nowNs) || !s.replica.isRead()) {
-            refuse(asked.reply(), "agent-unfit", "host " + s.self() + " holds no live lease", true, out);
+            refuse(asked.reply(), HostRefusal.AGENT_UNFIT.code(), "host " + s.self() + " has no lease", true, out);
             return;
         }
         if (s.ending.contains(asked.permit()) || s.givenUp.containsKey(asked.permit())) {
-            refuse(asked.reply(), "permit-ended", "permit " + asked.permit() + " is being ended", false, out);
+            refuse(
+                    asked.reply(),
+                    StartRefusal.PERMIT_ENDED.code(),
+                    "permit " + asked.permit() + " is being ended",
+                    false,
+                    out);
             return;
         }
         // Single use: for a second start the last beat, which names the VM, would say that its process was seen.
         if (s.seenRunning.contains(asked.permit())) {
-            refuse(asked.reply(), "permit-ended", "VM " + asked.vm() + " has run under this permit", false, out);
+            refuse(
+                    asked.reply(),
+                    StartRefusal.PERMIT_ENDED.code(),
+                    "VM " + asked.vm() + " has run under this permit",
+                    false,
+                    out);
             return;
         }
         Optional<String> quarantine = s.quarantine.holds();
         if (quarantine.isPresent()) {
             String detail = "host " + s.self() + " waits for an operator's release: " + quarantine.get();
-            refuse(asked.reply(), "quarantine", detail, true, out);
+            refuse(asked.reply(), HostRefusal.QUARANTINE.code(), detail, true, out);
             return;
         }
         s.redeems.put(
@@ -96,17 +108,19 @@ final class PermitDesk {
     private static void redeem(PermitState s, PermitState.RedeemWait wait, long nowNs, Out out) {
         if (!s.local.isJoined()) {
             s.redeems.remove(wait.reply());
-            refuse(wait.reply(), "agent-unfit", "host " + s.self() + " lost its lease", true, out);
+            refuse(wait.reply(), HostRefusal.AGENT_UNFIT.code(), "host " + s.self() + " lost its lease", true, out);
         } else if (s.local.goesDown() && !wait.deciding()) {
             // Its hook would refuse the start, and the redeemed permit every other host.
             s.redeems.remove(wait.reply());
-            refuse(wait.reply(), "agent-unfit", "host " + s.self() + " is being shut down", true, out);
+            refuse(wait.reply(), HostRefusal.AGENT_UNFIT.code(), "host " + s.self() + " is being shut down", true, out);
         } else if (nowNs - wait.sinceNs() > REDEEM_WAIT_NS + s.lanes.decisionDelayNs()) {
             s.redeems.remove(wait.reply());
             String why = s.lease.isArmed()
-                    ? wait.storing() > 0 ? "tmpfs did not answer" : "the record did not answer"
-                    : "the armed terms reached neither a storage majority nor a host majority";
-            refuse(wait.reply(), "not-armed-in-time", why, true, out);
+                    ? wait.storing() > 0
+                            ? "the write to the run directory did not finish"
+                            : "the quorum storages did not answer"
+                    : "neither a storage majority nor a host majority has learnt that the watchdog is armed";
+            refuse(wait.reply(), HostRefusal.NOT_ARMED_IN_TIME.code(), why, true, out);
         } else if (!wait.deciding() && (s.lease.isArmed() || !s.policy.canArm())) {
             Optional<Refusal> held = s.record()
                     .flatMap(record -> record.permit(wait.permit()))
@@ -159,11 +173,13 @@ final class PermitDesk {
             VmId vm = redeemed.get().vm();
             refuse(
                     asked.reply(),
-                    "permit-redeemed",
+                    StartRefusal.PERMIT_REDEEMED.code(),
                     "permit " + asked.permit() + " was redeemed; "
                             + (idle
-                                    ? "it ends as soon as a complete list shows VM " + vm + " gone"
-                                    : "VM " + vm + " may run or start; who knows that nobody starts it says idle"),
+                                    ? "it ends as soon as the host has verified that VM " + vm + " is gone"
+                                    : "VM " + vm
+                                            + " may be running or starting. If nothing is starting it, repeat with "
+                                            + "--idle"),
                     idle,
                     out);
             return;
@@ -209,7 +225,12 @@ final class PermitDesk {
         for (PermitState.RedeemWait wait : List.copyOf(s.redeems.values())) {
             if (wait.storing() > 0) {
                 s.redeems.remove(wait.reply());
-                refuse(wait.reply(), "not-stored", "the redemption could not be kept on tmpfs", true, out);
+                refuse(
+                        wait.reply(),
+                        HostRefusal.NOT_STORED.code(),
+                        "the redemption could not be stored in the run directory",
+                        true,
+                        out);
             }
         }
     }
@@ -251,7 +272,7 @@ final class PermitDesk {
             out.event(new JournalEvent.PermitDecided(permit.get()));
             out.command(new ReplyCommand.ReplyPermit(reply, permit.get()));
         } else {
-            refuse(reply, "permit-ended", "the permit is not in the record any more", false, out);
+            refuse(reply, StartRefusal.PERMIT_ENDED.code(), "the permit is no longer in the cell record", false, out);
         }
     }
 

@@ -19,6 +19,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmList;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.PeerObservation;
@@ -141,7 +142,7 @@ public final class Permits implements PermitsView {
     }
 
     private void refused(PermitRequest why, RegisterOutcome.Refused refused, long nowNs, Out out) {
-        if (refused.code().equals("proof-void")) {
+        if (StartRefusal.PROOF_VOID.is(refused.code())) {
             PermitExpiry.endVoid(s, why, nowNs);
         }
         if (why instanceof PermitRequest.StartWanted wanted) {

@@ -34,7 +34,7 @@ public final class SelfFencePolicy implements PolicyView {
      */
     static final long RESTART_WITHIN_NS = STORE_WAIT_NS + 1_000 * Timing.MILLI;
 
-    private static final String UNREADABLE = "a memory of the self-fence that cannot be read";
+    private static final String UNREADABLE = "the agent, because its saved self-fencing state is unreadable";
 
     private final CellConfig config;
     private final Timing timing;
@@ -259,7 +259,8 @@ public final class SelfFencePolicy implements PolicyView {
         SelfFenceAction inForce = inForce();
         if (inForce == SelfFenceAction.RESTART_AGENT) {
             long counter = local.requireLife().counter();
-            out.event(new JournalEvent.SelfFenceStarted(context.self(), counter, inForce + " because lease ended"));
+            out.event(new JournalEvent.SelfFenceStarted(
+                    context.self(), counter, inForce.word() + " because its lease expired"));
             deedDue = true;
             deedBegun = false;
             deedNs = nowNs;
@@ -276,9 +277,9 @@ public final class SelfFencePolicy implements PolicyView {
             case DISARMED -> config.reaction().on() ? "disarmed by " + storing.by() : "selfFence.reaction is off";
             case COOLDOWN ->
                 trouble.isEmpty()
-                        ? "in its cooldown for another " + Math.max(0, cooldownUntilNs - nowNs) / (1_000 * Timing.MILLI)
+                        ? "its cooldown lasts another " + Math.max(0, cooldownUntilNs - nowNs) / (1_000 * Timing.MILLI)
                                 + " s"
-                        : "the local disk does not keep that it armed: " + trouble;
+                        : "it cannot save on the local disk that it armed: " + trouble;
             default -> "selfFence.action is " + inForce().word();
         };
     }

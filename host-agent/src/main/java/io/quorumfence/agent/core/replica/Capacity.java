@@ -3,6 +3,8 @@ package io.quorumfence.agent.core.replica;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.StorageId;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.StorageObservation;
 import java.util.HashMap;
 import java.util.List;
@@ -47,21 +49,24 @@ public record Capacity(Map<StorageId, StorageObservation.LaneOpened> storages) {
     void addAlerts(HostId self, int vms, int recordPercent, List<StandingAlert> alerts) {
         if (recordPercent >= WARN_PERCENT) {
             alerts.add(new StandingAlert(
-                    "record-nearly-full",
-                    "the cell record takes " + WARN_PERCENT + " % of its room or more; when it is full, starts are"
-                            + " refused with record-full"));
+                    AlertCode.RECORD_NEARLY_FULL,
+                    AlertSubject.CELL,
+                    "The cell record is at least " + WARN_PERCENT
+                            + " % full. When it is full, starts are refused with record-full."));
         }
         int most = hostVms();
         if (vms > most) {
             alerts.add(new StandingAlert(
-                    "host-full",
-                    "host " + self + " has more than the " + most + " VMs that its beats can list; starts on all"
-                            + " other hosts are refused"));
+                    AlertCode.HOST_FULL,
+                    self,
+                    self + " has more than the " + most
+                            + " VMs that its heartbeat can list, so all other hosts refuse starts."));
         } else if (100L * vms >= (long) WARN_PERCENT * most) {
             alerts.add(new StandingAlert(
-                    "host-nearly-full",
-                    "host " + self + " has " + WARN_PERCENT + " % or more of the " + most
-                            + " VMs that its beats can list"));
+                    AlertCode.HOST_NEARLY_FULL,
+                    self,
+                    self + " has at least " + WARN_PERCENT + " % of the " + most
+                            + " VMs that its heartbeat can list."));
         }
     }
 }

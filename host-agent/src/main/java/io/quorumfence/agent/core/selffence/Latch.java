@@ -104,13 +104,13 @@ public final class Latch {
     /** Call it at every step, before the observation is taken in. */
     public void checkLease(long nowNs, Out out) {
         if (lease.expires(nowNs, out)) {
-            latch(nowNs, out, "lease ended: " + lease.describeRenewals(nowNs));
+            latch(nowNs, out, "its lease expired: " + lease.describeRenewals(nowNs));
         }
     }
 
     public void checkIdleClaim(long nowNs, Out out) {
         if (lease.isClaimedWhileIdle(nowNs)) {
-            latch(nowNs, out, "it was claimed while its agent was stopped");
+            latch(nowNs, out, "a peer began to fence it while its agent was stopped");
         }
     }
 
@@ -118,7 +118,7 @@ public final class Latch {
         boolean latchedByKeeper =
                 local.isJoined() && seen.latchedCounter() >= local.requireLife().counter();
         if (latchedByKeeper) {
-            latch(nowNs, out, "the keeper has latched this life");
+            latch(nowNs, out, "the keeper found its lease expired");
         }
     }
 
@@ -159,7 +159,10 @@ public final class Latch {
         boolean proven =
                 record.claims().stream().anyMatch(claim -> claim.isProven() && claim.binds(context.self(), life));
         if (superseded || proven) {
-            latch(nowNs, out, proven ? "the record shows this life as fenced" : "the record knows a later life");
+            latch(
+                    nowNs,
+                    out,
+                    proven ? "the cell record shows it as fenced" : "the cell record shows a later incarnation of it");
         }
     }
 
@@ -172,7 +175,8 @@ public final class Latch {
         policy.latched(lease.isEndPromised());
         out.event(new JournalEvent.LeaseLost(context.self(), counter, lease.endNs()));
         fencing.abandon(out);
-        out.event(new JournalEvent.SelfFenceStarted(context.self(), counter, config.action() + " because " + why));
+        out.event(new JournalEvent.SelfFenceStarted(
+                context.self(), counter, config.action().word() + " because " + why));
         act(nowNs, out);
     }
 

@@ -9,6 +9,7 @@ import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.model.Exemption;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.RequestObservation.ClassAsked;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.ChangeResult;
@@ -59,7 +60,7 @@ public final class VmClasses {
 
     public void asked(ClassAsked asked, long nowNs, Out out) {
         if (!lease.lives(nowNs) || !replica.isRead()) {
-            refuse(asked, "agent-unfit", "host " + context.self() + " holds no live lease", out);
+            refuse(asked, HostRefusal.AGENT_UNFIT.code(), "host " + context.self() + " has no lease", out);
             return;
         }
         RecordChange change = asked.ignore()
@@ -137,7 +138,7 @@ public final class VmClasses {
     }
 
     private static void refuse(ClassAsked asked, String code, String detail, Out out) {
-        out.event(new JournalEvent.RequestRefused("class of " + asked.vm(), code, detail));
+        out.event(new JournalEvent.RequestRefused("class change of VM " + asked.vm(), code, detail));
         out.command(new ReplyCommand.ReplyRefused(asked.reply(), code, detail, true));
     }
 }

@@ -187,7 +187,9 @@ public final class Witness {
         }
         if (config.reaction().shadow()) {
             out.event(new JournalEvent.WouldHave(
-                    context.self(), "promise claim " + wanted.token() + " on " + wanted.suspect(), "mode is shadow"));
+                    context.self(),
+                    "support fence claim " + wanted.token() + " on " + wanted.suspect(),
+                    "mode is shadow"));
             reply(asked.reply(), PromiseAnswer.of(PromiseAnswer.Kind.REFUSED), out);
             return;
         }

@@ -4,8 +4,11 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.model.message.VmNames;
 import io.quorumfence.model.observation.EffectObservation.AlertDelivered;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -31,6 +34,7 @@ public final class AlertDelivery implements AutoCloseable {
     private static final long PAUSE_MAX_MS = 30_000;
 
     private final AlertSpec spec;
+    private final VmNames names;
     private final MeterRegistry meters;
     private final Consumer<Observation> inbox;
     private final LongSupplier clockNs;
@@ -41,7 +45,13 @@ public final class AlertDelivery implements AutoCloseable {
 
     /** @param inbox takes observations on any thread; must not block */
     public AlertDelivery(AlertSpec spec, MeterRegistry meters, Consumer<Observation> inbox, LongSupplier clockNs) {
+        this(spec, VmNames.NONE, meters, inbox, clockNs);
+    }
+
+    public AlertDelivery(
+            AlertSpec spec, VmNames names, MeterRegistry meters, Consumer<Observation> inbox, LongSupplier clockNs) {
         this.spec = spec;
+        this.names = names;
         this.meters = meters;
         this.inbox = inbox;
         this.clockNs = clockNs;
@@ -63,19 +73,24 @@ public final class AlertDelivery implements AutoCloseable {
     }
 
     public void deliver(DeliverAlert alert) {
+        StatusMessage.Alert named = StatusMessage.Alert.of(alert.code(), alert.text(), alert.subject())
+                .named(names);
+        JsonObject subject = new JsonObject(Messages.toMap(named));
+        subject.getMap().keySet().retainAll(List.of("host", "vms"));
         String json = new JsonObject()
                 .put("v", 1)
                 .put("cell", spec.cell())
                 .put("host", spec.host())
                 .put("code", alert.code())
-                .put("text", alert.text())
+                .put("text", named.text())
+                .put("subject", subject)
                 .put("state", alert.raised() ? "raised" : "cleared")
                 .put("at", Instant.now().toString())
                 .encode();
         long untilNs = clockNs.getAsLong() + spec.retryFor().toNanos();
         for (AlertChannel channel : channels) {
             if (pending.incrementAndGet() > PENDING_MAX) {
-                settled(channel, alert, false, PENDING_MAX + " others are waiting");
+                settled(channel, alert, false, PENDING_MAX + " other alerts are waiting");
             } else {
                 vertx.runOnContext(ignored -> attempt(
                         channel, alert, json, untilNs, 1, spec.firstPause().toMillis()));

@@ -56,7 +56,7 @@ final class CommandChannel implements AlertChannel {
         Promise<Void> done = Promise.promise();
         long timer = vertx.setTimer(timeoutMs, id -> {
             // Before the kill: a shell whose child was killed may still end well, and that is no delivery.
-            done.tryFail(command.get(0) + ": not done in " + timeoutMs + " ms, killed");
+            done.tryFail(command.get(0) + ": killed after " + timeoutMs + " ms");
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         });

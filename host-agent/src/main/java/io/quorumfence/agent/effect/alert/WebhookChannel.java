@@ -8,12 +8,15 @@ import io.vertx.ext.web.client.WebClient;
 import io.vertx.ext.web.client.WebClientOptions;
 import java.io.IOException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 
 /** HTTP POST of one JSON object; any 2xx is a delivery. */
 final class WebhookChannel implements AlertChannel {
@@ -73,16 +76,33 @@ final class WebhookChannel implements AlertChannel {
         header.ifPresent(value -> request.putHeader("Authorization", value));
         return request.sendBuffer(Buffer.buffer(json)).compose(response -> {
             int status = response.statusCode();
-            return status >= 200 && status < 300
-                    ? Future.succeededFuture()
-                    : Future.failedFuture("answered HTTP " + status);
+            return status >= 200 && status < 300 ? Future.succeededFuture() : Future.failedFuture(new Declined(status));
         });
+    }
+
+    /** The receiver answered, but not with a success. */
+    private static final class Declined extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Declined(int status) {
+            super("answered HTTP " + status, null, false, false);
+        }
     }
 
     /** A message of a library may quote the request; its kind does not. */
     private static String reason(Throwable e) {
-        String text = String.valueOf(e.getMessage());
-        boolean ours = text.startsWith("answered HTTP");
-        return ours ? text : e instanceof IOException ? e.getClass().getSimpleName() : "no answer";
+        if (e instanceof Declined) {
+            return String.valueOf(e.getMessage());
+        }
+        if (e instanceof FileSystemException) {
+            return "the token file cannot be read";
+        }
+        if (e instanceof UnknownHostException) {
+            return "its host name does not resolve";
+        }
+        if (e instanceof SSLException) {
+            return "the TLS handshake failed";
+        }
+        return e instanceof IOException ? "the connection failed" : "no answer";
     }
 }

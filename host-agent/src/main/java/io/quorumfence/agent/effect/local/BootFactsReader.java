@@ -52,8 +52,8 @@ final class BootFactsReader {
         try {
             Optional<BootFacts.Life> life = files.read(TmpfsState.INCARNATION).map(StateText::life);
             if (life.isPresent() && !life.get().incarnation().bootId().equals(bootId)) {
-                notes.add("the stored incarnation is of boot "
-                        + life.get().incarnation().bootId() + ": not taken over");
+                notes.add("the stored incarnation is from boot "
+                        + life.get().incarnation().bootId() + " and is ignored");
                 return Optional.empty();
             }
             return life;
@@ -72,7 +72,7 @@ final class BootFactsReader {
         if (words.counter() < counter || (words.counter() == counter && stored.joined())) {
             return stored;
         }
-        notes.add("the stored incarnation is older than the keeper's: going on with life " + words.counter());
+        notes.add("the stored incarnation is older than the keeper's: continuing with incarnation " + words.counter());
         return new BootFacts.Life(new Incarnation(words.counter(), bootId), true);
     }
 
@@ -89,9 +89,11 @@ final class BootFactsReader {
             if (!lived && !Files.exists(files.path(TmpfsState.INCARNATION))) {
                 return Optional.of(List.of());
             }
-            notes.add("an agent lived in this boot, but its promises are not there: unknown until the record is read");
+            notes.add("an agent has run since this boot, but its promises are missing; they are restored "
+                    + "from the cell record");
         } catch (IOException | IllegalArgumentException e) {
-            notes.add("the stored promises cannot be read (" + e.getMessage() + "): unknown until the record is read");
+            notes.add("the stored promises cannot be read (" + e.getMessage()
+                    + "); they are restored from the cell record");
         }
         return Optional.empty();
     }
@@ -104,7 +106,7 @@ final class BootFactsReader {
             }
             return Optional.of(barriers);
         } catch (IOException | IllegalArgumentException e) {
-            notes.add("the start barriers cannot be read (" + e.getMessage() + "): any VM may have one");
+            notes.add("the start barriers cannot be read (" + e.getMessage() + "); the agent assumes one for every VM");
             return Optional.empty();
         }
     }
@@ -116,7 +118,7 @@ final class BootFactsReader {
                     ? OptionalLong.of(StateText.barrierToken(text.get()).orElse(0))
                     : OptionalLong.empty();
         } catch (IOException e) {
-            notes.add("the fence barrier cannot be read (" + e.getMessage() + "): it stands");
+            notes.add("the fence barrier cannot be read (" + e.getMessage() + "); the agent assumes that it is set");
             return OptionalLong.of(0);
         }
     }
@@ -125,7 +127,8 @@ final class BootFactsReader {
         try {
             return files.read(TmpfsState.CLEARED).map(StateText::cleared).orElse(0L);
         } catch (IOException | IllegalArgumentException e) {
-            notes.add("that a life was cleared cannot be read (" + e.getMessage() + "): it is looked at again");
+            notes.add("the note that the last incarnation's VMs are stopped cannot be read (" + e.getMessage()
+                    + "); the agent checks them again");
             return 0;
         }
     }

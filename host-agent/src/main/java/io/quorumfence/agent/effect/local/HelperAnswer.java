@@ -64,14 +64,14 @@ public record HelperAnswer(String bootId, long counter, Verdict verdict, String 
         boolean contradicts = verdict == Verdict.CONFIRMED_DEAD
                 && vms.stream().anyMatch(finding -> finding.verdict() != Verdict.CONFIRMED_DEAD);
         if (contradicts) {
-            throw new IllegalArgumentException("confirmedDead with a VM that is not");
+            throw new IllegalArgumentException("confirmedDead with a VM that is not dead");
         }
         if (verdict == Verdict.CONFIRMED_DEAD && !reason.equals("gone")) {
             throw new IllegalArgumentException("confirmedDead for another reason than gone");
         }
         if (verdict == Verdict.STILL_ALIVE
                 && vms.stream().noneMatch(finding -> finding.verdict() == Verdict.STILL_ALIVE)) {
-            throw new IllegalArgumentException("stillAlive without a VM that is");
+            throw new IllegalArgumentException("stillAlive without a running VM");
         }
         if (vms.stream().map(Finding::vm).distinct().count() < vms.size()) {
             throw new IllegalArgumentException("one VM twice");
@@ -94,7 +94,7 @@ public record HelperAnswer(String bootId, long counter, Verdict verdict, String 
         // The version before the fields: another version may have others.
         require(tree.path("v").isIntegralNumber() && tree.path("v").asLong() == VERSION, "unknown version");
         requireFields(tree, FIELDS);
-        require(tree.get("vms").isArray(), "vms is no list");
+        require(tree.get("vms").isArray(), "vms is not a list");
         List<Finding> findings = new ArrayList<>();
         for (JsonNode vm : tree.get("vms")) {
             requireFields(vm, VM_FIELDS);
@@ -134,10 +134,10 @@ public record HelperAnswer(String bootId, long counter, Verdict verdict, String 
         try {
             UUID id = UUID.fromString(text);
             // Java also reads shorter ones, and the helper never prints one.
-            require(id.toString().equalsIgnoreCase(text), "a VM that is no UUID");
+            require(id.toString().equalsIgnoreCase(text), "a VM that is not a UUID");
             return new VmId(id);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("a VM that is no UUID");
+            throw new IllegalArgumentException("a VM that is not a UUID");
         }
     }
 
@@ -148,13 +148,15 @@ public record HelperAnswer(String bootId, long counter, Verdict verdict, String 
     }
 
     private static String text(JsonNode node, String field) {
-        require(node.get(field).isTextual(), field + " is no text");
+        require(node.get(field).isTextual(), field + " is not a text");
         return node.get(field).textValue();
     }
 
     private static long number(JsonNode node, String field) {
         JsonNode value = node.get(field);
-        require(value.isIntegralNumber() && value.canConvertToLong() && value.asLong() >= 0, field + " is no number");
+        require(
+                value.isIntegralNumber() && value.canConvertToLong() && value.asLong() >= 0,
+                field + " is not a number");
         return value.asLong();
     }
 

@@ -36,7 +36,7 @@ final class HelperRun {
         try {
             HelperAnswer answer = HelperAnswer.read(call(now, vms));
             if (!answer.isOf(now)) {
-                throw new IOException(spec.program() + " speaks of another life of this host: " + answer.reason());
+                throw new IOException(spec.program() + " reports another incarnation of this host: " + answer.reason());
             }
             return answer;
         } catch (IllegalArgumentException e) {

@@ -23,9 +23,10 @@ record HookFile(Path file, Path run, Hook hook) {
 
     /** Writes it if it is not as it should be: on a disk that is full, one that is right goes on being right. */
     void keep() throws IOException {
-        String text = "# Written by qf-agent from agent.yaml (hook); it is written anew at its next start.\n"
-                + "mode=" + hook.mode().name().toLowerCase(Locale.ROOT) + "\nsocket=" + run.resolve(HookServer.SOCKET)
-                + "\nrun=" + run + "\ndeadline-ms=" + hook.deadline().toMillis() + "\n";
+        String text = "# Written by qf-agent from the hook section of agent.yaml, and overwritten at its next"
+                + " start.\nmode=" + hook.mode().name().toLowerCase(Locale.ROOT) + "\nsocket="
+                + run.resolve(HookServer.SOCKET) + "\nrun=" + run + "\ndeadline-ms="
+                + hook.deadline().toMillis() + "\n";
         if (!holds(text)) {
             write(text);
         }

@@ -3,6 +3,7 @@ package io.quorumfence.agent.effect.local;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
@@ -19,8 +20,8 @@ final class HookLine {
     static final String SHOW = "show v1";
     static final String REFUSE = "refuse ";
     static final String NOT_UNDERSTOOD =
-            REFUSE + "not-understood the agent does not understand this hook; are both of one" + " release?\n";
-    static final String NO_ANSWER = REFUSE + "no-answer the agent's core did not answer in time\n";
+            REFUSE + HostRefusal.NOT_UNDERSTOOD.code() + " the hook and the agent are of different releases\n";
+    static final String NO_ANSWER = REFUSE + HostRefusal.NO_ANSWER.code() + " the agent did not decide in time\n";
 
     private static final String NUMBER = "(\\d{1,18})";
     private static final String UUID = "([0-9a-f-]{36})";

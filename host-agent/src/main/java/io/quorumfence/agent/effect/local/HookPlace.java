@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.HookMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +56,7 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
             List<Path> installed = installed(root);
             return new Found(mode(), installed, trouble(root, installed));
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            return new Found(HookMode.OFF, List.of(), Optional.of("cannot be looked at: " + e));
+            return new Found(HookMode.OFF, List.of(), Optional.of("the hook cannot be checked: " + Causes.of(e)));
         }
     }
 
@@ -96,14 +97,14 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
 
     private Optional<String> trouble(DaemonRoot root, List<Path> installed) throws IOException {
         if (installed.isEmpty()) {
-            return Optional.of("libvirt has no hook of ours below " + hooks);
+            return Optional.of("libvirt has no Quorumfence hook below " + hooks);
         }
         if (installed.size() > 1) {
-            return Optional.of("libvirt calls it " + installed.size() + " times; keep one of " + installed);
+            return Optional.of("libvirt calls the hook " + installed.size() + " times; keep one of " + installed);
         }
         Path one = installed.get(0);
         if (Files.mismatch(root.find(one), program) != -1) {
-            return Optional.of(one + " is of another release than the agent");
+            return Optional.of(one + " belongs to another release than the agent");
         }
         if (Files.exists(file) && !(Files.exists(root.find(file)) && Files.isSameFile(root.find(file), file))) {
             return Optional.of("libvirt does not see " + file + ": mount its directory into libvirt's container");
@@ -113,7 +114,8 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
         FileTime since = Files.getLastModifiedTime(entry, LinkOption.NOFOLLOW_LINKS);
         for (Path daemon : daemons) {
             if (rootOf(daemon).isPresent() && Files.getLastModifiedTime(daemon).compareTo(since) < 0) {
-                return Optional.of("libvirt has run since before " + one + " was there: restart it, VMs run on");
+                return Optional.of(
+                        "libvirt was started before " + one + " was installed: restart it, VMs keep running");
             }
         }
         return Optional.empty();

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Hook;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
@@ -156,8 +157,8 @@ public final class HookServer implements AutoCloseable {
             server.ifPresent(HookServer::shut);
             if (!troubled) {
                 LOG.error(
-                        "hook: {}; an enforcing host starts no VM until this is mended, tried each second",
-                        e.toString());
+                        "hook: {}; an enforcing host starts no VM until this is fixed; retrying every " + "second",
+                        Causes.of(e));
             }
             troubled = true;
             again();
@@ -174,7 +175,7 @@ public final class HookServer implements AutoCloseable {
         }
         opened.bind(UnixDomainSocketAddress.of(socket), AT_ONCE);
         Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
-        LOG.info("hook: {}; starts are asked for at {}", hook.mode(), socket);
+        LOG.info("hook: {}; the agent listens at {}", hook.mode(), socket);
     }
 
     private void again() {
@@ -189,7 +190,7 @@ public final class HookServer implements AutoCloseable {
         try {
             calls.execute(() -> answer(call));
         } catch (RejectedExecutionException e) {
-            LOG.warn("hook: {} starts wait already; one more is refused", AT_ONCE);
+            LOG.warn("hook: {} starts are already waiting, so another is refused", AT_ONCE);
             shut(call);
         }
     }
@@ -201,7 +202,7 @@ public final class HookServer implements AutoCloseable {
             String line = read(call);
             write(call, line.equals(HookLine.SHOW) ? shown() : reply(line, limitMs));
         } catch (IOException e) {
-            LOG.debug("hook: a call ended early: {}", e.toString());
+            LOG.debug("hook: a call ended early: {}", Causes.of(e));
         } finally {
             closing.cancel(false);
         }
@@ -271,9 +272,9 @@ public final class HookServer implements AutoCloseable {
                 }
             }
         } catch (NoSuchFileException | NotDirectoryException e) {
-            LOG.debug("nobody has broken the glass in this boot");
+            LOG.debug("break-glass has not been used since this boot");
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("hook: what was let pass cannot be read: {}", e.toString());
+            LOG.warn("hook: cannot read the break-glass records: {}", Causes.of(e));
         }
     }
 
@@ -300,7 +301,7 @@ public final class HookServer implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            LOG.debug("a socket of the hook did not close: {}", e.toString());
+            LOG.debug("a socket of the hook did not close: {}", Causes.of(e));
         }
     }
 

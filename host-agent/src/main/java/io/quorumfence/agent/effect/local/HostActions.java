@@ -65,7 +65,7 @@ public final class HostActions implements AutoCloseable {
         try {
             lane.execute(() -> sink.accept(done(command)));
         } catch (RejectedExecutionException e) {
-            LOG.info("self-fence: a deed and the next are under way");
+            LOG.info("self-fence: an action is already running, and another is queued");
         }
     }
 
@@ -85,14 +85,14 @@ public final class HostActions implements AutoCloseable {
             case REBOOT -> reboot(command);
             case GRACEFUL_REBOOT -> run(spec.graceful, leftMs(command));
             case RESTART_AGENT -> restart(command);
-            default -> throw new IOException("nothing is to be done on the host for it");
+            default -> throw new IOException("this action runs nothing on the host");
         };
     }
 
     /** Its cooldown has begun already: one that comes late would shorten it. */
     private String restart(ActOnHost command) throws IOException {
         if (clockNs.getAsLong() > command.deadlineNs()) {
-            throw new IOException("its time was over before it could begin");
+            throw new IOException("its deadline passed before it could begin");
         }
         return run(spec.restart, RESTART_MS);
     }
@@ -127,7 +127,7 @@ public final class HostActions implements AutoCloseable {
             }
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
-            throw new IOException(argv.get(0) + ": not done in " + leftMs + " ms, killed");
+            throw new IOException(argv.get(0) + ": killed after " + leftMs + " ms");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(argv.get(0) + ": interrupted", e);

@@ -83,11 +83,11 @@ final class KeeperPage {
     static KeeperPage map(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             if (channel.size() < SIZE) {
-                throw new IOException(file + " is no keeper's page: " + channel.size() + " bytes");
+                throw new IOException(file + " is not a keeper's page: " + channel.size() + " bytes");
             }
             KeeperPage page = new KeeperPage(channel.map(FileChannel.MapMode.READ_WRITE, 0, SIZE));
             if (page.load(MAGIC) != MAGIC_VALUE) {
-                throw new IOException(file + " is no keeper's page");
+                throw new IOException(file + " is not a keeper's page");
             }
             if (page.load(LAYOUT) != LAYOUT_VALUE) {
                 throw new IOException(file + " has layout " + page.load(LAYOUT) + ", this agent knows " + LAYOUT_VALUE);

@@ -59,7 +59,7 @@ public final class KeeperPort {
             page = KeeperPage.map(spec.shm());
         } catch (IOException e) {
             // A keeper may have died while it made the page; only a keeper finishes it, under its lock.
-            LOG.warn("{}; asking the keeper to make it", e.getMessage());
+            LOG.warn("{}; asking the keeper to create it", e.getMessage());
             starter.start();
             page = KeeperPage.map(spec.shm());
         }

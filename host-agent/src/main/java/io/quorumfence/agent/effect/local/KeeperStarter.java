@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -52,13 +53,13 @@ final class KeeperStarter {
                 return;
             }
         } catch (IOException e) {
-            LOG.warn("whether keeper pid {} runs this release's program is unknown: {}", pid, e.toString());
+            LOG.warn("cannot tell whether keeper pid {} runs this release's program: {}", pid, Causes.of(e));
             return;
         }
         try {
             LOG.info("keeper {}, taken over from pid {}", start(spec.takeOverCommand()), pid);
         } catch (IOException e) {
-            LOG.warn("{}; keeper pid {} of an earlier release goes on", e.getMessage(), pid);
+            LOG.warn("{}; keeper pid {} of an earlier release keeps running", e.getMessage(), pid);
         }
     }
 

@@ -37,7 +37,7 @@ record LifeTerms(Deadlines deadlines, SelfFenceAction action, WatchdogKind watch
     static LifeTerms read(String text) {
         String[] words = text.strip().split(" ");
         if (words.length != WORDS) {
-            throw new IllegalArgumentException("not the terms of a life");
+            throw new IllegalArgumentException("not the terms of an incarnation");
         }
         Duration[] all = new Duration[WORDS - 2];
         for (int i = 0; i < all.length; i++) {

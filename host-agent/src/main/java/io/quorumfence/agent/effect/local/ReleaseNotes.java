@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.observation.Observation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ final class ReleaseNotes {
         } catch (NoSuchFileException e) {
             LOG.debug("no VM has ended in this boot");
         } catch (IOException e) {
-            LOG.warn("hook: which VMs have ended cannot be read: {}", e.toString());
+            LOG.warn("hook: cannot read which VMs have stopped: {}", Causes.of(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.SelfFenceMemory;
 import io.quorumfence.model.command.LocalCommand.StoreMemory;
 import io.quorumfence.model.observation.EffectObservation.MemoryStored;
@@ -77,10 +78,13 @@ public final class SelfFenceFile implements AutoCloseable {
                     .isPresent();
             return new Found(found, true);
         } catch (IOException | IllegalArgumentException | ExecutionException e) {
-            LOG.error("{} cannot be read: {}; the reaction is off until an operator arms it", disk, e.getMessage());
+            LOG.error(
+                    "{} cannot be read: {}; self-fencing is off until an operator runs qf cell arm",
+                    disk,
+                    e.getMessage());
         } catch (TimeoutException e) {
             LOG.error(
-                    "{} cannot be read in {} ms; the reaction is off until an operator arms it",
+                    "{} cannot be read in {} ms; self-fencing is off until an operator runs qf cell arm",
                     disk,
                     patience.toMillis());
         } catch (InterruptedException e) {
@@ -109,7 +113,7 @@ public final class SelfFenceFile implements AutoCloseable {
             write(tmpfs, text(memory), false);
             return true;
         } catch (IOException e) {
-            LOG.error("{} not written: {}", disk, e.toString());
+            LOG.error("{} not written: {}", disk, Causes.of(e));
             return false;
         }
     }
@@ -153,7 +157,7 @@ public final class SelfFenceFile implements AutoCloseable {
     static SelfFenceMemory memory(String text) {
         String[] words = text.split(" ");
         if (words.length != FIELDS || !words[0].equals("v1") || !text.endsWith("\n") || !words[6].startsWith(":")) {
-            throw new IllegalArgumentException("not a memory of a self-fence");
+            throw new IllegalArgumentException("not a saved self-fencing state");
         }
         return new SelfFenceMemory(
                 UUID.fromString(words[1]),

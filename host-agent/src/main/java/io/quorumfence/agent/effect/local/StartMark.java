@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +32,8 @@ public final class StartMark {
             Files.move(fresh, run.resolve(NAME), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("the mark of this start cannot be left in " + run + " (" + e + "): a sibling's fence"
-                    + " helper will not know that this agent is about to beat");
+            return Optional.of("cannot write the agent's start marker to " + run + " (" + Causes.of(e)
+                    + "); SSH fencing will not know that this agent is about to send heartbeats");
         }
     }
 }

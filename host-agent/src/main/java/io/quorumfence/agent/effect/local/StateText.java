@@ -50,7 +50,7 @@ final class StateText {
     static long cleared(String text) {
         Matcher matcher = CLEARED.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("not a life's counter");
+            throw new IllegalArgumentException("not an incarnation number");
         }
         return Long.parseLong(matcher.group(1));
     }
@@ -75,7 +75,7 @@ final class StateText {
     static List<Promise> promises(String text, UUID bootId) {
         int end = text.lastIndexOf(PROMISES_END);
         if (end < 0 || !text.substring(end).equals(PROMISES_END + sha256(text.substring(0, end)) + "\n")) {
-            throw new IllegalArgumentException("its last line does not vouch for it");
+            throw new IllegalArgumentException("its checksum does not match");
         }
         List<String> lines = text.substring(0, end).lines().toList();
         if (lines.isEmpty() || !lines.get(0).equals(PROMISES_HEAD + bootId)) {

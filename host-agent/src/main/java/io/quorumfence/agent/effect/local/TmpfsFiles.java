@@ -45,8 +45,7 @@ final class TmpfsFiles {
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         if (!livesInMemory(directory)) {
             throw new IOException("run: " + directory
-                    + " is not on a tmpfs; what is kept there must vanish with the kernel's boot and never wait for a"
-                    + " disk");
+                    + " is not on a tmpfs; its contents must vanish at a reboot and never wait for a disk");
         }
         return new TmpfsFiles(directory);
     }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
@@ -121,12 +122,12 @@ public final class TmpfsState implements AutoCloseable {
                 held = stored.get().in(configured);
             }
         } catch (IllegalArgumentException e) {
-            LOG.error("the terms of this life cannot be read: going on with the configured ones");
+            LOG.error("the stored terms of this incarnation cannot be read; using the configured ones");
         }
         if (!LifeTerms.of(held).equals(LifeTerms.of(configured))) {
             LOG.warn(
-                    "this host is armed under other terms ({}) than agent.yaml has; they hold until no protected VM is"
-                            + " left here and the agent is restarted",
+                    "this host is armed with other settings ({}) than agent.yaml has; they apply until no"
+                            + " protected VM is left here and the agent is restarted",
                     LifeTerms.of(held).text().strip());
         }
         String text = LifeTerms.of(held).text();
@@ -286,7 +287,7 @@ public final class TmpfsState implements AutoCloseable {
             store.run();
             return true;
         } catch (IOException | RuntimeException e) {
-            LOG.error("state on tmpfs not stored: {}", e.toString());
+            LOG.error("state on tmpfs not stored: {}", Causes.of(e));
             return false;
         }
     }

@@ -57,10 +57,10 @@ public final class VmEnder implements AutoCloseable {
                             .noneMatch(found ->
                                     found.vm().equals(vm) && found.verdict() == HelperAnswer.Verdict.CONFIRMED_DEAD))
                     .collect(Collectors.toUnmodifiableSet());
-            LOG.info("end VMs {}: {}, left {}", command.vms(), answer.reason(), left);
+            LOG.info("stopping VMs {}: {}, still running {}", command.vms(), answer.reason(), left);
             return new VmsEnded(command.work(), left, answer.reason());
         } catch (IOException e) {
-            LOG.error("end VMs {}: {}", command.vms(), e.getMessage());
+            LOG.error("stopping VMs {}: {}", command.vms(), e.getMessage());
             return new VmsEnded(command.work(), command.vms(), String.valueOf(e.getMessage()));
         }
     }

@@ -59,14 +59,14 @@ public final class VmStopper implements AutoCloseable {
                 deadline.cancel(false);
                 boolean late = !answered.compareAndSet(false, true);
                 LOG.info(
-                        "self-fence: verified gone {}, survivors {}, late {}",
+                        "self-fence: VMs verified stopped {}, still running {}, late {}",
                         result.verifiedGone(),
                         result.survivors(),
                         late);
                 sink.accept(result);
             });
         } catch (RejectedExecutionException e) {
-            LOG.info("self-fence: a run and the next are under way");
+            LOG.info("self-fence: the fence helper is already running, and another run is queued");
         }
     }
 
@@ -78,7 +78,7 @@ public final class VmStopper implements AutoCloseable {
 
     private void tellOverdue(AtomicBoolean answered) {
         if (answered.compareAndSet(false, true)) {
-            LOG.error("self-fence: not verified by its deadline; the helper goes on");
+            LOG.error("self-fence: the VMs were not verified stopped by the deadline; the fence helper " + "continues");
             sink.accept(NOT_VERIFIED);
         }
     }

@@ -114,7 +114,7 @@ public final class PeerCalls implements Deployable {
     private void onLoop(Question question) {
         Context own = context;
         if (own == null) {
-            inbox.accept(Verdicts.failed(question, "this agent is still starting and asks nobody yet"));
+            inbox.accept(Verdicts.failed(question, "this agent is still starting and cannot call peers yet"));
         } else {
             own.runOnContext(ignored -> begin(own.owner(), question));
         }

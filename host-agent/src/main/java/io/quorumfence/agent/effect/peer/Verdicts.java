@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.peer;
 
 import io.quorumfence.agent.api.MalformedJson;
 import io.quorumfence.agent.api.PeerJson;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.PeerObservation;
 import io.vertx.core.buffer.Buffer;
@@ -41,8 +42,8 @@ final class Verdicts {
                 return failed(
                         question,
                         "host " + peer + " answered in version " + version
-                                + " of the calls between agents, this agent speaks " + PeerJson.VERSION
-                                + "; bring both to one release");
+                                + " of the peer protocol, and this agent uses version " + PeerJson.VERSION
+                                + "; upgrade both to the same release");
             }
             return question.read(json.get());
         } catch (MalformedJson e) {
@@ -57,7 +58,7 @@ final class Verdicts {
 
     /** The reason of a call that got no HTTP answer, short and in one line. */
     static String reason(Throwable cause) {
-        String text = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+        String text = Causes.of(cause);
         return oneLine(text, TEXT_MAX);
     }
 

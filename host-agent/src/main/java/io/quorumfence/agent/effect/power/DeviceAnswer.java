@@ -23,10 +23,10 @@ record DeviceAnswer(Kind kind, String words) {
         return switch (line) {
             case "exit 0" -> new DeviceAnswer(Kind.ZERO, line);
             case "exit 2" -> new DeviceAnswer(Kind.TWO, line);
-            case "late" -> notBegun("not begun: too late");
+            case "late" -> notBegun("not started: too late");
             case "unavailable" -> notBegun("its program cannot be run");
             case "killed" -> new DeviceAnswer(Kind.OTHER, "no answer in time, killed");
-            default -> new DeviceAnswer(Kind.OTHER, line.matches("(exit|signal) \\d{1,3}") ? line : "no clear end");
+            default -> new DeviceAnswer(Kind.OTHER, line.matches("(exit|signal) \\d{1,3}") ? line : "no clear result");
         };
     }
 }

@@ -46,7 +46,7 @@ final class DeviceCall {
             request = request(action);
             begun = begin(agent, notAfterNs, deadlineNs);
         } catch (SecretException e) {
-            return DeviceAnswer.notBegun(e.getMessage() == null ? "no secret" : e.getMessage());
+            return DeviceAnswer.notBegun(e.getMessage() == null ? "no password" : e.getMessage());
         } catch (IOException e) {
             return DeviceAnswer.notBegun("cannot start " + spec.program().getFileName());
         }
@@ -131,13 +131,13 @@ final class DeviceCall {
                     ? first(Files.readAllBytes(device.secretFile().get()))
                     : ofCommand(device.secretCommand());
             if (text.isEmpty()) {
-                throw new SecretException("its secret is empty");
+                throw new SecretException("its password is empty");
             }
             return text;
         } catch (IOException e) {
             throw new SecretException(device.secretFile()
-                    .map(file -> "its secret cannot be read from " + file)
-                    .orElse("its secret's command failed"));
+                    .map(file -> "its password cannot be read from " + file)
+                    .orElse("its passwordCommand failed"));
         }
     }
 
@@ -158,7 +158,7 @@ final class DeviceCall {
         try {
             process.getOutputStream().close();
             if (!process.waitFor(SECRET_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IOException("no secret");
+                throw new IOException("no password");
             }
             return first(process.getInputStream().readNBytes(SECRET_MAX));
         } catch (InterruptedException e) {

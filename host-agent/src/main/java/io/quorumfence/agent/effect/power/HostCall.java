@@ -23,7 +23,11 @@ final class HostCall {
     private static final long LOOK_MS = 20;
 
     /** How it ended, and a line for people. */
-    record Result(PowerAnswer answer, String words) {}
+    record Result(PowerAnswer answer, String words, boolean everyDeviceAnswered) {
+        Result(PowerAnswer answer, String words) {
+            this(answer, words, false);
+        }
+    }
 
     private record Asked(int level, PowerDevice device, DeviceCall call, CompletableFuture<DeviceAnswer> answer) {
         boolean is(DeviceAnswer.Kind kind) {
@@ -83,7 +87,7 @@ final class HostCall {
         }
         DeviceAnswer answer = call.run(action, notAfterNs, deadlineNs);
         return answer.kind() == DeviceAnswer.Kind.TWO && !believed
-                ? new DeviceAnswer(DeviceAnswer.Kind.OTHER, "says off, but is not known to switch power")
+                ? new DeviceAnswer(DeviceAnswer.Kind.OTHER, "reports off, but is not known to switch power")
                 : answer;
     }
 
@@ -128,7 +132,9 @@ final class HostCall {
         }
         boolean on = all.stream().anyMatch(one -> one.is(DeviceAnswer.Kind.ZERO));
         PowerAnswer answer = on ? PowerAnswer.ON : isLevelOff(all) ? PowerAnswer.OFF : PowerAnswer.UNKNOWN;
-        return new Result(answer, words(PowerAction.STATUS, all));
+        boolean answered =
+                all.stream().allMatch(one -> one.is(DeviceAnswer.Kind.ZERO) || one.is(DeviceAnswer.Kind.TWO));
+        return new Result(answer, words(PowerAction.STATUS, all), answered);
     }
 
     private boolean isLevelOff(List<Asked> all) {

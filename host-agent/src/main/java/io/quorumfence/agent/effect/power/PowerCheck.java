@@ -43,9 +43,7 @@ final class PowerCheck {
             HostCall.Result result = new HostCall(spec, metadata, host, devices, clock)
                     .status(clock.nowNs() + spec.timeout().toNanos());
             // A second level that is silent will be missed when the first one is.
-            boolean all =
-                    !result.words().contains("no answer") && !result.words().contains("exit ");
-            boolean ok = all && result.answer() != PowerAnswer.UNKNOWN;
+            boolean ok = result.everyDeviceAnswered() && result.answer() != PowerAnswer.UNKNOWN;
             return new PowerChecked(host, ok, result.answer(), result.words());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -60,7 +58,7 @@ final class PowerCheck {
         }
         Set<String> known = metadata.parameters(device.agent());
         if (known.isEmpty()) {
-            return Optional.of(device.agent() + " tells no metadata");
+            return Optional.of(device.agent() + " prints no metadata");
         }
         if (metadata.isKnownAsFabric(device.agent())) {
             return Optional.of(

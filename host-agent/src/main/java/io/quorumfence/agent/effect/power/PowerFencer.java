@@ -50,7 +50,7 @@ public final class PowerFencer implements AutoCloseable {
     private final NanoClock clock;
     private final Consumer<Observation> sink;
     private final ExecutorService hosts = pool(HOSTS_MAX, "power-host");
-    private final ExecutorService devices = pool(DEVICES_MAX, "power-device");
+    private final ExecutorService devices = pool(DEVICES_MAX, "fence-device");
     /** In quiet times hosts wait for their turn, and never for a thread that a fence needs. */
     private final ExecutorService quiet = Executors.newFixedThreadPool(LOOKS_MAX, work -> daemon(work, "power-look"));
 
@@ -101,7 +101,7 @@ public final class PowerFencer implements AutoCloseable {
                 looks.put(host, new Look(seen, clock.nowNs()));
                 sink.accept(seen);
             } catch (RejectedExecutionException e) {
-                LOG.debug("devices of {} not looked at: all threads are busy", host);
+                LOG.debug("the fence devices of {} were not checked: all threads are busy", host);
             } finally {
                 due.remove(host);
             }
@@ -123,14 +123,16 @@ public final class PowerFencer implements AutoCloseable {
                 sink.accept(new PowerLooked(command.host(), command.look(), seen.answer(), seen.detail()));
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("devices of {} not asked: all threads are busy", command.host());
+            LOG.debug("the fence devices of {} were not called: all threads are busy", command.host());
         }
     }
 
     public void run(RunPower command) {
         HostCall call = new HostCall(spec, metadata, command.suspect(), devices, clock);
         if (!admit(command, call)) {
-            finish(command, new HostCall.Result(PowerAnswer.NOT_STARTED, "its claim is over, or a call is under way"));
+            finish(
+                    command,
+                    new HostCall.Result(PowerAnswer.NOT_STARTED, "its fence claim is closed, or a call is under way"));
             return;
         }
         try {
@@ -166,10 +168,7 @@ public final class PowerFencer implements AutoCloseable {
             // Something may have been begun: the lock says when nothing of it is left.
             awaitFree(command.suspect(), () -> {
                 leave(command.token());
-                finish(
-                        command,
-                        new HostCall.Result(
-                                PowerAnswer.UNKNOWN, "failed: " + e.getClass().getSimpleName()));
+                finish(command, new HostCall.Result(PowerAnswer.UNKNOWN, "internal error; see the agent's log"));
             });
             return;
         }
@@ -265,7 +264,7 @@ public final class PowerFencer implements AutoCloseable {
 
     /** For one look by hand. */
     public static PowerChecked lookOnce(PowerSpec spec, HostId host, NanoClock clock) {
-        ExecutorService threads = pool(DEVICES_MAX, "power-device");
+        ExecutorService threads = pool(DEVICES_MAX, "fence-device");
         try {
             return new PowerCheck(spec, new FenceMetadata(spec), clock, threads).of(host);
         } finally {

@@ -54,8 +54,7 @@ final class SshAccess {
             return new KeyPairWrapper(new KeyPair(lazy.getPublic(), lazy.getPrivate()));
         } catch (IOException | RuntimeException e) {
             // Its text is left out: a parser's message may quote what it read.
-            throw new IOException("ssh.keyFile " + keyFile + " cannot be read as an unencrypted private key ("
-                    + e.getClass().getSimpleName() + ")");
+            throw new IOException("ssh.keyFile " + keyFile + " cannot be read as an unencrypted private key");
         }
     }
 }

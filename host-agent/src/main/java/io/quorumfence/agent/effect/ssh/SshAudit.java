@@ -3,6 +3,7 @@ package io.quorumfence.agent.effect.ssh;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.LocalCommand.FenceBySsh;
 import java.io.IOException;
@@ -88,7 +89,7 @@ final class SshAudit implements AutoCloseable {
             }
             Files.writeString(file, line, StandardOpenOption.APPEND);
         } catch (IOException e) {
-            LOG.error("ssh audit: a line was lost: {}", e.toString());
+            LOG.error("ssh audit: a line was lost: {}", Causes.of(e));
         }
     }
 

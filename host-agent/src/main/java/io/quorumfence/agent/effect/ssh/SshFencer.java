@@ -72,7 +72,9 @@ public final class SshFencer implements AutoCloseable {
                             try {
                                 SshWarmUp.run(access.get());
                             } catch (IOException e) {
-                                LOG.error("{}; no sibling can be fenced over ssh until it is", e.getMessage());
+                                LOG.error(
+                                        "{}; SSH fencing from this host does not work until this is " + "fixed",
+                                        e.getMessage());
                             }
                         },
                         "ssh-warm-up")
@@ -125,8 +127,7 @@ public final class SshFencer implements AutoCloseable {
             verdict = new FenceVerdict(SshVerdict.AMBIGUOUS, "the key of this host is unusable");
         } catch (RuntimeException e) {
             LOG.error("fence over ssh", e);
-            verdict = new FenceVerdict(
-                    SshVerdict.AMBIGUOUS, "failed: " + e.getClass().getSimpleName());
+            verdict = new FenceVerdict(SshVerdict.AMBIGUOUS, "internal error; see the agent's log");
         }
         finish(command, startedNs, verdict, results);
     }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.effect.ssh;
 
 import com.hierynomus.sshj.key.KeyAlgorithm;
+import io.quorumfence.cause.Causes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,7 +55,7 @@ final class SshWarmUp {
             client.connect(InetAddress.getLoopbackAddress(), 22);
         } catch (IOException | GeneralSecurityException | ClassNotFoundException | RuntimeException e) {
             // Expected: the greeting is all that ever comes.
-            LOG.debug("ssh warm-up ended: {}", e.toString());
+            LOG.debug("ssh warm-up ended: {}", Causes.of(e));
         }
     }
 

@@ -73,7 +73,7 @@ final class BallotFence {
 
     private static StorageInitException failed(StorageSpec storage, String why) {
         return new StorageInitException("storage " + storage.id() + ": the ballot fence could not be written: " + why
-                + "; the chosen storages are not initialised, run it again");
+                + "; the chosen storages are not initialised, so run the command again");
     }
 
     private static List<ByteBuffer> run(StorageSpec storage, StorageLink lane, LaneOp op)

@@ -116,7 +116,7 @@ public final class CellMigration {
             if (site.isDone()) {
                 // An interrupted run may have torn one copy.
                 migration.writeHeader(site.header);
-                report.accept("storage " + site.storage.id() + ": has format 2 already");
+                report.accept("storage " + site.storage.id() + ": already has format 2");
                 return;
             }
             Layout target = target(site, sizes);

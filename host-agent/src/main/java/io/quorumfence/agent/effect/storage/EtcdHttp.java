@@ -1,6 +1,7 @@
 package io.quorumfence.agent.effect.storage;
 
 import io.quorumfence.agent.shell.LoopOptions;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.RemoteStorage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -55,7 +56,7 @@ final class EtcdHttp {
         try {
             return Buffer.buffer(Files.readAllBytes(Path.of(file.orElseThrow())));
         } catch (IOException e) {
-            throw new IOException("a file of the storage's tls section cannot be used: " + e, e);
+            throw new IOException("a file of the storage's tls section cannot be used: " + Causes.of(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.IoResult;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.StorageCommand;
@@ -44,7 +45,7 @@ final class Lane implements Runnable {
     private boolean open;
     private boolean closed;
     private boolean busy;
-    private String why = "the lane is opening";
+    private String why = "the storage is being opened";
     private @Nullable StorageCommand pending;
     private @Nullable StorageLink process;
 
@@ -75,7 +76,7 @@ final class Lane implements Runnable {
                 return;
             }
             // Never queued: the core gives a lane its next command after the answer to the last one.
-            refusal = open ? "busy: a command came before the answer to the last one" : "lane shut: " + why;
+            refusal = open ? "busy: the previous operation has not finished" : "storage closed: " + why;
         }
         sink.accept(failed(command, refusal));
     }
@@ -117,7 +118,7 @@ final class Lane implements Runnable {
                     }
                 } catch (RuntimeException e) {
                     LOG.error("storage lane failed storage={}", storage, e);
-                    shut("the lane failed: " + e, false);
+                    shut("the storage process failed: " + Causes.of(e), false);
                 } finally {
                     endProcess();
                 }
@@ -226,7 +227,7 @@ final class Lane implements Runnable {
                 answers.add(failed(pending, detail));
             }
             if (open || !why.equals(detail)) {
-                LOG.info("storage lane shut storage={} reason={}", storage, detail);
+                LOG.info("storage lane closed storage={} reason={}", storage, detail);
                 answers.add(new StorageObservation.LaneShut(storage, detail, forGood));
             }
             pending = null;

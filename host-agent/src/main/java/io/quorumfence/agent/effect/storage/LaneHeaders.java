@@ -63,8 +63,8 @@ final class LaneHeaders {
 
     /** For an agent of a boot that has written there before (decision 0195). */
     static String newCell(StorageHeader header) {
-        return "a new cell began here at " + header.created()
-                + ", and this host still lives in the one before: reboot it to join";
+        return "a new cell was initialised here at " + header.created()
+                + ", and this host still belongs to the old one: reboot it to join";
     }
 
     static String whyNone(HeaderRead read) {

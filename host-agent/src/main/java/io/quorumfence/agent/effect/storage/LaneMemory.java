@@ -74,7 +74,7 @@ final class LaneMemory {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            throw LaneShutException.forNow("the lane's memory " + file + " cannot be read: " + e.getMessage());
+            throw LaneShutException.forNow("the storage's state file " + file + " cannot be read: " + e.getMessage());
         }
     }
 

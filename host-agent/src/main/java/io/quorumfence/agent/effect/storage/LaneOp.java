@@ -140,7 +140,7 @@ record LaneOp(
                 next++;
             }
             if (length < 0 || next == places.size() || length > places.get(next).remaining()) {
-                throw new IOException("an answer with " + length + " bytes that nobody asked for");
+                throw new IOException("an answer with " + length + " unexpected bytes");
             }
             ByteBuffer place = places.get(next);
             in.readFully(place.array(), place.position(), length);

@@ -61,7 +61,7 @@ final class LaneProcess implements StorageLink {
         try {
             return new LaneProcess(storage, builder.start());
         } catch (IOException e) {
-            throw new LaneGoneException("the lane's program cannot be started: " + e.getMessage(), -1);
+            throw new LaneGoneException("qf-lane cannot be started: " + e.getMessage(), -1);
         }
     }
 
@@ -124,7 +124,7 @@ final class LaneProcess implements StorageLink {
             // Its last words are more telling than a broken pipe; it has ended or is about to.
             if (!process.waitFor(EXIT_MS, TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
-                return new LaneGoneException("the lane's process answered nonsense: " + cause.getMessage(), -1);
+                return new LaneGoneException("qf-lane gave an invalid answer: " + cause.getMessage(), -1);
             }
             return new LaneGoneException(lastWords(), process.exitValue());
         } catch (InterruptedException e) {
@@ -143,7 +143,7 @@ final class LaneProcess implements StorageLink {
         }
         String prefix = "lane " + storage.id() + ": ";
         String text = said.startsWith(prefix) ? said.substring(prefix.length()) : said;
-        return text.isEmpty() ? "the lane's process ended with code " + process.exitValue() : text;
+        return text.isEmpty() ? "qf-lane exited with code " + process.exitValue() : text;
     }
 
     /**

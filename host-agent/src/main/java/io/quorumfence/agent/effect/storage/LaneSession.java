@@ -33,7 +33,7 @@ import java.util.UUID;
  */
 final class LaneSession {
     private static final int DETAIL_MAX = 300;
-    private static final String NOT_INSPECTED = "the own checkpoints cannot be read";
+    private static final String NOT_INSPECTED = "this host's checkpoints cannot be read";
 
     private final LaneScope scope;
     private final LaneIo io;
@@ -135,7 +135,8 @@ final class LaneSession {
     private void again(List<OwnWrite> writes) throws LaneGoneException, LaneShutException {
         IoResult written = io.perform(writes, List.of(), LaneIo.NO_BEATS).io();
         if (!written.ok()) {
-            throw LaneShutException.forNow("own blocks cannot be written with the new MAC key: " + written.detail());
+            throw LaneShutException.forNow(
+                    "this host's blocks cannot be written with the new MAC key: " + written.detail());
         }
     }
 
@@ -305,7 +306,7 @@ final class LaneSession {
             case SECOND_WRITER -> throw LaneShutException.forGood(LaneOpening.secondAgent(scope, bootOf(read)));
             case LOST ->
                 throw LaneShutException.forNow(
-                        "own " + what + " is unreadable though its write was acknowledged: " + read.detail());
+                        "this host's " + what + " is unreadable although its write was acknowledged: " + read.detail());
             case FINE -> {}
         }
     }

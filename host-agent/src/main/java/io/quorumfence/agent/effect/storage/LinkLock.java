@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -24,7 +25,7 @@ final class LinkLock {
         }
         if (channel == null && !take()) {
             release();
-            throw new LaneGoneException("the predecessor still holds the lane", LaneGoneException.HELD);
+            throw new LaneGoneException("the previous qf-lane process still holds the storage", LaneGoneException.HELD);
         }
     }
 
@@ -36,7 +37,7 @@ final class LinkLock {
             return false;
         } catch (IOException e) {
             release();
-            throw new LaneGoneException("the lock " + file + " cannot be taken: " + e, -1);
+            throw new LaneGoneException("the lock " + file + " cannot be taken: " + Causes.of(e), -1);
         }
     }
 

@@ -57,13 +57,13 @@ final class OldMark {
 
     private static void requireReadable(HostId by, Entry<MailEntry> word) throws LaneShutException {
         if (word.slot().unknown()) {
-            throw LaneShutException.forNow("whether " + by + " found it restored from an older copy cannot be read: its"
-                    + " word there " + word.detail());
+            throw LaneShutException.forNow("cannot tell whether " + by
+                    + " found it restored from an older copy: its mark there " + word.detail());
         }
     }
 
     static String cameBackOld(HostId by) {
-        return "came back old, noticed by host " + by + ": initialise it anew (storage-init)";
+        return "came back old, as host " + by + " noticed: initialise it again with storage-init";
     }
 
     /**

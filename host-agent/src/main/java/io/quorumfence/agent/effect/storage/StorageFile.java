@@ -43,7 +43,7 @@ final class StorageFile {
             }
             Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         } catch (IOException e) {
-            throw problem("cannot be made: " + why(e));
+            throw problem("cannot be created: " + why(e));
         }
     }
 
@@ -64,7 +64,7 @@ final class StorageFile {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.setLength(size);
         } catch (IOException e) {
-            throw problem("cannot be made " + size + " bytes long: " + why(e));
+            throw problem("cannot be resized to " + size + " bytes: " + why(e));
         }
     }
 

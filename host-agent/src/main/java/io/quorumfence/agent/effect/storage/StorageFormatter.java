@@ -151,7 +151,8 @@ public final class StorageFormatter {
             write(site, content, numbers);
         }
         if (inUse && !lives) {
-            report.accept("a new cell begins, and knows no VM of the old one: reboot each host before a VM is started");
+            report.accept(
+                    "a new cell begins and knows no VM of the old one: reboot each host before you " + "start a VM");
         }
     }
 
@@ -196,13 +197,15 @@ public final class StorageFormatter {
         }
         int storages = plan.config().storages().size();
         if (lives && others.size() < Quorum.blocking(storages)) {
-            throw new StorageInitException("the cell lives on the other storages, and a decision may lie on the chosen"
-                    + " ones alone; choose at most " + (storages - Quorum.blocking(storages)) + " of " + storages
-                    + ", or all to begin a new cell" + UNCHANGED);
+            throw new StorageInitException(
+                    "the cell exists on the other storages, and a decision may be stored on the chosen "
+                            + "ones alone; choose at most " + (storages - Quorum.blocking(storages)) + " of " + storages
+                            + ", or all to begin a new cell" + UNCHANGED);
         }
         if (lives && unformatted) {
-            throw new StorageInitException("the cell lives on some of the other storages and not on all; choose those"
-                    + " that are not initialised one after the other, the newest last" + UNCHANGED);
+            throw new StorageInitException(
+                    "the cell exists on only some of the other storages; choose the uninitialised ones "
+                            + "one after the other, the newest last" + UNCHANGED);
         }
         return lives;
     }
@@ -215,8 +218,8 @@ public final class StorageFormatter {
             lived |= site.found().isReady() && site.found().hasLived();
         }
         if (lived && !lives && !others.isEmpty()) {
-            throw new StorageInitException("the cell lived on the chosen storages, and the others know nothing of it;"
-                    + " choose all to begin a new cell" + UNCHANGED);
+            throw new StorageInitException(
+                    "the cell exists only on the chosen storages; choose all to begin a new cell" + UNCHANGED);
         }
     }
 
@@ -262,7 +265,7 @@ public final class StorageFormatter {
                 cell.look(site.storage, site.lane, site.found().found().orElseThrow());
             }
         }
-        report.accept("watching for " + cell.watch().toSeconds() + " s that no agent writes");
+        report.accept("checking for " + cell.watch().toSeconds() + " s that no agent writes");
         pause.await(cell.watch());
         cell.lookAgain();
     }
@@ -301,9 +304,9 @@ public final class StorageFormatter {
     private static void refuseOpenClaims(List<StorageSurvey> surveys, String so) throws StorageInitException {
         Optional<Claim> open = StorageSurvey.openClaim(surveys);
         if (open.isPresent()) {
-            throw new StorageInitException("the claim of host " + open.get().claimer() + " on host "
-                    + open.get().suspect() + " (token " + open.get().token() + ") is open: let the agents end it, then"
-                    + " stop them" + so);
+            throw new StorageInitException("fence claim " + open.get().token() + " by host "
+                    + open.get().claimer() + " on host " + open.get().suspect()
+                    + " is open: let the agents finish it, then stop them" + so);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.HostId;
@@ -98,7 +99,7 @@ public final class StorageReader {
         } catch (StorageInitException e) {
             return StorageReading.failed(storage, e.line());
         } catch (RuntimeException e) {
-            return StorageReading.failed(storage, "cannot be read: " + e);
+            return StorageReading.failed(storage, "cannot be read: " + Causes.of(e));
         }
     }
 
@@ -178,7 +179,9 @@ public final class StorageReader {
             Entry<MailEntry> word = blocks.openOldMark(host, members.get(host), range(lane, place));
             if (word.slot().value().isPresent()) {
                 faults.add(new BlockAudit.Fault(
-                        "word of " + members.get(host), place.offset(), OldMark.cameBackOld(members.get(host))));
+                        "rollback mark of " + members.get(host),
+                        place.offset(),
+                        OldMark.cameBackOld(members.get(host))));
             }
         }
         return faults;

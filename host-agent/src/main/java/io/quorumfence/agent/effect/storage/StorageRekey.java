@@ -90,8 +90,8 @@ public final class StorageRekey {
         for (int host = 0; host < owned.length; host++) {
             if (owned[host] > 0) {
                 waiting.add(owned[host] + " blocks of host " + cell.hosts().get(host)
-                        + " are under an older key; its agent writes"
-                        + " them again when it starts with the new one as security.macKeyFile");
+                        + " use an older key; its agent rewrites them when it starts with the new key as "
+                        + "security.macKeyFile");
             }
         }
         if (unreadable > 0) {
@@ -100,7 +100,7 @@ public final class StorageRekey {
         }
         List<BlockWrite> again = change.header(pair);
         if (!again.isEmpty() && !waiting.isEmpty()) {
-            waiting.add("the header follows when nothing else is left");
+            waiting.add("the header is rewritten once nothing else uses an older key");
         } else {
             written += write(lane, storage, again);
         }

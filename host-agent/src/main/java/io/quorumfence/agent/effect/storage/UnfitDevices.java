@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.config.StorageSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ public record UnfitDevices(Path sys, Path mountInfo) {
             Optional<Path> device = deviceOf(storage).filter(Files::exists);
             return device.isPresent() ? whyUnfit(device.get()) : Optional.empty();
         } catch (IOException | NumberFormatException e) {
-            return Optional.of("its device cannot be examined: " + e);
+            return Optional.of("its device cannot be examined: " + Causes.of(e));
         }
     }
 

@@ -72,7 +72,7 @@ final class ProcessTable {
                     return;
                 }
             }
-            findings.doubt("pid " + pid + " changes hands too fast");
+            findings.doubt("pid " + pid + " is being reused too quickly");
         } catch (IOException | RuntimeException e) {
             findings.doubt("pid " + pid + " cannot be read: " + e.getMessage());
         }
@@ -132,7 +132,7 @@ final class ProcessTable {
         if (before != null) {
             into.put(before.asExiting());
         } else if (names.isVmCommand(stat.command())) {
-            into.doubt("pid " + pid + " (" + stat.command() + ") is ending and does not say which VM it is");
+            into.doubt("pid " + pid + " (" + stat.command() + ") is exiting, and its VM cannot be identified");
         }
     }
 

@@ -21,7 +21,7 @@ final class VmMerge {
     private static final Comparator<VmSeen> ORDER =
             Comparator.comparing(VmSeen::vm).thenComparing(VmSeen::pid);
 
-    private ProcessScan lastScan = new ProcessScan(List.of(), false, false, "not looked yet");
+    private ProcessScan lastScan = new ProcessScan(List.of(), false, false, "not scanned yet");
     private DomainList lastDomains = DomainList.unknown("not asked yet");
 
     /** Remembers an answer, a late one too. */

@@ -3,12 +3,12 @@ package io.quorumfence.agent.probe.net;
 /** Why a datagram was dropped. */
 public enum DropCause {
     MALFORMED("its bytes do not form a message"),
-    VERSION("it is of another layout version"),
+    VERSION("it has another format version"),
     CELL("it belongs to another cell"),
-    MAC("its keyed checksum is wrong"),
+    MAC("its MAC is wrong"),
     STRANGER("it names a sender that is not a member of the cell"),
     MISADDRESSED("it is meant for another host"),
-    SOURCE_ADDRESS("the sender it names has another address on this plane");
+    SOURCE_ADDRESS("its sender has another address on this network");
 
     private final String text;
 

@@ -176,7 +176,7 @@ public final class PeerDatagrams implements Deployable {
                 .increment();
         quiet.mayWrite(cause.name() + source, nowNs.getAsLong())
                 .ifPresent(kept -> LOG.warn(
-                        "datagram from {} on plane {} dropped: {} ({} more of this kind since the last line)",
+                        "dropped a datagram from {} on plane {}: {} ({} more of this kind since the last " + "line)",
                         source,
                         plane,
                         cause.text(),
@@ -186,7 +186,7 @@ public final class PeerDatagrams implements Deployable {
     private void complain(String subject, String attempt, Throwable cause) {
         quiet.mayWrite(subject, nowNs.getAsLong())
                 .ifPresent(kept -> LOG.warn(
-                        "{} failed: {}; it is tried again ({} more of this kind since the last line)",
+                        "{} failed: {}; retrying ({} more of this kind since the last line)",
                         attempt,
                         cause.getMessage(),
                         kept));

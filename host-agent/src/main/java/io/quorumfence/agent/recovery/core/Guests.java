@@ -2,13 +2,14 @@ package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ActiveAlert;
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.GuestStates.Answer;
 import io.quorumfence.model.recovery.GuestStates.Panics;
 import io.quorumfence.model.recovery.GuestStates.Reply;
 import io.quorumfence.model.recovery.RecoveryCalls;
-import io.quorumfence.model.recovery.RecoveryCalls.Notice;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.Vitals.Ailment;
 import io.quorumfence.model.recovery.VmEntry;
@@ -50,7 +51,7 @@ public final class Guests {
     /** The VMs with a question under way, and whether each was a suspect. */
     private final Map<VmId, Boolean> asking = new HashMap<>();
 
-    private final Map<Notice, Long> newsUntilNs = new LinkedHashMap<>();
+    private final Map<ActiveAlert, Long> newsUntilNs = new LinkedHashMap<>();
     private Map<VmId, String> panicked = Map.of();
     private long sequence = -1;
 
@@ -70,7 +71,7 @@ public final class Guests {
         follow(nowNs);
         panicked = panics.kept();
         panics.events().forEach((vm, name) -> {
-            newsUntilNs.put(panicOf(name), nowNs + NEWS_NS);
+            newsUntilNs.put(panicOf(vm, name), nowNs + NEWS_NS);
             Optional.ofNullable(guests.get(vm)).ifPresent(guest -> guest.rebooted(nowNs));
         });
         newsUntilNs.values().removeIf(untilNs -> nowNs >= untilNs);
@@ -118,8 +119,9 @@ public final class Guests {
             catalog.count(guest.entry, VmEntry::reset);
             guest.rebooted(nowNs);
             guest.observed(false, false, nowNs);
+            VmId vm = guest.entry.vm();
             String name = guest.entry.profile().name();
-            newsUntilNs.put(ailment == Ailment.PANICKED ? panicOf(name) : hangOf(name), nowNs + NEWS_NS);
+            newsUntilNs.put(ailment == Ailment.PANICKED ? panicOf(vm, name) : hangOf(vm, name), nowNs + NEWS_NS);
         });
         return cause;
     }
@@ -148,16 +150,18 @@ public final class Guests {
     }
 
     /** Panics are reported also where recovery is off. */
-    List<Notice> alerts(long nowNs) {
-        Set<Notice> alerts = new LinkedHashSet<>(newsUntilNs.keySet());
-        panicked.values().forEach(name -> alerts.add(panicOf(name)));
+    List<ActiveAlert> alerts(long nowNs) {
+        Set<ActiveAlert> alerts = new LinkedHashSet<>(newsUntilNs.keySet());
+        panicked.forEach((vm, name) -> alerts.add(panicOf(vm, name)));
         for (Guest guest : guests.values()) {
+            VmId vm = guest.entry.vm();
             String name = guest.entry.profile().name();
             if (guest.ailment(nowNs).equals(Optional.of(Ailment.HUNG))) {
-                alerts.add(hangOf(name));
+                alerts.add(hangOf(vm, name));
             } else if (guest.lacksAgent(nowNs)) {
-                alerts.add(new Notice(
-                        AlertCode.GUEST_AGENT_MISSING.code(),
+                alerts.add(new ActiveAlert(
+                        AlertCode.GUEST_AGENT_MISSING,
+                        AlertSubject.of(self, List.of(vm)),
                         "VM " + name + " on " + self + " has the policy resetAfter, and no guest agent is connected"));
             }
         }
@@ -225,13 +229,17 @@ public final class Guests {
         return new Ask(guest.entry.vm(), guest.entry.at().domainId());
     }
 
-    private Notice panicOf(String name) {
-        return new Notice(AlertCode.GUEST_PANICKED.code(), "the guest of VM " + name + " on " + self + " has panicked");
+    private ActiveAlert panicOf(VmId vm, String name) {
+        return new ActiveAlert(
+                AlertCode.GUEST_PANICKED,
+                AlertSubject.of(self, List.of(vm)),
+                "the guest of VM " + name + " on " + self + " has panicked");
     }
 
-    private Notice hangOf(String name) {
-        return new Notice(
-                AlertCode.GUEST_HUNG.code(),
+    private ActiveAlert hangOf(VmId vm, String name) {
+        return new ActiveAlert(
+                AlertCode.GUEST_HUNG,
+                AlertSubject.of(self, List.of(vm)),
                 "the guest of VM " + name + " on " + self + " has hung: its guest agent is silent and it does no I/O");
     }
 }

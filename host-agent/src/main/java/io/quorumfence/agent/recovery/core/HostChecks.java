@@ -1,8 +1,8 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ActiveAlert;
 import io.quorumfence.model.message.AlertCode;
-import io.quorumfence.model.recovery.RecoveryCalls.Notice;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.Vitals.Check;
 import io.quorumfence.model.recovery.Vitals.Grade;
@@ -147,25 +147,26 @@ public final class HostChecks {
     }
 
     /** One for each dead uplink, however many networks use it. */
-    List<Notice> alerts(HostId self, long nowNs) {
+    List<ActiveAlert> alerts(HostId self, long nowNs) {
         Map<String, List<String>> needs = new TreeMap<>();
         links.forEach((need, link) -> {
             if (link.isAlarming(nowNs)) {
                 needs.computeIfAbsent(link.fault, fault -> new ArrayList<>()).add(need);
             }
         });
-        List<Notice> alerts = new ArrayList<>();
-        needs.forEach((fault, all) -> alerts.add(new Notice(
-                AlertCode.UPLINK_DOWN.code(),
+        List<ActiveAlert> alerts = new ArrayList<>();
+        needs.forEach((fault, all) -> alerts.add(new ActiveAlert(
+                AlertCode.UPLINK_DOWN,
+                self,
                 self + " " + fault + ", the uplink of "
                         + all.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
                         + (all.size() > NAMED_MAX ? " and more" : ""))));
         if (avoid.isAlarming(nowNs)) {
-            alerts.add(new Notice(AlertCode.HOST_DEGRADED.code(), self + " " + avoid.fault));
+            alerts.add(new ActiveAlert(AlertCode.HOST_DEGRADED, self, self + " " + avoid.fault));
         }
         if (command.isAlarming(nowNs)) {
-            alerts.add(new Notice(
-                    AlertCode.HEALTH_COMMAND_FAILED.code(), "the health command of " + self + " " + command.fault));
+            alerts.add(new ActiveAlert(
+                    AlertCode.HEALTH_COMMAND_FAILED, self, "the health command of " + self + " " + command.fault));
         }
         return alerts;
     }

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.core;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ActiveAlert;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -70,7 +71,7 @@ public final class RecoveryCore {
     }
 
     /** The alerts about this host's uplinks, its health command and its guests. */
-    public List<RecoveryCalls.Notice> alerts(long nowNs) {
+    public List<ActiveAlert> alerts(long nowNs) {
         return Stream.concat(checks.alerts(self, nowNs).stream(), guests.alerts(nowNs).stream())
                 .toList();
     }

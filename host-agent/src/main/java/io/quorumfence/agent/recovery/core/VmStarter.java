@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.message.Markers;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
@@ -180,7 +181,7 @@ public final class VmStarter {
     /** The hypervisor did not start the VM. */
     public StartStep failed(Start order, String reason, long nowNs) {
         Kind kind = IMAGE_LOCK.matcher(reason).find() ? Kind.IMAGE_LOCK : Kind.START;
-        return fail(order, reason.contains("quorumfence: VM ") ? Kind.REFUSED : kind, reason, nowNs);
+        return fail(order, reason.contains(Markers.HOOK_REFUSAL) ? Kind.REFUSED : kind, reason, nowNs);
     }
 
     /** This host was not ready, which says nothing about the VM. */

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.FileSystems;
@@ -49,7 +50,7 @@ final class LibvirtFiles {
                                     StandardWatchEventKinds.ENTRY_DELETE));
                 }
             } catch (IOException e) {
-                LOG.trace("cannot watch {}: {}", directory, e.toString());
+                LOG.trace("cannot watch {}: {}", directory, Causes.of(e));
             }
         }
     }

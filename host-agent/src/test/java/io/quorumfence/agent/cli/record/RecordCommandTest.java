@@ -288,7 +288,8 @@ class RecordCommandTest {
         poke("s3", LAYOUT.ballot(1).offset(), old);
         assertThat(run("verify")).isEqualTo(1);
         assertThat(out.toString())
-                .contains("storage s1, mail of h2 to h1, copy 0, offset " + mail + ": speaks format 3, this agent 2")
+                .contains("storage s1, mail of h2 to h1, copy 0, offset " + mail
+                        + ": has format 3, and this agent reads format 2")
                 .contains("storage s2, mail of h1 to h2, copy 0")
                 .contains("belongs to another place of this storage")
                 .contains("storage s3, ballot block of h2, copy 0, offset "
@@ -331,7 +332,7 @@ class RecordCommandTest {
         decide("s3", 8);
         assertThat(run("verify")).isEqualTo(1);
         assertThat(out.toString())
-                .contains("storage s1: old: knows version 5, the cell is at 8")
+                .contains("storage s1: outdated: has version 5, and the cell is at version 8")
                 .doesNotContain("stale");
         decide("s3", 9);
         assertThat(run("verify")).isEqualTo(1);
@@ -359,7 +360,7 @@ class RecordCommandTest {
                 .as(out.toString() + err)
                 .isZero();
         assertThat(out.toString())
-                .contains("it will be erased", "taken from s1, s3", "watching for ", "record taken over", "done");
+                .contains("it will be erased", "taken from s1, s3", "checking for ", "record taken over", "done");
         assertThat(run("show", "s2")).isEqualTo(69);
         assertThat(out.toString()).contains("record version 6, read from 1 of 3");
         assertThat(run("verify")).as(out.toString()).isZero();
@@ -370,7 +371,7 @@ class RecordCommandTest {
     void repairRefusesWhileAClaimIsOpen() throws IOException {
         byte[] before = Files.readAllBytes(file("s2"));
         assertThat(run("repair", "s2", "--confirm", "s2")).isEqualTo(1);
-        assertThat(err.toString()).contains("the claim of host h1 on host h2 (token 9) is open", "nothing was changed");
+        assertThat(err.toString()).contains("fence claim 9 by host h1 on host h2 is open", "nothing was changed");
         assertThat(Files.readAllBytes(file("s2"))).isEqualTo(before);
     }
 

@@ -133,7 +133,7 @@ class AlertDeliveryTest {
         List<String> command = List.of("/bin/sh", script.toString());
         try (AlertDelivery delivery = delivery(Optional.empty(), Optional.empty(), command, Duration.ZERO)) {
             delivery.deliver(ALERT);
-            assertThat(next().detail()).contains("not done in 700 ms, killed");
+            assertThat(next().detail()).contains("killed after 700 ms");
         }
         long child = Long.parseLong(Files.readString(directory.resolve("child")).strip());
         Optional<ProcessHandle> left = ProcessHandle.of(child);
@@ -149,7 +149,7 @@ class AlertDeliveryTest {
             for (int i = 0; i <= AlertDelivery.PENDING_MAX; i++) {
                 delivery.deliver(ALERT);
             }
-            assertThat(next().detail()).contains("64 others are waiting");
+            assertThat(next().detail()).contains("64 other alerts are waiting");
         }
     }
 }

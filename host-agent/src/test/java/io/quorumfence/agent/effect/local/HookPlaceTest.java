@@ -61,7 +61,7 @@ class HookPlaceTest {
         Files.delete(hook);
         Files.writeString(dir.resolve("qemu"), "#!/bin/sh\n").toFile().setExecutable(true);
 
-        assertThat(look().trouble()).get().asString().contains("no hook of ours");
+        assertThat(look().trouble()).get().asString().contains("no Quorumfence hook");
         assertThat(look().enforces()).isFalse();
     }
 
@@ -85,7 +85,7 @@ class HookPlaceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"qemu.d, no hook of ours", "sbin, no hook of ours", "state, does not see", "other, ''"})
+    @CsvSource({"qemu.d, no Quorumfence hook", "sbin, no Quorumfence hook", "state, does not see", "other, ''"})
     void judgesByTheFilesThatADaemonInAContainerSees(String hidden, String trouble) throws Exception {
         Path program =
                 Files.move(hook, Files.createDirectory(dir.resolve("sbin")).resolve("qf-hook"));
@@ -119,7 +119,7 @@ class HookPlaceTest {
         watch.check();
         assertThat(told)
                 .containsExactly(
-                        new LocalObservation.HookChecked("libvirt has no hook of ours below " + dir),
+                        new LocalObservation.HookChecked("libvirt has no Quorumfence hook below " + dir),
                         new LocalObservation.HookChecked(""));
     }
 }

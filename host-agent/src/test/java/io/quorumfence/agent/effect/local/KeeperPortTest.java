@@ -209,7 +209,7 @@ class KeeperPortTest {
                 Path.of("/bin/true"), run.resolve("keeper"), WatchdogKind.NONE, run, Duration.ofSeconds(2));
         assertThatThrownBy(() -> KeeperPort.open(spec, CLOCK))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("is no keeper's page");
+                .hasMessageContaining("is not a keeper's page");
     }
 
     private KeeperSpec spec(WatchdogKind kind) {

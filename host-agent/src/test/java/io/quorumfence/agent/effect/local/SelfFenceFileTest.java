@@ -107,7 +107,7 @@ class SelfFenceFileTest {
             actions.act(new ActOnHost(SelfFenceAction.RESTART_AGENT, System.nanoTime() - 1));
             assertThat(next())
                     .isEqualTo(new HostActed(
-                            SelfFenceAction.RESTART_AGENT, false, "its time was over before it could begin"));
+                            SelfFenceAction.RESTART_AGENT, false, "its deadline passed before it could begin"));
         }
     }
 
@@ -117,7 +117,7 @@ class SelfFenceFileTest {
             actions.act(new ActOnHost(SelfFenceAction.GRACEFUL_REBOOT, System.nanoTime()));
             HostActed acted = (HostActed) next();
             assertThat(acted.ok()).isFalse();
-            assertThat(acted.detail()).startsWith("/bin/sleep: not done in 1000 ms, killed");
+            assertThat(acted.detail()).startsWith("/bin/sleep: killed after 1000 ms");
         }
     }
 }

@@ -234,7 +234,7 @@ class TmpfsStateTest {
             BootFacts facts = state.load(words(5, 0, 900));
             assertThat(facts.life()).isEmpty();
             assertThat(facts.promisesIntact()).isFalse();
-            assertThat(facts.notes()).anyMatch(note -> note.contains("is of boot " + BOOT));
+            assertThat(facts.notes()).anyMatch(note -> note.contains("is from boot " + BOOT));
         }
     }
 

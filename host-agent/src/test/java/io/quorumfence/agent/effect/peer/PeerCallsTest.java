@@ -218,8 +218,8 @@ class PeerCallsTest {
                 .end(new JsonObject().put("v", 2).put("opinion", "SILENT").toBuffer()));
         calls(PATIENT).ask(opinion(6));
         assertThat(failure())
-                .isEqualTo("host h2 answered in version 2 of the calls between agents, this agent speaks 1; "
-                        + "bring both to one release");
+                .isEqualTo("host h2 answered in version 2 of the peer protocol, and this agent uses version 1; "
+                        + "upgrade both to the same release");
     }
 
     @Test

@@ -66,7 +66,7 @@ class LaneGuardsTest {
             awaitLock();
             StorageAgent agent = bench.agent(H1, S1);
             assertThat(agent.shutDetail(S1))
-                    .isEqualTo("the predecessor (pid " + predecessor.pid() + ") still holds the lane");
+                    .isEqualTo("the previous qf-lane process (pid " + predecessor.pid() + ") still holds the storage");
             predecessor.getOutputStream().close();
             agent.opened(S1).goodBeat(S1);
         } finally {
@@ -128,7 +128,7 @@ class LaneGuardsTest {
         StorageObservation.BeatRoundDone failed = first.beat(S1);
         assertThat(failed.io().ok()).isFalse();
         assertThat(first.shutDetail(S1)).contains("second agent with host id h1");
-        assertThat(first.beat(S1).io().detail()).startsWith("lane shut: second agent");
+        assertThat(first.beat(S1).io().detail()).startsWith("storage closed: second agent");
     }
 
     @Test
@@ -252,7 +252,7 @@ class LaneGuardsTest {
     void aHostOfANewerFormatIsUnknownAndNamed() throws Exception {
         StorageAgent reader = bench.agent(H1, S1).opened(S1);
         write(LAYOUT.beat(1).offset() + 4, (byte) 3);
-        assertThat(reader.scan(S1).io().detail()).isEqualTo("beat of h2 speaks format 3, this agent 2");
+        assertThat(reader.scan(S1).io().detail()).isEqualTo("beat of h2 has format 3, and this agent reads format 2");
     }
 
     @Test
@@ -269,7 +269,7 @@ class LaneGuardsTest {
                         header.cell(), S1, 7, 7, new Layout(2, 8192), header.created(), header.firstNumber(), true),
                 "formatted for 2 hosts, the cell has 3");
         write(4, (byte) 3);
-        assertThat(shutOnce()).isEqualTo("speaks format 3, this agent 2");
+        assertThat(shutOnce()).isEqualTo("has format 3, and this agent reads format 2");
         damage(0);
         damage(Layout.BLOCK);
         assertThat(shutOnce()).isEqualTo("holds data that is not Quorumfence's; check the storage's path");

@@ -111,7 +111,7 @@ class OldMarkTest {
         noticed(witness);
         StorageAgent booted = bench.agent(H2, "boot-2", S1);
         assertThat(booted.shutDetail(S1))
-                .isEqualTo("came back old, noticed by host h1: initialise it anew (storage-init)");
+                .isEqualTo("came back old, as host h1 noticed: initialise it again with storage-init");
         witness.close();
         bench.format(bench.plan(bench.config(H3, S1), true, S1));
         booted.opened(S1).goodBeat(S1);
@@ -136,7 +136,7 @@ class OldMarkTest {
         try (LaneProcess process = LaneProcess.start(scope.program(), scope.lock(), scope.storage())) {
             assertThatThrownBy(() -> opening.open(process))
                     .isInstanceOf(LaneShutException.class)
-                    .hasMessageStartingWith("came back old, noticed by host h1");
+                    .hasMessageStartingWith("came back old, as host h1 noticed");
         }
     }
 
@@ -202,7 +202,7 @@ class OldMarkTest {
         noticedByABeat();
         forgetWhatIsMissing();
         eraseTheWord();
-        assertThat(bench.agent(H1, S1).shutDetail(S1)).startsWith("came back old, noticed by host h1");
+        assertThat(bench.agent(H1, S1).shutDetail(S1)).startsWith("came back old, as host h1 noticed");
         awaitWord(S1, H1);
     }
 
@@ -212,7 +212,7 @@ class OldMarkTest {
         forgetWhatIsMissing();
         forgetTheNote();
         assertThat(bench.agent(H1, S1).shutDetail(S1))
-                .isEqualTo("came back old, noticed by host h1: initialise it anew (storage-init)");
+                .isEqualTo("came back old, as host h1 noticed: initialise it again with storage-init");
     }
 
     @Test
@@ -263,10 +263,10 @@ class OldMarkTest {
         long place = LAYOUT.oldMark(0).offset();
         write(S1, place + 60, new byte[] {1, 1});
         // A torn copy leaves its sibling to speak.
-        assertThat(bench.agent(H3, S1).shutDetail(S1)).startsWith("came back old, noticed by host h1");
+        assertThat(bench.agent(H3, S1).shutDetail(S1)).startsWith("came back old, as host h1 noticed");
         write(S1, place + Layout.BLOCK + 60, new byte[] {1, 1});
         assertThat(bench.agent(H3, "again", S1).shutDetail(S1))
-                .isEqualTo("whether h1 found it restored from an older copy cannot be read: its word there is torn or"
+                .isEqualTo("cannot tell whether h1 found it restored from an older copy: its mark there is torn or"
                         + " corrupt (MAC)");
         agent.goodBeat(S1);
     }
@@ -278,7 +278,7 @@ class OldMarkTest {
                 .read(bench.config(H1, S1).storages().get(0), StorageReader.Depth.RECORD);
         assertThat(reading.faults())
                 .extracting(BlockAudit.Fault::detail)
-                .containsExactly("came back old, noticed by host h1: initialise it anew (storage-init)");
+                .containsExactly("came back old, as host h1 noticed: initialise it again with storage-init");
     }
 
     @Test

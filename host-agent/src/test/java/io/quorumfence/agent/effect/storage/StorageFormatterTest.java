@@ -160,7 +160,7 @@ class StorageFormatterTest {
 
         Files.delete(bench.file(S1));
         List<String> report = bench.format(bench.plan(bench.config(H1, S1, S2, S3), false, S1));
-        assertThat(report.get(0)).startsWith("watching for ");
+        assertThat(report.get(0)).startsWith("checking for ");
         assertThat(report.get(1)).endsWith("record taken over from the other storages");
         Map<HostId, Slot<BallotBlock>> blocks = ballots(S1);
         BallotBlock fence = of(H1, blocks).value().orElseThrow();
@@ -243,7 +243,7 @@ class StorageFormatterTest {
 
         assertRefused(
                 () -> bench.format(bench.plan(bench.config(H1, S1, S2, S3), false, S3)),
-                "lives on some of the other storages and not on all",
+                "exists on only some of the other storages",
                 "nothing was changed");
 
         assertThat(Files.readAllBytes(bench.file(S1))).isEqualTo(before);
@@ -255,7 +255,7 @@ class StorageFormatterTest {
         bench.agent(H1, "init", S1).opened(S1);
         assertRefused(
                 () -> bench.format(bench.plan(bench.config(H1, S1), true, S1)),
-                "still holds the lane",
+                "still holds the storage",
                 "stop the agent");
     }
 
@@ -267,7 +267,7 @@ class StorageFormatterTest {
         bench.format(bench.plan(bench.config(H1, S1), true, S1));
         byte[] before = Files.readAllBytes(bench.file(S1));
         assertThat(agent.beat(S1).io().ok()).isFalse();
-        assertThat(agent.shutDetail(S1)).startsWith("a new cell began here at ");
+        assertThat(agent.shutDetail(S1)).startsWith("a new cell was initialised here at ");
         assertThat(Files.readAllBytes(bench.file(S1))).isEqualTo(before);
     }
 

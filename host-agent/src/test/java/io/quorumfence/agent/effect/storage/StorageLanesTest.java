@@ -127,7 +127,7 @@ class StorageLanesTest {
         bench.laneOf("h1", S1).destroyForcibly();
         StorageObservation.BeatRoundDone failed = agent.beat(S1);
         assertThat(failed.io().ok()).isFalse();
-        assertThat(agent.shutDetail(S1)).contains("ended with code 137");
+        assertThat(agent.shutDetail(S1)).contains("exited with code 137");
         agent.opened(S1);
         assertThat(of(H1, agent.goodBeat(S1).beats()).value().orElseThrow().sequence())
                 .isEqualTo(3);
@@ -154,7 +154,7 @@ class StorageLanesTest {
         assertThat(agent.shutDetail(S1)).contains("cannot be opened");
         StorageObservation.BeatRoundDone failed = agent.beat(S1);
         assertThat(failed.io()).extracting(IoResult::ok).isEqualTo(false);
-        assertThat(failed.io().detail()).startsWith("lane shut: ").contains("cannot be opened");
+        assertThat(failed.io().detail()).startsWith("storage closed: ").contains("cannot be opened");
     }
 
     @Test

@@ -61,8 +61,8 @@ class StorageRekeyTest {
         assertThat(last.goodBeat(S1).beats()).doesNotContainValue(Slot.unreadable());
         StorageRekey.Outcome tooEarly = rekey(NOW_NEW);
         assertThat(tooEarly.waiting()).hasSize(2);
-        assertThat(tooEarly.waiting().get(0)).contains("host h3 are under an older key");
-        assertThat(tooEarly.waiting().get(1)).contains("the header follows");
+        assertThat(tooEarly.waiting().get(0)).contains("host h3 use an older key");
+        assertThat(tooEarly.waiting().get(1)).contains("the header is rewritten");
         assertThat(last.goodBeat(S1).beats()).doesNotContainValue(Slot.unreadable());
 
         last.close();

@@ -147,7 +147,7 @@ class ProcessTableTest {
         ProcessScan scan = table().scan();
         assertThat(scan.vms()).isEmpty();
         assertThat(scan.complete()).isFalse();
-        assertThat(scan.note()).contains("pid 4711 (" + command + ") is ending");
+        assertThat(scan.note()).contains("pid 4711 (" + command + ") is exiting");
     }
 
     @Test
