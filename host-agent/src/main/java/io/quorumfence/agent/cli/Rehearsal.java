@@ -4,6 +4,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.journal.EventSentence;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.config.CellConfig;
 import io.vertx.core.Vertx;
@@ -31,6 +32,7 @@ public final class Rehearsal implements Callable<Integer> {
         AgentConfigFile.explained(config, AgentProperties.none());
         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).close();
         Vertx.vertx(LoopOptions.small()).close();
+        EventSentence.kinds();
         for (Class<?> one : List.of(Rehearsal.class, CellConfig.class)) {
             loadAll(Path.of(
                     one.getProtectionDomain().getCodeSource().getLocation().toURI()));

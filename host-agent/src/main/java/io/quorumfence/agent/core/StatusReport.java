@@ -52,7 +52,7 @@ public final class StatusReport {
         return message(state, cluster, UnaryOperator.identity(), nowNs);
     }
 
-    /** @param alerts makes the report's alerts from those of the core */
+    /** The same, where {@code alerts} makes the report's alerts from those of the core. */
     public static StatusMessage message(
             AgentState state,
             StatusMessage.@Nullable Cluster cluster,

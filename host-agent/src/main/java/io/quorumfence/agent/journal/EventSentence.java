@@ -39,7 +39,8 @@ public record EventSentence(Level level, String text) {
                 .apply(event);
     }
 
-    static Set<Class<?>> kinds() {
+    /** The kinds of event that have a sentence. The first call builds them all, which an event loop must not wait for. */
+    public static Set<Class<?>> kinds() {
         return BY_KIND.keySet();
     }
 

@@ -130,8 +130,8 @@ public final class AgentProcess {
         LocalEffects local = effects(keeper, tmpfs, memory, inbox);
         Callers callers = callers(boot.bootId(), tls, keys, inbox, local);
         lanes.exchangeMarks(callers.recovery()::marks, callers.recovery()::heard);
-        JournalLog journal =
-                new JournalLog(config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log"))), withheld);
+        JournalLog journal = new JournalLog(
+                config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log")), names), withheld, names);
         datagramLoop.warmUp();
         StandInPort port = StandInPort.takeOver(config.run(), standInCodec(keys), clock);
         standIn = port;

@@ -17,9 +17,10 @@ public final class DecisionLog {
 
     public DecisionLog(VmNames names) {
         this.names = names;
+        EventSentence.kinds();
     }
 
-    /** @param events of one step */
+    /** Takes the events of one step. */
     public void say(List<JournalEvent> events) {
         for (JournalEvent event : events) {
             EventSentence sentence = EventSentence.of(event);

@@ -32,7 +32,7 @@ public final class JournalLog implements EventLog {
         this(config, boot, lines, withheld, new KnownVmNames());
     }
 
-    /** @param names learns the names of this host's VMs here */
+    /** Also teaches {@code names} the names of this host's VMs. */
     public JournalLog(AgentConfig config, UUID boot, ReasonLines lines, WithheldActions withheld, KnownVmNames names) {
         this.names = names;
         decisions = new DecisionLog(names);

@@ -199,7 +199,9 @@ class AgentMainTest {
 
         Process agent = new ProcessBuilder(words).redirectErrorStream(true).start();
 
-        assertThat(new String(agent.getInputStream().readAllBytes())).contains("qf-agent: java.lang.");
+        assertThat(new String(agent.getInputStream().readAllBytes()))
+                .contains("qf-agent: ")
+                .doesNotContain("qf-agent: java.");
         assertThat(agent.waitFor()).isEqualTo(69);
     }
 

@@ -224,7 +224,7 @@ public record StatusMessage(
         }
     }
 
-    /** @param name absent if the agent has never seen the VM run */
+    /** A VM that an alert concerns. Its name is absent if the agent does not know it. */
     @JsonInclude(NON_NULL)
     public record AlertVm(String vm, @Nullable String name) {}
 

@@ -18,7 +18,7 @@ public final class AlertRegistry {
         this.names = names;
     }
 
-    /** @param source gives the alerts that it has raised and not cleared; must not block */
+    /** The source gives the alerts that it has raised and not cleared, and must not block. */
     public void register(Supplier<List<StatusMessage.Alert>> source) {
         sources.add(source);
     }
