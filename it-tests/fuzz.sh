@@ -68,8 +68,7 @@ fuzz_java() {
   run java java -XX:+UseSerialGC -XX:-OmitStackTraceInFastThrow -Xmx512m \
     -cp "$java_classes:$out/jazzer-$JAZZER.jar:$out/jazzer-api-$JAZZER.jar" com.code_intelligence.jazzer.Jazzer \
     --target_class="$TARGET" --instrumentation_includes='io.quorumfence.**' --reproducer_path="$out" \
-    --coverage_report="$out/java-coverage.txt" "${options[@]}" "$java_tests/resources/fuzz"
-  echo "qf: coverage by class is in $out/java-coverage.txt"
+    "${options[@]}" "$java_tests/resources/fuzz"
 }
 
 while [ $# -gt 0 ]; do
