@@ -1,17 +1,25 @@
 import { useState } from "preact/hooks";
 import { setToken, token, withQuery } from "./api";
 import { type Live, useLive } from "./live";
-import type { Cell } from "./model";
+import type { Cell, Viewer } from "./model";
 import { link, useRoute } from "./route";
 import { History } from "./views/History";
 import { Incidents } from "./views/Incidents";
-import { Overview } from "./views/Overview";
+import { HostsView, Overview } from "./views/Overview";
 import { Shadow } from "./views/Shadow";
 import { SignIn } from "./views/SignIn";
 import { Verdict } from "./views/Verdict";
-import { VmDetail, Vms } from "./views/Vms";
+import { Vms } from "./views/Vms";
+import { VmStory } from "./views/VmStory";
 
-const VIEWS = { overview: "Overview", vms: "VMs", incidents: "Incidents", history: "History", shadow: "Shadow mode" };
+const VIEWS = {
+    overview: "Overview",
+    hosts: "Hosts",
+    vms: "VMs",
+    incidents: "Incidents",
+    history: "History",
+    shadow: "Shadow mode",
+};
 
 export function App() {
     const [session, setSession] = useState(0);
@@ -31,8 +39,10 @@ export function App() {
                     {live.cell && (
                         <View
                             cell={live.cell}
-                            mayOperate={isLive && live.caller?.role === "operate"}
-                            anonymous={!live.caller?.name}
+                            viewer={{
+                                mayOperate: isLive && live.caller?.role === "operate",
+                                anonymous: !live.caller?.name,
+                            }}
                         />
                     )}
                 </div>
@@ -74,13 +84,15 @@ function Header({ live: { cell, caller }, onSignOut }: { live: Live; onSignOut: 
     );
 }
 
-function View(props: { cell: Cell; mayOperate: boolean; anonymous: boolean }) {
+function View(props: { cell: Cell; viewer: Viewer }) {
     const { view, query } = useRoute();
     const { cell } = props;
     const vm = query.get("vm");
     switch (view) {
+        case "hosts":
+            return <HostsView {...props} host={query.get("host")} />;
         case "vms":
-            return vm ? <VmDetail cell={cell} vm={vm} /> : <Vms cell={cell} host={query.get("host")} />;
+            return vm ? <VmStory cell={cell} vm={vm} /> : <Vms cell={cell} host={query.get("host")} />;
         case "incidents":
             return <Incidents cell={cell} selected={query.get("id")} />;
         case "history":

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Cell, CellEvent, Recovery } from "./model";
+import type { Cell } from "./model";
+import type { CellEvent, Events } from "./server";
 
 const TOKEN = "quorumfence-token";
 const READ_LIMIT_MS = 10_000;
@@ -84,13 +85,6 @@ export function usePolled<T>(cell: Cell, path: string, query: Query = {}): Loade
 }
 
 export function useEvents(cell: Cell, query: Query): Loaded<CellEvent[]> {
-    const { data, error } = useRead<{ events: CellEvent[] }>(
-        withQuery("v1/events", { cell: cell.cell, ...query }),
-        cell.revision,
-    );
+    const { data, error } = useRead<Events>(withQuery("v1/events", { cell: cell.cell, ...query }), cell.revision);
     return { data: data?.events, error };
-}
-
-export function useRecovery(cell: Cell): Recovery | undefined {
-    return usePolled<{ cells: Recovery[] }>(cell, "v1/recovery").data?.cells[0];
 }

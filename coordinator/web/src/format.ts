@@ -14,3 +14,14 @@ export function time(at: number | string): string {
 export function count(n: number, noun: string): string {
     return `${n.toLocaleString("en")} ${noun}${n === 1 ? "" : "s"}`;
 }
+
+/** Groups in the order of their first members. */
+export function groupBy<T>(items: T[], key: (item: T) => string): [T, ...T[]][] {
+    const groups = new Map<string, [T, ...T[]]>();
+    for (const item of items) {
+        const group = groups.get(key(item));
+        if (group) group.push(item);
+        else groups.set(key(item), [item]);
+    }
+    return [...groups.values()];
+}

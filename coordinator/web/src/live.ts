@@ -1,7 +1,8 @@
 import { createParser } from "eventsource-parser";
 import { useEffect, useState } from "preact/hooks";
 import { ApiError, describe, read, request, withQuery } from "./api";
-import type { Caller, Cell, CellState, LatencySample, Vm } from "./model";
+import type { Cell } from "./model";
+import type { Caller, LatencySample, LiveState, LiveVm, VmCondition } from "./server";
 
 /** The coordinator sends its state every second. */
 const SILENCE_MS = 3_000;
@@ -20,19 +21,19 @@ export interface Live {
 /** Puts the stream's events together. The state event ends each update. */
 function assemble(onCell: (cell: Cell) => void) {
     const names = new Map<string, string>();
-    let vms: Vm[] = [];
+    let vms: VmCondition[] = [];
     let latency: LatencySample[] = [];
     return createParser({
         onEvent({ event, data }) {
             if (event === "vms") {
-                const lists = JSON.parse(data) as Record<string, Omit<Vm, "host">[]>;
-                const changed = Object.entries(lists).flatMap(([host, list]) => list.map((vm) => ({ ...vm, host })));
-                changed.filter((vm) => vm.name).forEach((vm) => names.set(vm.vm, vm.name));
+                const lists = JSON.parse(data) as Record<string, LiveVm[]>;
+                const changed = Object.values(lists).flatMap((list) => list.map((row) => row.condition));
+                changed.forEach((vm) => names.set(vm.vm, vm.name));
                 vms = vms.filter((vm) => !Object.hasOwn(lists, vm.host)).concat(changed);
             } else if (event === "latency") {
                 latency = latency.concat(JSON.parse(data) as LatencySample[]).slice(-SAMPLES_KEPT);
             } else if (event === "state") {
-                onCell({ ...(JSON.parse(data) as CellState), vms, names, latency });
+                onCell({ ...(JSON.parse(data) as LiveState), vms, names, latency });
             }
         },
     });

@@ -1,7 +1,9 @@
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, Fragment } from "preact";
 import type { Loaded } from "./api";
-import type { Cell } from "./model";
 import { link } from "./route";
+import type { VmRef } from "./server";
+
+const NAMES_SHOWN = 20;
 
 export type Tone = "good" | "warn" | "bad" | "plain";
 
@@ -27,10 +29,18 @@ export function Panel({
     );
 }
 
-export function Table({ columns, children }: { columns: string[]; children: ComponentChildren }) {
+export function Table({
+    columns,
+    children,
+    ...table
+}: {
+    columns: string[];
+    children: ComponentChildren;
+    class?: string;
+}) {
     return (
         <div class="scroll" tabIndex={0}>
-            <table>
+            <table {...table}>
                 <thead>
                     <tr>
                         {columns.map((name) => (
@@ -65,10 +75,40 @@ export function Listing<T>({
     return of.data?.length ? <>{children(of.data)}</> : <p class="note">{of.data ? empty : "Loading…"}</p>;
 }
 
-export function VmLink({ cell, vm }: { cell: Cell; vm: string }) {
+export function VmLink({ vm, name }: VmRef) {
     return (
-        <a href={link("vms", { vm })}>
-            <bdi>{cell.names.get(vm) ?? vm}</bdi>
+        <a class="name" href={link("vms", { vm })} title={name}>
+            <bdi>{name}</bdi>
         </a>
     );
+}
+
+export function VmNames({ vms }: { vms: VmRef[] }) {
+    return (
+        <>
+            {vms.slice(0, NAMES_SHOWN).map(({ vm, name }, i) => (
+                <Fragment key={vm}>
+                    {i > 0 && ", "}
+                    <VmLink vm={vm} name={name} />
+                </Fragment>
+            ))}
+            {vms.length > NAMES_SHOWN && ` and ${vms.length - NAMES_SHOWN} more`}
+        </>
+    );
+}
+
+export function HostLink({ host }: { host: string }) {
+    return (
+        <a class="name" href={link("hosts", { host })}>
+            {host}
+        </a>
+    );
+}
+
+export function Next({ step }: { step?: string }) {
+    return step ? (
+        <p class="text">
+            <strong>Next:</strong> {step}
+        </p>
+    ) : null;
 }

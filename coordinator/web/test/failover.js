@@ -2,17 +2,19 @@ import assert from "node:assert/strict";
 import { inBrowser } from "./browser.js";
 
 await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
-  await headline("Protected");
+  await headline("All 3 hosts are up. 1 VM is running.");
+  await open("Hosts");
   await page.getByRole("figure", { name: "Storage s1" }).getByText("No gap reported").waitFor();
+  await open("Overview");
   await step("ask too early");
   await panel("Latest events").getByText("host-alive").waitFor();
   await step("power loss");
-  await page.getByRole("figure", { name: "Storage s1" }).getByText("h1 is not seen by h2, h3").waitFor();
-  await panel("Latest events").getByText("it was on h1").waitFor();
-  await headline("Degraded");
+  await headline(/^h1 failed .* ago and is fenced\. 1 VM moved\.$/);
   assert.equal(await page.getByText("host-suspected").count(), 0);
   await screenshot("failover");
 
+  await open("Hosts");
+  await page.getByRole("figure", { name: "Storage s1" }).getByText("h1 is not seen by h2, h3").waitFor();
   for (const action of ["Drain", "Resume"]) {
     await page.getByRole("button", { name: `${action} h3` }).click();
     await page.getByLabel("Your name").fill("test");
@@ -23,13 +25,12 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
   }
 
   await open("Incidents");
-  await page.getByText("1 VM moved.").waitFor();
+  await page.locator(".panel").getByText("1 VM moved.").waitFor();
   await page.getByText("h2 about h1").first().waitFor();
   await screenshot("incident");
-  assert.match(
-    (await page.locator(".timeline .badge").allInnerTexts()).join(),
-    /^incident.*suspected.*fenced.*allowed.*moved/,
-  );
+  assert.match((await page.locator(".timeline .badge").allInnerTexts()).join(), /^incident.*fenced.*permit.*moved/);
   await page.locator(".timeline a").first().click();
-  await panel("Why it was refused or moved").getByText("What would change the answer").first().waitFor();
+  await panel("What happened").getByText("was refused").waitFor();
+  await page.getByText("All events, with their evidence").click();
+  await page.getByText("What would change the answer").first().waitFor();
 });

@@ -17,6 +17,10 @@ await inBrowser(async ({ page, panel, open, step, screenshot }) => {
   await open(MARKUP);
   await panel(`VM ${MARKUP}`).waitFor();
   await open("Overview");
+  const alert = await panel("Alerts").getByRole("row", { name: "storage-lost" }).innerText();
+  assert.ok(alert.includes(`h2: ${MARKUP}`) && alert.includes("Next: "), alert);
+  await screenshot("alerts");
+  await open("Hosts");
   await page.getByText("h1 is not seen by h2, h3").first().waitFor();
   assert.equal(await panel("Hosts").getByRole("button").count(), 0);
   await page.getByRole("button", { name: "Sign out" }).press("Enter");
@@ -40,7 +44,7 @@ await inBrowser(async ({ page, panel, open, step, screenshot }) => {
   await page.keyboard.press("Escape");
 
   await open("History");
-  await panel("Events").getByText("fencing method: operator").waitFor();
+  await panel("Events").getByText("an operator confirmed").waitFor();
   await panel("Operator actions").getByRole("row", { name: "operate-user" }).getByText(MARKUP).waitFor();
   assert.equal(await page.locator("img").count(), 0);
   await open("Incidents");

@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { inBrowser } from "./browser.js";
 
-await inBrowser(async ({ page, panel, open, headline, screenshot, step }) => {
-  await headline("Not protected against the next failure");
-  await page.getByText("memory or placement is the limit").waitFor();
+await inBrowser(async ({ page, panel, open, screenshot, step }) => {
+  await panel("Verdict").getByText("would not recover from another host failure").waitFor();
   const row = panel("1 VM at risk").getByRole("row").filter({ hasText: process.env.MARKUP });
   assert.match(await row.innerText(), /\/local\/db\.img, is local to h1/);
   await page.getByText("Older agents describe 1 VM").waitFor();
@@ -19,6 +18,6 @@ await inBrowser(async ({ page, panel, open, headline, screenshot, step }) => {
   await open("Overview");
   await step("accept");
   await page.getByText("Risk accepted for 1 VM").waitFor();
-  await headline("Protected");
+  await panel("Verdict").getByText("The cell survives").waitFor();
   assert.equal(await panel("1 VM at risk").count(), 0);
 });

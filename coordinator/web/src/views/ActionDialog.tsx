@@ -1,6 +1,8 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { ApiError, request, withQuery } from "../api";
-import type { Host } from "../model";
+import type { Cell, Viewer } from "../model";
+import { VmNames } from "../parts";
+import type { Host } from "./Hosts";
 
 export const ACTIONS = {
     drain: { label: "Drain", effect: "Its VMs migrate to other hosts, and it gets no new ones until you resume it." },
@@ -15,11 +17,10 @@ export const ACTIONS = {
 export type Action = keyof typeof ACTIONS;
 
 interface Props {
-    cell: string;
+    cell: Cell;
     host: Host;
     action: Action;
-    enabled: boolean;
-    anonymous: boolean;
+    viewer: Viewer;
     onClose: () => void;
 }
 
@@ -31,7 +32,7 @@ async function send({ cell, host, action }: Props, form: HTMLFormElement): Promi
     };
     const body = JSON.stringify({ ...Object.fromEntries(new FormData(form)), ...target });
     try {
-        await request(withQuery(`v1/hosts/${host.host}/${action}`, { cell }), { method: "POST", body });
+        await request(withQuery(`v1/hosts/${host.host}/${action}`, { cell: cell.cell }), { method: "POST", body });
     } catch (error) {
         return error instanceof ApiError
             ? error.message
@@ -40,14 +41,14 @@ async function send({ cell, host, action }: Props, form: HTMLFormElement): Promi
 }
 
 export function ActionDialog(props: Props) {
-    const { host, action, enabled, anonymous, onClose } = props;
+    const { cell, host, action, viewer, onClose } = props;
     const dialog = useRef<HTMLDialogElement>(null);
     const [typed, setTyped] = useState("");
     const [outcome, setOutcome] = useState<{ busy?: boolean; done?: boolean; error?: string }>({});
     useLayoutEffect(() => dialog.current?.showModal(), []);
     const { label, effect } = ACTIONS[action];
     const dangerous = action === "confirm-dead";
-    const ready = enabled && !outcome.busy && !outcome.done && (!dangerous || typed.trim() === host.host);
+    const ready = viewer.mayOperate && !outcome.busy && !outcome.done && (!dangerous || typed.trim() === host.host);
     const submit = (event: Event) => {
         event.preventDefault();
         setOutcome({ busy: true });
@@ -60,7 +61,8 @@ export function ActionDialog(props: Props) {
                     {label}: {host.host}
                 </h2>
                 <p class={dangerous ? "notice bad" : ""}>{effect}</p>
-                {anonymous && (
+                {dangerous && <AtStake cell={cell} host={host.host} />}
+                {viewer.anonymous && (
                     <label>
                         Your name <input name="by" required maxLength={32} />
                     </label>
@@ -78,10 +80,7 @@ export function ActionDialog(props: Props) {
                         />
                     </label>
                 )}
-                <div role="alert">
-                    {outcome.error && <p class="notice bad">{outcome.error}</p>}
-                    {outcome.done && <p class="notice good">Accepted.</p>}
-                </div>
+                <Result {...outcome} />
                 <footer>
                     <button type="button" onClick={() => dialog.current?.close()}>
                         {outcome.done || outcome.busy ? "Close" : "Cancel"}
@@ -92,5 +91,23 @@ export function ActionDialog(props: Props) {
                 </footer>
             </form>
         </dialog>
+    );
+}
+
+function AtStake({ cell, host }: { cell: Cell; host: string }) {
+    const vms = cell.vms.filter((vm) => vm.host === host);
+    return vms.length ? (
+        <p>
+            These VMs may then start elsewhere: <VmNames vms={vms} />
+        </p>
+    ) : null;
+}
+
+function Result({ done, error }: { done?: boolean; error?: string }) {
+    return (
+        <div role="alert">
+            {error && <p class="notice bad">{error}</p>}
+            {done && <p class="notice good">Accepted.</p>}
+        </div>
     );
 }

@@ -4,19 +4,10 @@ import { time } from "../format";
 import type { Cell } from "../model";
 import { Badge, Listing, Panel, Table } from "../parts";
 import { link } from "../route";
+import type { Audit } from "../server";
 import { KINDS, Timeline } from "./Timeline";
 
 const PAGE_SIZE = 200;
-
-interface Call {
-    seq: number;
-    at: string;
-    by: string;
-    authenticated: boolean;
-    call: string;
-    status: number;
-    why: string;
-}
 
 export function History({ cell, host, untilMs }: { cell: Cell; host: string | null; untilMs: string | null }) {
     const [kind, setKind] = useState("");
@@ -50,7 +41,7 @@ export function History({ cell, host, untilMs }: { cell: Cell; host: string | nu
 }
 
 function OperatorCalls({ cell }: { cell: Cell }) {
-    const { data, error } = usePolled<{ calls: Call[] }>(cell, "v1/audit", { role: "operate" });
+    const { data, error } = usePolled<Audit>(cell, "v1/audit", { role: "operate" });
     return (
         <Panel title="Operator actions" note="The newest 50, in all cells of this coordinator.">
             <Listing of={{ data: data?.calls, error }} empty="Nothing is recorded.">

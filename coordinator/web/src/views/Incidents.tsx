@@ -1,8 +1,10 @@
 import { useEvents } from "../api";
 import { count, time } from "../format";
-import type { Cell, CellEvent } from "../model";
+import type { Cell } from "../model";
 import { Listing, Panel } from "../parts";
 import { link } from "../route";
+import type { CellEvent } from "../server";
+import { Attention } from "./Attention";
 import { Timeline } from "./Timeline";
 
 const EVENTS_MAX = 1_000;
@@ -44,17 +46,21 @@ function Incident({ cell, start, untilMs }: { cell: Cell; start: CellEvent; unti
     const endMs = back ? Math.min(back.atMs + AFTERMATH_MS, untilMs ?? Infinity) : untilMs;
     const { data, error } = useEvents(cell, { ...range, untilMs: endMs, limit: EVENTS_MAX });
     const events = data?.filter((event) => event.kind !== "pending").reverse();
-    const moved = new Set(data?.filter((event) => event.kind === "vm-moved").map((event) => event.vm));
+    const current = untilMs ? undefined : cell.status.incidents.find((incident) => incident.host === start.host);
+    const vms = (kind: string) => new Set(data?.filter((event) => event.kind === kind).map((event) => event.vm)).size;
+    const isCut = data?.length === EVENTS_MAX;
+    const past = `${count(vms("vm-moved"), "VM")} moved${vms("vm-down") ? `, and ${vms("vm-down")} stayed down at first` : ""}.`;
     const note = [
-        data?.length === EVENTS_MAX
-            ? "Only the newest events are shown; the history has all."
-            : `${count(moved.size, "VM")} moved.`,
-        back && `The host was back at ${time(back.atMs)}.`,
-        !endMs && cell.hosts.some((host) => host.host === start.host && host.down) && "The host is not back.",
+        current ? current.headline : !isCut && past,
+        !current && back && `The host was back at ${time(back.atMs)}.`,
+        isCut && "Only the newest events are shown; the history has all.",
     ];
     return (
-        <Panel title={`${start.host} at ${time(start.atMs)}`} note={data && note.filter(Boolean).join(" ")}>
-            <Timeline cell={cell} events={{ data: events, error }} startMs={start.atMs} />
-        </Panel>
+        <div class="stack">
+            {!untilMs && (current || !back) && <Attention cell={cell} host={start.host} />}
+            <Panel title={`${start.host} at ${time(start.atMs)}`} note={data && note.filter(Boolean).join(" ")}>
+                <Timeline cell={cell} events={{ data: events, error }} startMs={start.atMs} />
+            </Panel>
+        </div>
     );
 }

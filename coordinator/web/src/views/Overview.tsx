@@ -1,28 +1,66 @@
 import { useEvents } from "../api";
-import type { Cell } from "../model";
+import type { Cell, Viewer } from "../model";
 import { Panel } from "../parts";
-import { Hosts } from "./Hosts";
+import { link } from "../route";
+import { Alerts } from "./Alerts";
+import { Attention } from "./Attention";
+import { Hosts, HostSummary } from "./Hosts";
 import { Latency } from "./Latency";
 import { Risks } from "./Risks";
 import { Timeline } from "./Timeline";
 import { Visibility } from "./Visibility";
 
-export function Overview(props: { cell: Cell; mayOperate: boolean; anonymous: boolean }) {
+const EVENTS_READ = 200;
+const EVENTS_SHOWN = 7;
+
+interface Props {
+    cell: Cell;
+    viewer: Viewer;
+}
+
+export function Overview(props: Props) {
     const { cell } = props;
-    const events = useEvents(cell, { limit: 7 });
     return (
         <>
-            <Risks risks={cell.risks} />
+            <Attention cell={cell} />
+            <Alerts alerts={cell.status.alerts} />
+            <Risks risks={cell.status.risks} />
             <div class="columns">
                 <div class="stack">
-                    <Hosts {...props} />
+                    <HostSummary {...props} />
                     <Latency cell={cell} />
                 </div>
-                <Panel title="Latest events">
-                    <Timeline cell={cell} events={events} />
-                </Panel>
+                <LatestEvents cell={cell} />
             </div>
+        </>
+    );
+}
+
+export function HostsView({ host, ...props }: Props & { host: string | null }) {
+    const { cell } = props;
+    return (
+        <>
+            <Hosts {...props} only={host} />
+            {host && (
+                <>
+                    <Attention cell={cell} host={host} />
+                    <Alerts alerts={cell.status.alerts.filter((alert) => alert.host === host)} />
+                    <LatestEvents cell={cell} host={host} />
+                </>
+            )}
             <Visibility cell={cell} />
         </>
+    );
+}
+
+function LatestEvents({ cell, host }: { cell: Cell; host?: string }) {
+    const { data, error } = useEvents(cell, { host, limit: EVENTS_READ });
+    // Each waiting VM has an event that says the same, and "Affected VMs" names them all.
+    const events = { data: data?.filter((event) => event.kind !== "pending").slice(0, EVENTS_SHOWN), error };
+    return (
+        <Panel title="Latest events">
+            <Timeline cell={cell} events={events} />
+            {Boolean(events.data?.length) && <a href={link("history", { host })}>All events</a>}
+        </Panel>
     );
 }

@@ -1,32 +1,32 @@
 import { count } from "../format";
-import type { CellState } from "../model";
-import { Panel, Table } from "../parts";
-import { link } from "../route";
+import { Next, Panel, Table, VmLink } from "../parts";
+import type { RiskSummary } from "../server";
 
 const VMS_SHOWN = 10;
 
-export function Risks({ risks }: Pick<CellState, "risks">) {
+export function Risks({ risks }: { risks: RiskSummary }) {
     const { atRisk, accepted, byOlderAgents, vms } = risks;
     const shown = vms.slice(0, VMS_SHOWN);
     return (
         <>
             {atRisk > 0 && (
-                <Panel title={`${count(atRisk, "VM")} at risk`}>
+                <Panel
+                    title={`${count(atRisk, "VM")} at risk`}
+                    note="Running now, but would not come back if the host failed."
+                >
                     <Table columns={["Name", "Host", "Reason"]}>
                         {shown.map(({ vm, name, host, detail }) => (
                             <tr key={vm}>
                                 <th scope="row">
-                                    <a href={link("vms", { vm })}>{name}</a>
+                                    <VmLink vm={vm} name={name} />
                                 </th>
                                 <td>{host}</td>
                                 <td class="text">{detail}</td>
                             </tr>
                         ))}
                     </Table>
-                    <p class="note">
-                        {atRisk > shown.length && "Search the VM list for at-risk to see all. "}
-                        Remove the cause, or accept the risk with <code>qf vm policy VM --accept-risk</code>.
-                    </p>
+                    {atRisk > shown.length && <p class="note">Search the VM list for at-risk to see all.</p>}
+                    <Next step="Remove the cause, or accept the risk with qf vm policy VM --accept-risk." />
                 </Panel>
             )}
             {accepted > 0 && <p class="note">Risk accepted for {count(accepted, "VM")} that would not come back.</p>}

@@ -2,15 +2,13 @@ import { usePolled } from "../api";
 import { duration, time } from "../format";
 import type { Cell } from "../model";
 import { Listing, Panel, Table, VmLink } from "../parts";
+import type { HookPage, ShadowPage } from "../server";
 
 const ROWS_MAX = 200;
 
-function useHostPages<T>(cell: Cell, path: string) {
-    const { data, error } = usePolled<{ cells: { hosts: (Partial<T> & { host: string; answers: boolean })[] }[] }>(
-        cell,
-        path,
-    );
-    const hosts = data?.cells[0]?.hosts;
+function useHostPages<T extends HookPage | ShadowPage>(cell: Cell, path: string) {
+    const { data, error } = usePolled<T>(cell, path);
+    const hosts: T["cells"][number]["hosts"] | undefined = data?.cells[0]?.hosts;
     const missing = hosts
         ?.filter((host) => !host.answers)
         .map((host) => host.host)
@@ -32,10 +30,7 @@ export function Shadow({ cell }: { cell: Cell }) {
 }
 
 function Withheld({ cell }: { cell: Cell }) {
-    const { hosts, error, gaps } = useHostPages<{ withheld: { at: string; what: string; why: string }[] }>(
-        cell,
-        "v1/shadow",
-    );
+    const { hosts, error, gaps } = useHostPages<ShadowPage>(cell, "v1/shadow");
     const data = hosts
         ?.flatMap(({ host, withheld = [] }) => withheld.map((action) => ({ host, ...action })))
         .sort((a, b) => Date.parse(b.at) - Date.parse(a.at))
@@ -66,10 +61,7 @@ function Withheld({ cell }: { cell: Cell }) {
 }
 
 function HookRefusals({ cell }: { cell: Cell }) {
-    const { hosts, error, gaps } = useHostPages<{
-        mode: string;
-        refusals: { vm: string; why: string; agoMs: number }[];
-    }>(cell, "v1/hook");
+    const { hosts, error, gaps } = useHostPages<HookPage>(cell, "v1/hook");
     const data = hosts
         ?.flatMap(({ host, mode, refusals = [] }) => refusals.map((refusal) => ({ host, mode, ...refusal })))
         .sort((a, b) => a.agoMs - b.agoMs)
@@ -86,7 +78,7 @@ function HookRefusals({ cell }: { cell: Cell }) {
                                 <td>{row.host}</td>
                                 <td>{row.mode}</td>
                                 <td>
-                                    <VmLink cell={cell} vm={row.vm} />
+                                    <VmLink vm={row.vm} name={row.vmName ?? cell.names.get(row.vm) ?? row.vm} />
                                 </td>
                                 <td class="text">{row.why}</td>
                             </tr>

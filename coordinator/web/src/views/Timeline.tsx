@@ -1,8 +1,9 @@
 import type { Loaded } from "../api";
 import { duration, time } from "../format";
-import type { Cell, CellEvent, Evidence } from "../model";
+import type { Cell } from "../model";
 import { Badge, Listing, type Tone, VmLink } from "../parts";
 import { link } from "../route";
+import type { CellEvent, Evidence } from "../server";
 
 export const KINDS: Record<string, [label: string, tone: Tone]> = {
     "host-down": ["incident", "bad"],
@@ -13,12 +14,22 @@ export const KINDS: Record<string, [label: string, tone: Tone]> = {
     alert: ["alert", "warn"],
     "alert-cleared": ["cleared", "good"],
     pending: ["waiting", "plain"],
-    allow: ["allowed", "good"],
+    // A permit is no start, and the start may fail.
+    allow: ["permit", "plain"],
     refuse: ["refused", "bad"],
     cancelled: ["cancelled", "plain"],
     "vm-moved": ["moved", "good"],
+    "vm-up": ["running", "good"],
+    "start-failed": ["start failed", "bad"],
+    "migration-failed": ["not migrated", "bad"],
+    "vm-down": ["down", "bad"],
     cloudstack: ["CloudStack", "plain"],
 };
+
+export function KindBadge({ kind, failure }: { kind: string; failure?: boolean }) {
+    const [label, tone] = KINDS[kind] ?? [kind, failure ? "bad" : "plain"];
+    return <Badge tone={tone}>{label}</Badge>;
+}
 
 /** With a start time, it shows times relative to that and opens the evidence against the host. */
 export function Timeline({ cell, events, startMs }: { cell: Cell; events: Loaded<CellEvent[]>; startMs?: number }) {
@@ -36,17 +47,22 @@ export function Timeline({ cell, events, startMs }: { cell: Cell; events: Loaded
 }
 
 function Entry({ cell, event, startMs }: { cell: Cell; event: CellEvent; startMs?: number }) {
-    const [label, tone] = KINDS[event.kind] ?? [event.kind, "plain"];
+    const name = event.vm && (event.vmName ?? cell.names.get(event.vm) ?? event.vm);
     return (
         <li>
             <time title={new Date(event.atMs).toISOString()}>
                 {startMs ? `+${Math.round((event.atMs - startMs) / 1_000)} s` : time(event.atMs)}
             </time>
-            <Badge tone={tone}>{label}</Badge>
+            <KindBadge kind={event.kind} />
             <div>
-                {event.vm && <VmLink cell={cell} vm={event.vm} />}{" "}
-                {event.destination && `${event.host} → ${event.destination}: `}
-                {event.text.replace(`VM ${event.vm}`, "the VM")} {event.kind === "refuse" && <code>{event.code}</code>}
+                {event.vm && name && (
+                    <>
+                        <VmLink vm={event.vm} name={name} />
+                        {event.destination && `, ${event.host} → ${event.destination}`}:{" "}
+                    </>
+                )}
+                {event.vm && name ? event.text.replaceAll(event.vm, () => name) : event.text}{" "}
+                {event.kind === "refuse" && <code>{event.code}</code>}
                 {event.kind === "host-down" && !startMs && <a href={link("incidents", { id: event.id })}>Timeline</a>}
                 {event.wouldChange && <p>What would change the answer: {event.wouldChange}.</p>}
                 {event.evidence.length > 0 && (

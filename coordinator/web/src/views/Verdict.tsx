@@ -1,46 +1,28 @@
 import { useEffect } from "preact/hooks";
 import { count, time } from "../format";
 import type { Live } from "../live";
-import type { Cell } from "../model";
-import type { Tone } from "../parts";
+import { Next, type Tone } from "../parts";
+import type { CellStatus, Failover, Health } from "../server";
 
-const PROBLEMS_SHOWN = 4;
+const LINES_SHOWN = 4;
+const VERDICTS: Record<Health, [word: string, tone: Tone]> = {
+    healthy: ["Healthy", "good"],
+    degraded: ["Degraded", "warn"],
+    critical: ["Critical", "bad"],
+};
 
-function judge({ status, cell, error, updatedMs }: Live): [tone: Tone, headline: string, detail: string] {
-    if (status === "lost") {
-        const age = updatedMs ? ` The data below is from ${time(updatedMs)}.` : "";
-        return ["bad", "Connection lost", `The state of the cell is unknown: ${error}.${age} Reconnecting…`];
-    }
-    if (!cell) return ["plain", "Connecting…", ""];
-    if (cell.verdict === "critical" || !cell.hosts.some((host) => host.answers))
-        return ["bad", "Not protected", "No failover can be decided now."];
-    if (cell.hosts.every((host) => !host.answers || host.action === "shadow")) {
-        return ["warn", "Shadow mode: not protected", "The agents report what they would do, and fence nothing."];
-    }
-    const { survives, survivesAtOnce, limit } = cell.failover;
-    if (survives === 0) return ["bad", "Not protected against the next failure", `Cause: ${limit}.`];
-    const order = survives > 1 ? ` in turn, or ${survivesAtOnce} at once` : "";
-    const detail = `Survives ${count(survives, "more host failure")}${order}.`;
-    return cell.verdict === "healthy" ? ["good", "Protected", detail] : ["warn", "Degraded", detail];
+function useTitle(title: string) {
+    useEffect(() => {
+        document.title = `${title} · Quorumfence`;
+    }, [title]);
 }
 
 export function Verdict({ live }: { live: Live }) {
-    const [tone, headline, detail] = judge(live);
-    const cell = live.status === "live" ? live.cell : undefined;
-    useEffect(() => {
-        document.title = `${headline} · Quorumfence`;
-    }, [headline]);
+    if (live.status !== "live" || !live.cell) return <NotConnected live={live} />;
     return (
         <>
-            <section class={`verdict ${tone} ${live.status}`} aria-label="Verdict">
-                <div role="status">
-                    <h1>{headline}</h1>
-                    <p>{detail}</p>
-                </div>
-                {cell && <Figures cell={cell} />}
-                {cell && cell.problems.length > 0 && <Problems problems={cell.problems} />}
-            </section>
-            {cell?.warnings.map((warning) => (
+            <Summary status={live.cell.status} />
+            {live.cell.warnings.map((warning) => (
                 <p key={warning} class="notice warn">
                     Access: {warning}.
                 </p>
@@ -49,38 +31,53 @@ export function Verdict({ live }: { live: Live }) {
     );
 }
 
-function Figures({ cell }: { cell: Cell }) {
-    const { expectedMs, survives } = cell.failover;
-    const figures = {
-        "hosts answer": `${cell.hosts.filter((host) => host.answers).length} / ${cell.hosts.length}`,
-        "VMs running": cell.vms.filter((vm) => vm.state === "running").length.toLocaleString("en"),
-        "starts waiting": cell.waiting,
-        "expected failover": expectedMs && survives > 0 ? `${Math.round(expectedMs / 1_000)} s` : "–",
-    };
+function NotConnected({ live: { status, error, updatedMs } }: { live: Live }) {
+    const isLost = status === "lost";
+    const headline = isLost ? "Connection lost" : "Connecting…";
+    useTitle(headline);
     return (
-        <dl>
-            {Object.entries(figures).map(([name, value]) => (
-                <div key={name}>
-                    <dt>{name}</dt>
-                    <dd>{value}</dd>
-                </div>
-            ))}
-        </dl>
+        <section class={isLost ? "verdict bad lost" : "verdict plain"} aria-label="Verdict" role="alert">
+            <h1>{headline}</h1>
+            {isLost && (
+                <p>
+                    The state of the cell is unknown: {error}.
+                    {updatedMs && ` The data below is from ${time(updatedMs)}.`} Reconnecting… If this coordinator is on
+                    a failed host, open the page of another.
+                </p>
+            )}
+        </section>
     );
 }
 
-function Problems({ problems }: { problems: string[] }) {
-    const items = problems.map((problem, i) => <li key={i}>{problem}</li>);
-    const rest = items.slice(PROBLEMS_SHOWN);
+function Summary({ status }: { status: CellStatus }) {
+    const [word, tone] = VERDICTS[status.verdict];
+    const { down } = status.vmCounts;
+    useTitle(down ? `${count(down, "VM")} down` : word);
+    const lines = status.summary.map((line, i) => (
+        <div key={i}>
+            {i ? <h2>{line}</h2> : <h1>{line}</h1>}
+            <Next step={status.incidents.find((incident) => incident.headline === line)?.nextStep} />
+        </div>
+    ));
+    const rest = lines.slice(LINES_SHOWN);
     return (
-        <div class="problems">
-            <ul>{items.slice(0, PROBLEMS_SHOWN)}</ul>
+        <section class={`verdict ${down && tone === "warn" ? "bad" : tone}`} aria-label="Verdict">
+            <strong role="status">{word}</strong>
+            {lines.slice(0, LINES_SHOWN)}
             {rest.length > 0 && (
                 <details>
-                    <summary>{count(rest.length, "more problem")}</summary>
-                    <ul>{rest}</ul>
+                    <summary>{rest.length} more</summary>
+                    {rest}
                 </details>
             )}
-        </div>
+            <p class="note">{outlook(status.failover)}</p>
+        </section>
     );
+}
+
+function outlook({ survives, survivesAtOnce, expectedMs, limit }: Failover): string {
+    if (survives === 0) return `The cell would not recover from another host failure by itself: ${limit}.`;
+    const order = survives > 1 ? ` in turn, or ${survivesAtOnce} at once` : "";
+    const takes = expectedMs ? ` A failover takes about ${Math.round(expectedMs / 1_000)} s.` : "";
+    return `The cell survives ${count(survives, "more host failure")}${order}.${takes}`;
 }

@@ -1,6 +1,7 @@
 import { count } from "../format";
-import type { Cell, Matrix } from "../model";
+import type { Cell } from "../model";
 import { Panel } from "../parts";
+import type { Matrix } from "../server";
 
 const LABELLED_MAX = 8;
 const MARKS: Record<string, { tone: string; sign: string; meaning: string }> = {

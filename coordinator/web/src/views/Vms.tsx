@@ -1,18 +1,11 @@
 import { useMemo, useState } from "preact/hooks";
-import { useEvents, useRecovery } from "../api";
 import { count } from "../format";
-import type { Cell, Vm } from "../model";
-import { Badge, Panel, Table, type Tone } from "../parts";
-import { link } from "../route";
-import { Timeline } from "./Timeline";
+import type { Cell } from "../model";
+import { Badge, HostLink, Panel, Table, type Tone, VmNames } from "../parts";
+import type { VmCondition } from "../server";
+import { byUrgency, VmBadge } from "../states";
 
 const PAGE_SIZE = 50;
-const NAMES = new Intl.Collator("en", { numeric: true });
-
-interface Row extends Vm {
-    code?: string;
-    detail?: string | null;
-}
 
 const RISKS: Record<string, [tone: Tone, label: string] | undefined> = {
     "at-risk": ["warn", "at risk"],
@@ -20,29 +13,14 @@ const RISKS: Record<string, [tone: Tone, label: string] | undefined> = {
     "older-agent": ["plain", "older agent"],
 };
 
-/** The hosts' lists plus the VMs that wait for a restart, with those that do not run first. */
-function useRows(cell: Cell): Row[] {
-    const recovery = useRecovery(cell);
-    return useMemo(() => {
-        const noted = new Map(recovery?.vms.filter((vm) => vm.state !== "running" || vm.code).map((vm) => [vm.vm, vm]));
-        const listed = new Set(cell.vms.map((vm) => vm.vm));
-        return [
-            ...cell.vms.map((vm) => ({ ...vm, code: noted.get(vm.vm)?.code, detail: noted.get(vm.vm)?.detail })),
-            ...[...noted.values()].filter((vm) => vm.state !== "running" && !listed.has(vm.vm)),
-        ].sort(
-            (a, b) => Number(a.state === "running") - Number(b.state === "running") || NAMES.compare(a.name, b.name),
-        );
-    }, [cell.vms, recovery]);
-}
-
 /** Some clouds write UUIDs without dashes. */
-function matches({ name, vm, host, state, code }: Row, words: string[]): boolean {
-    const text = `${name} ${vm} ${vm.replaceAll("-", "")} ${host} ${state} ${code ?? ""}`.toLowerCase();
+function matches({ name, vm, host, state, code }: VmCondition, words: string[]): boolean {
+    const text = `${name} ${vm} ${vm.replaceAll("-", "")} ${host} ${state} ${code}`.toLowerCase();
     return words.every((word) => text.includes(word));
 }
 
 export function Vms({ cell, host }: { cell: Cell; host: string | null }) {
-    const rows = useRows(cell);
+    const rows = useMemo(() => [...cell.vms].sort(byUrgency), [cell.vms]);
     const [{ search, wanted }, show] = useState({ search: "", wanted: 0 });
     const found = useMemo(() => {
         const words = search.toLowerCase().split(/\s+/);
@@ -74,42 +52,34 @@ export function Vms({ cell, host }: { cell: Cell; host: string | null }) {
     );
 }
 
-export function VmDetail({ cell, vm }: { cell: Cell; vm: string }) {
-    const rows = useRows(cell).filter((row) => row.vm === vm);
-    const events = useEvents(cell, { vm, limit: 200 });
-    return (
-        <>
-            <Panel title={`VM ${cell.names.get(vm) ?? vm}`}>
-                {rows.length ? <VmTable cell={cell} rows={rows} /> : <p>No host lists this VM.</p>}
-            </Panel>
-            <Panel title="Why it was refused or moved">
-                <Timeline cell={cell} events={events} />
-            </Panel>
-        </>
-    );
-}
-
-function RiskBadge({ code = "" }: { code?: string }) {
+function RiskBadge({ code }: { code: string }) {
     const risk = RISKS[code];
     return risk ? <Badge tone={risk[0]}>{risk[1]}</Badge> : null;
 }
 
-function VmTable({ cell, rows }: { cell: Cell; rows: Row[] }) {
+function VmTable({ cell, rows }: { cell: Cell; rows: VmCondition[] }) {
     return (
-        <Table columns={["Name", "Host", "State", "UUID"]}>
-            {rows.map(({ vm, name, host, state, code, detail }) => (
-                <tr key={vm + host}>
-                    <th scope="row" class="text">
-                        <a href={link("vms", { vm })}>{name || vm}</a>
+        <Table columns={["Name", "Host", "State", "Reason"]}>
+            {rows.map((row) => (
+                <tr key={row.vm}>
+                    <th scope="row">
+                        <VmNames vms={[row]} />
                     </th>
-                    <td>{host}</td>
-                    <td>
-                        <Badge tone={state === "running" ? "good" : "warn"}>{state}</Badge>{" "}
-                        {cell.unprotected.includes(vm) && <Badge tone="plain">not protected</Badge>}{" "}
-                        <RiskBadge code={code} /> <span class="text">{detail}</span>
+                    <td class="name">
+                        <HostLink host={row.host} />
+                        {row.destination && ` → ${row.destination}`}
                     </td>
-                    <td>
-                        <code>{vm}</code>
+                    <td class="name">
+                        <VmBadge state={row.state} /> <RiskBadge code={row.code} />{" "}
+                        {cell.unprotected.includes(row.vm) && <Badge tone="plain">not protected</Badge>}
+                    </td>
+                    <td class="text">
+                        {row.reason}
+                        {row.alerts.map((alert) => (
+                            <p key={alert.code}>
+                                <Badge tone="warn">{alert.code}</Badge> {alert.text}
+                            </p>
+                        ))}
                     </td>
                 </tr>
             ))}

@@ -9,11 +9,15 @@ import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.live.CellChanges;
 import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.live.LatencySamples;
+import io.quorumfence.coordinator.live.Visibility;
 import io.quorumfence.coordinator.live.VmChanges;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.store.EventLog;
+import io.quorumfence.coordinator.view.CellStatus;
 import io.quorumfence.coordinator.view.Event;
+import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -129,17 +133,30 @@ public final class LiveFeed implements GateListener {
         long waiting = gate.state().active().values().stream()
                 .filter(request -> view.state().cell().equals(request.cell()) && !request.isClosed())
                 .count();
-        return LiveCellJson.of(picture, watched(view).changes())
-                .put(
-                        "cells",
-                        gate.state().cells().keySet().stream()
-                                .map(CellId::value)
-                                .toList())
-                .put("warnings", access.warnings())
-                .put("waiting", waiting)
-                .put("revision", revision)
-                .put("monotonicMs", TimeUnit.NANOSECONDS.toMillis(view.nowNs()))
-                .encode();
+        CellStatus status = picture.status();
+        List<HostId> hosts =
+                status.hosts().stream().map(host -> new HostId(host.host())).toList();
+        return ApiJson.text(new Live.State(
+                status.cell(),
+                gate.state().cells().keySet().stream().map(CellId::value).toList(),
+                status,
+                status.verdict(),
+                picture.problems(),
+                access.warnings(),
+                status.failover(),
+                status.risks(),
+                hosts.stream()
+                        .map(host -> LiveHosts.of(host, view, watched(view).changes()))
+                        .toList(),
+                Visibility.matrices(view, hosts),
+                view.record().stream()
+                        .flatMap(record -> record.exempt().stream())
+                        .map(entry -> entry.vm().toString())
+                        .toList(),
+                pictures.planner(view.state().cell()).isPresent(),
+                waiting,
+                revision,
+                TimeUnit.NANOSECONDS.toMillis(view.nowNs())));
     }
 
     private void open(RoutingContext request) {

@@ -2,8 +2,8 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.coordinator.view.VmCondition;
-import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.HostId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.ext.web.RoutingContext;
@@ -20,9 +20,6 @@ final class LiveViewer {
     private final RoutingContext request;
     private final Map<HostId, List<VmCondition>> sent = new HashMap<>();
     private int skips;
-
-    /** One VM in a {@code vms} event, which maps each host whose list has changed to all its rows. */
-    record Row(String vm, String name, VmState state, VmCondition condition) {}
 
     LiveViewer(RoutingContext request) {
         this.request = request;
@@ -46,7 +43,7 @@ final class LiveViewer {
             return;
         }
         skips = 0;
-        Map<String, List<Row>> changed = new LinkedHashMap<>();
+        Map<String, List<Live.Vm>> changed = new LinkedHashMap<>();
         Map<String, List<VmCondition>> byHost =
                 picture.vms().values().stream().collect(Collectors.groupingBy(VmCondition::host));
         for (HostId host : picture.hosts().keySet()) {
@@ -55,7 +52,7 @@ final class LiveViewer {
                 changed.put(
                         host.value(),
                         vms.stream()
-                                .map(vm -> new Row(vm.vm(), vm.name(), vm.state(), vm))
+                                .map(vm -> new Live.Vm(vm.vm(), vm.name(), vm.state(), vm))
                                 .toList());
             }
         }

@@ -1,6 +1,8 @@
 package io.quorumfence.coordinator.live;
 
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Live;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
@@ -28,7 +30,7 @@ public final class LatencySamples {
                         worst.merge(lane.id(), ms, Math::max);
                     }
                 });
-        samples.addLast(JsonObject.of("atMs", wallMs, "ms", worst));
+        samples.addLast(ApiJson.object(new Live.LatencySample(wallMs, worst)));
         if (samples.size() > KEPT) {
             samples.removeFirst();
         }

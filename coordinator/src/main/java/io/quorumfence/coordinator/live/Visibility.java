@@ -4,9 +4,10 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.CellView.Sight;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.HostView.PlaneAge;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.model.HostId;
 import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,10 @@ public final class Visibility {
     }
 
     public static JsonArray of(CellView view, List<HostId> hosts) {
+        return new JsonArray(matrices(view, hosts).stream().map(ApiJson::object).toList());
+    }
+
+    public static List<Live.Matrix> matrices(CellView view, List<HostId> hosts) {
         Visibility all = new Visibility(hosts);
         for (int column = 0; column < hosts.size(); column++) {
             for (Sight sight : view.sightsOf(hosts.get(column))) {
@@ -34,10 +39,11 @@ public final class Visibility {
                 }
             }
         }
-        JsonArray json = new JsonArray();
-        all.matrices.forEach((name, rows) -> json.add(JsonObject.of(
-                "name", name, "rows", Arrays.stream(rows).map(String::new).toList())));
-        return json;
+        return all.matrices.entrySet().stream()
+                .map(one -> new Live.Matrix(
+                        one.getKey(),
+                        Arrays.stream(one.getValue()).map(String::new).toList()))
+                .toList();
     }
 
     private void add(Sight sight, int column) {

@@ -15,6 +15,7 @@ import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.coordinator.view.Liveness;
 import io.quorumfence.coordinator.view.Problem;
 import io.quorumfence.coordinator.view.Receipts;
@@ -60,6 +61,7 @@ public final class ApiJson {
                         Decisions.class,
                         Event.class,
                         Audit.class,
+                        Live.class,
                         Liveness.class,
                         Recovery.class,
                         ClassList.class,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
+import io.quorumfence.coordinator.fake.FakeIncident;
 import io.quorumfence.coordinator.fake.FakeRecovery;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -40,12 +42,32 @@ class LivePageTest {
     }
 
     @Test
+    void beginsWithTheIncidentAndTellsWhyVmsStayDown() throws Exception {
+        try (FakeIncident incident = new FakeIncident(directory)) {
+            BrowserScript.run(
+                    "incident.js",
+                    Map.of("QF_COORDINATOR", incident.url(), "LIBVIRT_REASON", FakeIncident.LIBVIRT_REASON),
+                    Map.of(
+                            "power loss",
+                            incident::powerLoss,
+                            "fencing",
+                            incident::fencing,
+                            "starts",
+                            incident::starts));
+        }
+    }
+
+    @Test
     void anOperatorSignsInAndActsByKeyboard() throws Exception {
         try (Rig rig = new Rig(directory);
                 SecuredCoordinator api =
                         new SecuredCoordinator(rig, directory, AccessConfig.DEFAULT_REQUESTS_PER_SECOND)) {
             rig.cell.agent("h2").statusEdit = status -> status.put("vms", List.of(vm(2, 1, MARKUP)))
-                    .put("alerts", List.of(JsonObject.of("code", "release-awaited", "text", MARKUP, "sinceMs", 1)));
+                    .put(
+                            "alerts",
+                            Stream.of("release-awaited", "storage-lost")
+                                    .map(code -> JsonObject.of("code", code, "text", MARKUP, "sinceMs", 1))
+                                    .toList());
             BrowserScript.run(
                     "operator.js",
                     Map.of(

@@ -1,0 +1,54 @@
+/** How the coordinator's states look. The page derives no state of its own. */
+import { Badge, type Tone } from "./parts";
+import type { HostState, SelfFencing, VmCondition, VmState } from "./server";
+
+export const HOST_STATES: Record<HostState, [label: string, tone: Tone]> = {
+    up: ["up", "good"],
+    joining: ["joining", "warn"],
+    "awaiting-release": ["awaiting release", "warn"],
+    "agent-away": ["no agent", "warn"],
+    unreachable: ["unreachable", "warn"],
+    "cut-off": ["cut off", "warn"],
+    "lease-lost": ["lease lost", "bad"],
+    suspected: ["suspected", "bad"],
+    fencing: ["being fenced", "bad"],
+    fenced: ["fenced", "bad"],
+    "shut-down": ["shut down", "warn"],
+    expected: ["expected", "plain"],
+    leaving: ["leaving", "plain"],
+    removed: ["removed", "plain"],
+};
+
+export const SELF_FENCING: Record<SelfFencing, string> = {
+    ready: "ready",
+    idle: "arms with its first VM",
+    unavailable: "unavailable",
+    unknown: "unknown",
+};
+
+/** Most urgent first. */
+const VM_TONES: Record<VmState, Tone> = {
+    down: "bad",
+    unknown: "warn",
+    restarting: "warn",
+    waiting: "warn",
+    paused: "warn",
+    migrating: "plain",
+    stopped: "plain",
+    running: "good",
+};
+const VM_ORDER = Object.keys(VM_TONES);
+const NAMES = new Intl.Collator("en", { numeric: true });
+
+export function byUrgency(a: VmCondition, b: VmCondition): number {
+    return VM_ORDER.indexOf(a.state) - VM_ORDER.indexOf(b.state) || NAMES.compare(a.name, b.name);
+}
+
+export function HostBadge({ state }: { state: HostState }) {
+    const [label, tone] = HOST_STATES[state];
+    return <Badge tone={tone}>{label}</Badge>;
+}
+
+export function VmBadge({ state }: { state: VmState }) {
+    return <Badge tone={VM_TONES[state]}>{state === "unknown" ? "may still run" : state}</Badge>;
+}

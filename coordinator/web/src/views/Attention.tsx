@@ -1,0 +1,47 @@
+import { count, groupBy } from "../format";
+import type { Cell } from "../model";
+import { Next, Panel, Table, VmNames } from "../parts";
+import { link } from "../route";
+import type { VmCondition } from "../server";
+import { byUrgency, VmBadge } from "../states";
+
+const ROWS_SHOWN = 10;
+const AWAY = new Set(["down", "restarting", "waiting"]);
+
+/** The VMs that do not run or have a problem. Those with the same reason share a row. */
+export function Attention({ cell, host }: { cell: Cell; host?: string }) {
+    const noted = new Set(cell.status.vms.map((vm) => vm.vm));
+    const vms = cell.vms
+        .filter((vm) => (!host || vm.host === host) && (AWAY.has(vm.state) || noted.has(vm.vm)))
+        .sort(byUrgency);
+    const groups = groupBy(vms, (vm) => [vm.state, vm.host, vm.reason, vm.nextStep].join("\n"));
+    const hidden = groups.slice(ROWS_SHOWN).flat().length;
+    if (!vms.length) return null;
+    return (
+        <Panel title="Affected VMs">
+            <Table columns={["State", "VM", "Last host", "Reason and next step"]} class="affected">
+                {groups.slice(0, ROWS_SHOWN).map((group) => (
+                    <tr key={group[0].vm}>
+                        <td>
+                            <VmBadge state={group[0].state} />
+                        </td>
+                        <th scope="row">
+                            <VmNames vms={group} />
+                        </th>
+                        <td class="name">{group[0].host}</td>
+                        <td class="text">
+                            <p>{group[0].reason || routine(group[0])}</p>
+                            <Next step={group[0].nextStep} />
+                        </td>
+                    </tr>
+                ))}
+            </Table>
+            {hidden > 0 && <a href={link("vms", { host })}>{count(hidden, "more VM")}</a>}
+        </Panel>
+    );
+}
+
+/** The coordinator gives no reason while a failover goes as it should. */
+function routine({ state, host }: VmCondition): string {
+    return state === "waiting" ? `Waiting until ${host} is fenced, so that no VM runs twice.` : "A start is under way.";
+}

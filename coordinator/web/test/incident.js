@@ -1,0 +1,46 @@
+/** The page while a host fails, three of its VMs move and two stay down. */
+import assert from "node:assert/strict";
+import { inBrowser } from "./browser.js";
+
+const { LIBVIRT_REASON } = process.env;
+
+await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
+  const affected = (name) =>
+    panel("Affected VMs")
+      .getByRole("row")
+      .filter({ has: page.getByRole("link", { name }) });
+  await headline("All 3 hosts are up. 5 VMs are running.");
+  await step("power loss");
+  await headline(/^h1 failed \d+ s ago\. 4 VMs restart in about \d+ s, 1 will not be restarted\.$/);
+  await panel("Verdict").getByText("do not start its VMs by hand").waitFor();
+  assert.match(await affected("web1").innerText(), /waiting\s+mail, web1, web2, web3\s+h1/);
+  await screenshot("incident-1-waiting");
+  await page.getByRole("button", { name: "Confirm dead h1" }).click();
+  await page.getByRole("dialog").getByText("db, mail, web1, web2, web3").waitFor();
+  await page.keyboard.press("Escape");
+
+  await step("fencing");
+  await step("starts");
+  await headline(/^h1 failed .* ago and is fenced\. 3 VMs moved, 2 are down\.$/);
+  assert.match(await affected("db").innerText(), /down[^]*\/local\/db\.img[^]*Next: Bring h1 back/);
+  assert.match(await affected("mail").innerText(), /down[^]*Permission denied[^]*Next: .*qf vm retry mail/);
+  assert.equal(await affected("web1").count(), 0);
+  assert.match(await page.title(), /^2 VMs down/);
+  await screenshot("incident-2-down");
+
+  await open("mail");
+  const story = await panel("What happened").innerText();
+  assert.match(story, /h1 is fenced[^]*permit[^]*start on h2 failed[^]*start on h3 failed[^]*stays down/);
+  assert.ok((await panel("VM mail").locator("p").nth(1).innerText()).startsWith(LIBVIRT_REASON));
+  assert.equal(await page.locator("main .good").count(), 0);
+  await screenshot("incident-3-vm");
+
+  await open("VMs");
+  assert.deepEqual(await panel("VMs").getByRole("rowheader").allInnerTexts(), ["db", "mail", "web1", "web2", "web3"]);
+  await screenshot("incident-4-vms");
+
+  await open("Incidents");
+  await page.locator(".panel").getByText("3 VMs moved, 2 are down.").waitFor();
+  assert.doesNotMatch(await page.locator("main").innerText(), /[0-9a-f]{8}-[0-9a-f]{4}-|Exception/);
+  await screenshot("incident-5-timeline");
+});
