@@ -68,8 +68,9 @@ final class DiskMutants {
                         .shownBy("disk-old-request"));
     }
 
-    static List<Mutant> ofOwnership() {
+    static List<Mutant> ofKnowledge() {
         return List.of(
+                watch("stops-on-an-old-list", RULE, "nowNs - guest.listedNs > LISTED_NS", "false", "disk-no-libvirt"),
                 Mutant.of("resumes-without-a-lease", "0130")
                         .core(
                                 "DiskFacts.java",

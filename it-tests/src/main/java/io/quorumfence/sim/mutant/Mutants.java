@@ -29,7 +29,7 @@ public final class Mutants {
                         ClassMutants.all(),
                         StorageMutants.all(),
                         DiskMutants.ofOwnHost(),
-                        DiskMutants.ofOwnership(),
+                        DiskMutants.ofKnowledge(),
                         DiskMutants.ofPeers(),
                         StorageMutants.ofLastWrites(),
                         CloudStackMutants.all(),

@@ -56,6 +56,7 @@ final class DiskAttacks {
                 kept("disk-owner-paused", "its owner has paused it", "paused", DiskAttacks::ownerPauses),
                 kept("disk-name-fails", "only opening it fails", "no error", DiskAttacks::nameFails),
                 kept("disk-full-then-lost", "it paused for lack of space", "lack of space", DiskAttacks::fullThenLost),
+                kept("disk-no-libvirt", "libvirt hangs", "libvirt", DiskAttacks::libvirtHangs),
                 kept("disk-policy", "its policy allows no peer", "recovery", DiskAttacks::forbid),
                 kept("disk-ignored", "its class is ignore", "class is ignore", DiskAttacks::ignore),
                 kept("disk-disarmed", "self-fencing is off", "self-fencing is off", DiskAttacks::disarm));
@@ -124,6 +125,10 @@ final class DiskAttacks {
     private static void fullThenLost(Stage stage) {
         disks(stage, 1).set(Path.FULL);
         disks(stage, 1).quirks.add(Quirk.NAME_FAILS);
+    }
+
+    private static void libvirtHangs(Stage stage) {
+        stage.h(1).vms.libvirtHangs = true;
     }
 
     private static void forbid(Stage stage) {

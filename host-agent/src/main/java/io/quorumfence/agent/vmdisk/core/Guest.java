@@ -26,6 +26,7 @@ final class Guest {
     private record Offer(long sinceNs, long lastNs) {}
 
     RunningVm vm;
+    long listedNs;
     /** Since when a disk has been lost or has hung. */
     long badSinceNs = Timing.NEVER;
     /** When the agent's core was last asked to stop it. */
@@ -53,6 +54,7 @@ final class Guest {
             offers.clear();
         }
         vm = now;
+        listedNs = begunNs;
         if (now.pause() != RunningVm.Pause.IO_ERROR) {
             pausedNs = Timing.NEVER;
         } else if (pausedNs == Timing.NEVER && begunNs >= resumedNs) {

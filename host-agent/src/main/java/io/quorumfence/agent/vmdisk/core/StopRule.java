@@ -11,6 +11,8 @@ final class StopRule {
     /** A stop rests on a check that has just failed. */
     private static final long JUST_NS = 2 * Reads.SECOND;
 
+    private static final long LISTED_NS = 15 * Reads.SECOND;
+
     /** What becomes of a VM with a bad disk. */
     sealed interface Verdict {}
 
@@ -49,6 +51,10 @@ final class StopRule {
         Optional<String> obstacle = obstacle(guest.vm).or(() -> sight.agent().whyNoStop(guest.vm.vm()));
         if (obstacle.isPresent()) {
             return new Keep(obstacle.get());
+        }
+        // The disk may have been detached since, and the host could not report the VM absent either.
+        if (nowNs - guest.listedNs > LISTED_NS) {
+            return new Keep("libvirt does not answer");
         }
         Map<HostId, Long> offers = guest.offers(nowNs);
         if (offers.isEmpty()) {
