@@ -1,14 +1,15 @@
 tier: nightly
 version: latest-release
+profile: normal
 recovery: restart
 settings:
   hook: {mode: enforce}
   selfFence: {scope: lost-storage}
-  storages: [{id: s1, path: /qf/s1/quorumfence.cell, mount: /qf/s1, lostAfter: 8s, vmDisks: [/qf/vm]}]
+  storages: [{id: s1, path: /qf/s1/quorumfence.cell, mount: /qf/s1, lostAfter: 10s, vmDisks: [/qf/vm]}]
 vms: [{name: v1, on: h1}]
 steps:
   - upgrade-agent: {host: h1}
-  - await: {phase: {host: h1, is: JOINED}}
+  - await: {sees: {host: all, of: all}, within: 60s}
   - wait: 5s
   - fail: {host: h1, storage: vm, error: EIO}
   - await: {alert: {host: h1, code: vms-without-storage}, within: 25s}

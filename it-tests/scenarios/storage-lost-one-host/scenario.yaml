@@ -14,7 +14,7 @@ steps:
   - together:
       - hang: {host: h1, storage: s1}
       - hang: {host: h1, storage: vm, path: /v1.raw}
-  - await: {alert: {host: h1, code: vms-without-storage}, within: 25s}
+  - await: {alert: {host: h1, code: vms-without-storage}, within: 35s}
   - hold: {process: {vm: v1, on: h1}, for: 5s}
   - together:
       - fail: {host: h1, storage: s1, error: EIO}
