@@ -21,7 +21,10 @@ export function Verdict({ live }: { live: Live }) {
     if (live.status !== "live" || !live.cell) return <NotConnected live={live} />;
     return (
         <>
-            <Summary status={live.cell.status} />
+            <Summary
+                status={live.cell.status}
+                inShadow={live.cell.hosts.filter((host) => host.action === "shadow").length}
+            />
             {live.cell.warnings.map((warning) => (
                 <p key={warning} class="notice warn">
                     Access: {warning}.
@@ -49,7 +52,7 @@ function NotConnected({ live: { status, error, updatedMs } }: { live: Live }) {
     );
 }
 
-function Summary({ status }: { status: CellStatus }) {
+function Summary({ status, inShadow }: { status: CellStatus; inShadow: number }) {
     const [word, tone] = VERDICTS[status.verdict];
     const { down } = status.vmCounts;
     useTitle(down ? `${count(down, "VM")} down` : word);
@@ -69,6 +72,12 @@ function Summary({ status }: { status: CellStatus }) {
                     <summary>{rest.length} more</summary>
                     {rest}
                 </details>
+            )}
+            {inShadow > 0 && (
+                <p>
+                    <strong>Shadow mode on {count(inShadow, "host")}:</strong> the agents there only report what they
+                    would do. To protect VMs, run qf cell enforce.
+                </p>
             )}
             <p class="note">{outlook(status.failover)}</p>
         </section>
