@@ -74,6 +74,38 @@ public record AgentConfig(
                 Health.NONE);
     }
 
+    /** Without Ceph's blocklist or a health command. */
+    public AgentConfig(
+            CellConfig cell,
+            Path run,
+            Path journal,
+            Optional<Path> watchdogPath,
+            Ports ports,
+            Security security,
+            Ssh ssh,
+            Vms vms,
+            SelfFence selfFence,
+            Alerting alerting,
+            Power power,
+            Path hookFile,
+            List<String> notices) {
+        this(
+                cell,
+                run,
+                journal,
+                watchdogPath,
+                ports,
+                security,
+                ssh,
+                vms,
+                selfFence,
+                alerting,
+                power,
+                Optional.empty(),
+                hookFile,
+                notices);
+    }
+
     /** Listening ports, the same on every plane. */
     public record Ports(int http, int datagram, int cluster) {}
 

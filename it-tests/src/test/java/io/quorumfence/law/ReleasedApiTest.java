@@ -1,0 +1,81 @@
+package io.quorumfence.law;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.lab.ground.Checkout;
+import io.quorumfence.lab.ground.Command;
+import io.quorumfence.testkit.Nightly;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiBehavior;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiField;
+import java.lang.reflect.Modifier;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A program that was compiled against a release links against this build. */
+@Nightly
+class ReleasedApiTest {
+    private static final List<String> MODULES = List.of("shared-model", "host-agent", "coordinator");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dbade882", "6c12e481"})
+    void everyPublicTypeAndMemberIsStillThere(String release) {
+        Checkout checkout = Checkout.find();
+        Path built = checkout.home().resolve("target/released-" + release);
+        Command.of("bash", checkout.scripts().resolve("released.sh"), checkout.home(), built, release)
+                .within(Duration.ofMinutes(20))
+                .check("cannot build " + release);
+
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
+        List<JApiClass> classes = new JarArchiveComparator(options).compare(jars(built), jars(checkout.home()));
+
+        assertThat(classes).hasSizeGreaterThan(500);
+        Set<String> visible = classes.stream()
+                .filter(type -> type.getOldClass()
+                        .filter(old -> Modifier.isPublic(old.getModifiers()))
+                        .isPresent())
+                .map(JApiClass::getFullyQualifiedName)
+                .collect(Collectors.toSet());
+        // A type within an interface is public in its class file, even if the interface is not.
+        assertThat(classes.stream()
+                        .filter(type ->
+                                visible.contains(type.getFullyQualifiedName().replaceAll("\\$.*", "")))
+                        .flatMap(ReleasedApiTest::breaks))
+                .isEmpty();
+    }
+
+    private static List<JApiCmpArchive> jars(Path root) {
+        return MODULES.stream()
+                .map(module -> root.resolve(module + "/target/" + module + ".jar"))
+                .map(jar -> new JApiCmpArchive(jar.toFile(), "1"))
+                .toList();
+    }
+
+    private static Stream<String> breaks(JApiClass type) {
+        return Stream.of(List.of(type), type.getConstructors(), type.getMethods(), type.getFields())
+                .<JApiCompatibility>flatMap(List::stream)
+                .flatMap(part -> part.getCompatibilityChanges().stream()
+                        .filter(change -> !change.isBinaryCompatible())
+                        .map(change -> type.getFullyQualifiedName() + ": " + change.getType() + name(part)));
+    }
+
+    private static String name(JApiCompatibility part) {
+        if (part instanceof JApiBehavior member) {
+            return " " + member.getName() + "/" + member.getParameters().size();
+        }
+        return part instanceof JApiField field ? " " + field.getName() : "";
+    }
+}
