@@ -112,7 +112,7 @@ class StorageInitTest {
                         "{id: s1, path: " + mount + "/s1.cell, mount: " + mount + "}"));
         String s1 = "storage s1: " + mount + "/s1.cell: ";
         assertRefused(s1 + "nothing is mounted on " + mount + "; mount the storage first");
-        mounted("ro", mount, s1 + "cannot be made: Read-only file system; mount it for writing");
+        mounted("ro", mount, s1 + "cannot be created: Read-only file system; mount it for writing");
         mounted("size=64k", mount, s1 + "needs ");
         assertThat(err.toString())
                 .contains(" bytes more, and its file system has 65536 left; make room on it; nothing was changed");

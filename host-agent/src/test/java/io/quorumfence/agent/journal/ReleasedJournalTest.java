@@ -11,6 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReleasedJournalTest {
+    /** Its proof and its other texts are worded differently today. */
+    @Test
+    void aReleasedFailoverReplaysWithTheSameDecisions(@TempDir Path directory) throws IOException {
+        Released.unpack("journal.zip", directory);
+
+        Replay.Report report = Replay.of(directory, decision -> {});
+
+        assertThat(report.difference()).isEmpty();
+        assertThat(report.decisions()).isEqualTo(12);
+    }
+
     @Test
     void everyLineOfAReleasedJournalIsUnderstood(@TempDir Path directory) throws IOException {
         Released.unpack("journal.zip", directory);

@@ -188,7 +188,7 @@ class RecordCommandTest {
         assertThat(out.toString().lines().findFirst())
                 .contains("FINE  cell lab1, record version 5, read from 3 of 3 storages");
         assertThat(out.toString())
-                .contains("h1    joined", "h2    claimed", "9      h2       1     h1  CLAIMED", "no permits");
+                .contains("h1    joined", "h2    claimed", "9      h2       1            h1  CLAIMED", "no permits");
     }
 
     @Test
