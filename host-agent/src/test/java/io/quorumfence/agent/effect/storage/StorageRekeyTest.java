@@ -89,7 +89,7 @@ class StorageRekeyTest {
         assertThat(other.goodBeat(S1).beats().get(H1)).isEqualTo(Slot.unreadable());
         // Whether the storage came back old it cannot read either, so after a boot it keeps off.
         StorageAgent booted = bench.agent(H3, "h3", MacKeys.of(OLD), S1);
-        assertThat(booted.shutDetail(S1)).contains("cannot be read").contains("another MAC key");
+        assertThat(booted.shutDetail(S1)).contains("cannot tell whether").contains("another MAC key");
     }
 
     private StorageAgent start(HostId host, MacKeys keys) {
