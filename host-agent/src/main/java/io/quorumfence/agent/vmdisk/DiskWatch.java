@@ -124,7 +124,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
             commands.forEach(this::carryOut);
             outlets.alerts().accept(alerts);
         } catch (RuntimeException e) {
-            LOG.error("The disk watch failed, and goes on with its next tick.", e);
+            LOG.error("The disk watch failed, and continues with its next tick.", e);
         }
     }
 

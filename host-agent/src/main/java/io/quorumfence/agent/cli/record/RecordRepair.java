@@ -149,8 +149,8 @@ final class RecordRepair implements Callable<Integer> {
                 + picture.readings().stream().map(CellPicture::name).collect(Collectors.joining(", ")));
         out.println("  on those, the ballot of host " + cell.host() + " is raised above all others");
         out.println("  the agents of all hosts must be stopped: " + cell.hosts()
-                + "; before you stop them, 'mode: shadow' on ALL hosts: else the watchdog resets an armed host whose"
-                + " agent stays away, and siblings that still run end the VMs of a silent one, armed or not");
+                + ". First set 'mode: shadow' on ALL hosts, or a host whose agent is stopped may be "
+                + "fenced and lose its VMs");
         out.flush();
     }
 

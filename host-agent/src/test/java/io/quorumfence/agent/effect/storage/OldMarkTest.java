@@ -223,7 +223,8 @@ class OldMarkTest {
         long place = LAYOUT.oldMark(0).offset();
         write(S1, place + 60, new byte[] {1, 1});
         write(S1, place + Layout.BLOCK + 60, new byte[] {1, 1});
-        assertThat(bench.agent(H1, S1).shutDetail(S1)).startsWith("cannot tell whether h1 found it restored from an older copy");
+        assertThat(bench.agent(H1, S1).shutDetail(S1))
+                .startsWith("cannot tell whether h1 found it restored from an older copy");
     }
 
     @Test
