@@ -15,11 +15,11 @@ steps:
       run: define-guest.sh web 1 preserve idle "<interface type='bridge'><source bridge='br0'/><model type='virtio'/><rom enabled='no'/></interface>"
   - virsh: {on: h1, vm: web, say: start web}
   - shell: {on: h1, run: "ip link set switch0 down; virsh qemu-monitor-command web --hmp 'o /b 0x505 1'"}
-  - await: {alert: {host: h1, code: uplink-down}, within: 20s}
+  - await: {alert: {host: h1, code: uplink-down}, within: 45s}
   - await: {alert: {host: h1, code: guest-panicked}, within: 10s}
   # The lab's hosts get no device nodes for macvtap, so no VM uses this one.
   - shell: {on: h2, run: ip link add link up1 name macvtap0 up type macvtap; ip link set switch1 down}
-  - await: {alert: {host: h2, code: uplink-down}, within: 20s}
+  - await: {alert: {host: h2, code: uplink-down}, within: 45s}
   - wait: 5s
   - virsh: {on: h1, vm: web, say: domstate web, mentions: [crashed]}
 expect:

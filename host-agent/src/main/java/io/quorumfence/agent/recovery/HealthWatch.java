@@ -33,6 +33,7 @@ public final class HealthWatch {
     private static final long LINKS_MS = 2_000;
     private static final long COMMAND_MS = 5_000;
     private static final long DEVICES_MS = 10_000;
+    private static final long ALL_DEVICES_MS = 30_000;
 
     private interface Look {
         void run() throws IOException, InterruptedException;
@@ -49,6 +50,8 @@ public final class HealthWatch {
 
     private Map<String, List<String>> interfaces = Map.of();
     private @Nullable Uplinks uplinks;
+    private Set<String> needed = Set.of();
+    private boolean hasDeadLink;
     private long linkLooks;
 
     HealthWatch(Replica replica, Executor threads, Optional<GuestAccess> access, RelayedAlerts alerts) {
@@ -126,15 +129,22 @@ public final class HealthWatch {
 
     /** Without recovery there is no catalog, and the tap devices show which bridges have VMs. */
     private void lookAtLinks() {
-        if (linkLooks++ % (DEVICES_MS / LINKS_MS) == 0 || uplinks == null) {
+        long sinceMs = ++linkLooks * LINKS_MS;
+        // Listing the devices is the costly part. A repair may have added one, so a fault makes it more frequent.
+        if (uplinks == null
+                || sinceMs >= ALL_DEVICES_MS
+                || (sinceMs % DEVICES_MS == 0 && (hasDeadLink || !needed.equals(needs(Vitals.INTERFACE))))) {
+            linkLooks = 0;
+            needed = needs(Vitals.INTERFACE);
             uplinks = Uplinks.ofHost();
-            interfaces = Stream.concat(needs(Vitals.INTERFACE).stream(), uplinks.inUse().stream())
+            interfaces = Stream.concat(needed.stream(), uplinks.inUse().stream())
                     .distinct()
                     .collect(Collectors.toMap(device -> Vitals.INTERFACE + device, List::of));
         }
         Map<String, List<String>> all = new HashMap<>(networks);
         all.putAll(interfaces);
         Map<String, String> dead = uplinks.dead(all);
+        hasDeadLink = dead.values().stream().anyMatch(devices -> !devices.isEmpty());
         replica.run(core -> core.checks().linksRead(dead, System.nanoTime()));
     }
 

@@ -37,6 +37,10 @@ public final class Guests {
     private static final int ASKS_MAX = 8;
 
     private static final int SUSPECTS_MAX = 4;
+
+    /** Questions in one look for which nobody waits. It bounds the CPU time on a full host. */
+    private static final int ROUTINE_MAX = 4;
+
     private static final long NEWS_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** A question for a guest. */
@@ -182,6 +186,7 @@ public final class Guests {
     /** Silent guests never take all turns, so they delay no other guest's check. */
     private List<Ask> due(long nowNs) {
         List<Ask> asks = new ArrayList<>();
+        int routine = 0;
         for (Guest guest : guests.values().stream()
                 .filter(guest -> guest.isDue(nowNs)
                         && !asking.containsKey(guest.entry.vm())
@@ -190,6 +195,7 @@ public final class Guests {
                         .thenComparingLong(guest -> guest.askedNs))
                 .toList()) {
             if (asking.size() < ASKS_MAX
+                    && (guest.isUrgent(nowNs) || routine++ < ROUTINE_MAX)
                     && !(guest.isSuspect() && Collections.frequency(asking.values(), true) >= SUSPECTS_MAX)) {
                 asking.put(guest.entry.vm(), guest.isSuspect());
                 guest.askedNs = nowNs;

@@ -135,7 +135,7 @@ class GuestsTest {
                     new VmId(new UUID(0, i)), new VmEntry.Location(CoreHost.H1, CoreHost.BOOT, i), profile);
             host.core.catalog().merge(Bundle.of(List.of(new Bundle.Vm(entry, host.definition))));
         }
-        answer(Reply.SILENT, 8);
+        answer(Reply.SILENT, 9);
         watch();
 
         assertThat(look()).hasSize(5).extracting(Ask::vm).contains(VM);
