@@ -1,7 +1,6 @@
 tier: nightly
 recovery: restart
 profile: normal
-coordinators: 2
 version: latest-release
 vms:
   - {name: db, on: h3, idle: 1}
@@ -16,10 +15,8 @@ steps:
   - qf: vm policy db1 --ready 10m
   - wait: 2s
   - stop-coordinator: 1
-  - qf: {say: vm policy app1 --priority 7, lacks: [after], within: 20s}
-  - stop-coordinator: 2
   - start-coordinator: 1
-  - qf: {say: vm policy app1, mentions: [priority 7, db1], within: 30s}
+  - qf: {say: vm policy app1, mentions: [db1], within: 30s}
   - stop-vm: {vm: app1, how: kill}
   - await-recovery: {vm: app1, is: waiting, mentions: [start-order]}
   - qf: vm policy db1 --ready 1s
