@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** What users read is in the glossary's terms (docs/concepts.md). */
 class WordingLawTest {
     private static final List<String> SOURCES =
-            List.of("shared-model/", "host-agent/", "it-tests/src/main/java/io/quorumfence/lab/demo/");
+            List.of("shared-model/", "host-agent/", "coordinator/", "it-tests/src/main/java/io/quorumfence/lab/demo/");
 
     /** Keys, codes and fields such as sibling-ssh, {@code siblings} or {@code rung=} stay, and do not match. */
     private static final Pattern DIALECT = Pattern.compile("(?i)(?<![\\w`./=-])(?:life|lives|rungs?|nobody|somebody"

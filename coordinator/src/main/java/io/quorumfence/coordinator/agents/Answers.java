@@ -3,11 +3,13 @@ package io.quorumfence.coordinator.agents;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.HostAnswer.Word;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.wire.api.AgentResponses;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
@@ -18,7 +20,6 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.client.HttpResponse;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -154,13 +155,13 @@ final class Answers {
             return new ReleaseAnswer(200, "", "");
         }
         if (code == 404) {
-            return new ReleaseAnswer(409, "agent-too-old", who + "HTTP 404 on /v1/release; upgrade its agent first");
+            return new ReleaseAnswer(409, ApiRefusal.AGENT_TOO_OLD.code(), who + "HTTP 404 on /v1/release; upgrade its agent first");
         }
         try {
             var problem = read(response, AgentResponses.Problem.class);
             return new ReleaseAnswer(code >= 500 ? 503 : 409, problem.code(), who + detail(problem, code));
         } catch (InvalidMessage e) {
-            return new ReleaseAnswer(503, "agent-unreadable", who + "HTTP " + code + ", " + oneLine(e.getMessage()));
+            return new ReleaseAnswer(503, ApiRefusal.AGENT_UNREADABLE.code(), who + "HTTP " + code + ", " + oneLine(e.getMessage()));
         }
     }
 
@@ -170,13 +171,13 @@ final class Answers {
             return new ConfirmAnswer(agent.host(), "", "");
         }
         if (code == 404) {
-            return new ConfirmAnswer(agent.host(), "agent-too-old", "HTTP 404; upgrade its agent first");
+            return new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "HTTP 404; upgrade its agent first");
         }
         try {
             var problem = read(response, AgentResponses.Problem.class);
             return new ConfirmAnswer(agent.host(), problem.code(), detail(problem, code));
         } catch (InvalidMessage e) {
-            return new ConfirmAnswer(agent.host(), "agent-unreadable", "HTTP " + code + ", " + oneLine(e.getMessage()));
+            return new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_UNREADABLE.code(), "HTTP " + code + ", " + oneLine(e.getMessage()));
         }
     }
 
@@ -240,8 +241,7 @@ final class Answers {
         }
         return cause instanceof VertxException
                 ? "the connection was closed"
-                : "the connection failed"
-                        + (cause instanceof SocketException ? ": " + oneLine(cause.getMessage()) : "");
+                : "the connection failed: " + oneLine(Causes.of(cause));
     }
 
     private static boolean isConnectTimeout(Throwable cause) {
@@ -255,7 +255,7 @@ final class Answers {
 
     private static String tlsTrouble(Throwable cause) {
         if (find(cause, CertificateExpiredException.class) != null) {
-            return "the certificate or its authority has ended";
+            return "the certificate or its CA has expired";
         }
         if (find(cause, CertificateNotYetValidException.class) != null) {
             return "the certificate is not valid yet, by this machine's clock";
@@ -266,11 +266,11 @@ final class Answers {
             return "the certificate does not name this host";
         }
         if (certificate != null) {
-            return "the certificate is not of this cell's authority";
+            return "the certificate is not signed by this cell's CA";
         }
         SSLException refused = find(cause, SSLException.class);
         boolean ours = refused != null && String.valueOf(refused.getMessage()).contains("certificate");
-        return ours ? "it does not take this machine's certificate" : "the handshake failed";
+        return ours ? "it rejects this machine's certificate" : "the handshake failed";
     }
 
     private static <T extends Throwable> @Nullable T find(Throwable cause, Class<T> type) {

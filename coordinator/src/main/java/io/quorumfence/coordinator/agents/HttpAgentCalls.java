@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.core.StorageRound;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.wire.api.AgentRequests;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.StatusParts;
@@ -201,9 +202,9 @@ public final class HttpAgentCalls implements AgentCalls {
                 response -> Answers.release(agent, response),
                 cause -> new ReleaseAnswer(
                         503,
-                        "agent-silent",
+                        ApiRefusal.AGENT_SILENT.code(),
                         "host " + agent.host() + ": " + Answers.trouble(cause, limits.permitMs())
-                                + (Answers.mayHaveArrived(cause) ? "; it may be released all the same" : "")));
+                                + (Answers.mayHaveArrived(cause) ? "; it may have been released anyway" : "")));
     }
 
     @Override
@@ -216,7 +217,7 @@ public final class HttpAgentCalls implements AgentCalls {
                 limits.permitMs(),
                 body,
                 response -> Answers.confirmed(agent, response),
-                cause -> new ConfirmAnswer(agent.host(), "agent-silent", Answers.trouble(cause, limits.permitMs())));
+                cause -> new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_SILENT.code(), Answers.trouble(cause, limits.permitMs())));
     }
 
     @Override
@@ -229,9 +230,9 @@ public final class HttpAgentCalls implements AgentCalls {
                 response -> ClassAnswer.of(agent, response),
                 cause -> ClassAnswer.no(
                         503,
-                        "agent-silent",
+                        ApiRefusal.AGENT_SILENT.code(),
                         "host " + agent.host() + ": " + Answers.trouble(cause, recordChangeMs(agent))
-                                + (Answers.mayHaveArrived(cause) ? "; it may be changed all the same" : "")));
+                                + (Answers.mayHaveArrived(cause) ? "; the change may have been made anyway" : "")));
     }
 
     @Override
@@ -255,9 +256,9 @@ public final class HttpAgentCalls implements AgentCalls {
                 response -> MemberAnswer.of(agent, response),
                 cause -> MemberAnswer.no(
                         503,
-                        "agent-silent",
+                        ApiRefusal.AGENT_SILENT.code(),
                         "host " + agent.host() + ": " + Answers.trouble(cause, recordChangeMs(agent))
-                                + (Answers.mayHaveArrived(cause) ? "; it may be changed all the same" : "")));
+                                + (Answers.mayHaveArrived(cause) ? "; the change may have been made anyway" : "")));
     }
 
     private Future<PermitAnswer> permitCall(AgentAddress agent, String uri, Record body) {

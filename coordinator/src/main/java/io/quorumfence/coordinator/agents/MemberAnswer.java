@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.agents;
 
+import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.wire.api.AgentResponses;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.vertx.core.buffer.Buffer;
@@ -27,7 +28,7 @@ public record MemberAnswer(int status, String code, String detail, String state,
         int status = response.statusCode();
         String who = "host " + agent.host() + ": ";
         if (status == 404) {
-            return no(409, "agent-too-old", who + "HTTP 404; upgrade the agents of all hosts first");
+            return no(409, ApiRefusal.AGENT_TOO_OLD.code(), who + "HTTP 404; upgrade the agents of all hosts first");
         }
         try {
             if (status == 200) {
@@ -37,7 +38,7 @@ public record MemberAnswer(int status, String code, String detail, String state,
             var problem = Answers.read(response, AgentResponses.Problem.class);
             return no(status >= 500 ? 503 : 409, problem.code(), who + problem.detail());
         } catch (InvalidMessage e) {
-            return no(503, "agent-unreadable", who + "HTTP " + status + ", and no JSON that can be read");
+            return no(503, ApiRefusal.AGENT_UNREADABLE.code(), who + "HTTP " + status + ", and no JSON that can be read");
         }
     }
 }

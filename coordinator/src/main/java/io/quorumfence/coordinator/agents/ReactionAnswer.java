@@ -21,7 +21,7 @@ public record ReactionAnswer(HostId host, boolean done, String text) {
                 String inForce = now.inForce();
                 boolean owed = Boolean.TRUE.equals(now.owed());
                 String still = owed && "disarmed".equals(inForce)
-                        ? "; what it promised stands until its siblings know that it promises no more"
+                        ? "; it still fences itself until its peers have seen the change"
                         : "";
                 // An older agent says nothing of it.
                 boolean forgotten = Boolean.FALSE.equals(now.kept());

@@ -173,7 +173,7 @@ public final class StatusReader {
 
     private static HostView.RungView timeRung(StatusMessage.@Nullable TimeRung rung) {
         return rung == null
-                ? new HostView.RungView(false, "no life of it is in the record", null)
+                ? new HostView.RungView(false, "it has never joined the cell", null)
                 : new HostView.RungView(rung.possible(), text(rung.reason()), rung.opensInMs());
     }
 

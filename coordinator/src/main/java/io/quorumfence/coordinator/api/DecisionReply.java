@@ -10,13 +10,14 @@ import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.Verdict.Allow;
 import io.quorumfence.coordinator.core.Verdict.Pending;
 import io.quorumfence.coordinator.core.Verdict.Refuse;
-import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.Problem;
 import io.quorumfence.coordinator.view.StartAnswer;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.VmNames;
 import java.util.Optional;
 
 /**
@@ -92,7 +93,7 @@ final class DecisionReply {
                 verdict.code(),
                 request.round(),
                 VerdictViews.question(question),
-                names.find(question.vm()).orElse(null),
+                names.of(question.vm()).orElse(null),
                 VerdictViews.evidence(verdict.evidence()),
                 before(request),
                 request.stage() instanceof Closed closed ? closed.tookNs() / NS_PER_MS : null,
@@ -105,7 +106,7 @@ final class DecisionReply {
                 place == 0 ? null : place,
                 refused == null
                         ? null
-                        : refused.nextStep(question.lastHost(), question.destination(), names.ref(question.vm())),
+                        : refused.nextStep(question.lastHost(), question.destination(), VmRefs.of(names, question.vm())),
                 isProblem ? Problem.typeOf(verdict.code()) : null,
                 isProblem ? title : null,
                 isProblem ? 409 : null,

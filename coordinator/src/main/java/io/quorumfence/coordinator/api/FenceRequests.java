@@ -6,7 +6,6 @@ import io.quorumfence.coordinator.core.FenceQuestion;
 import io.quorumfence.coordinator.core.FenceRequest;
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.Verdict.Pending;
-import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.FenceLoop;
@@ -16,6 +15,7 @@ import io.quorumfence.coordinator.store.History;
 import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.message.VmNames;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -111,7 +111,7 @@ final class FenceRequests {
                 ? Records.deadlineInMs(gate, request.progress().cell(), pending)
                 : null;
         String vmName = Optional.ofNullable(request.question().vm())
-                .flatMap(vmNames::find)
+                .flatMap(vmNames::of)
                 .orElse(null);
         return Reply.json(
                 unproven == null ? whenAllowed : unproven instanceof Pending ? 202 : 409,

@@ -1,7 +1,6 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.StartRequest;
-import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -13,6 +12,7 @@ import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Liveness;
 import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.VmNames;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;

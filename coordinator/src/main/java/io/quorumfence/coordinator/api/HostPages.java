@@ -1,11 +1,11 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.agents.PageAnswer;
-import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.HostReports;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.message.VmNames;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

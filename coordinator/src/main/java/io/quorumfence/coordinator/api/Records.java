@@ -2,7 +2,6 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.Verdict.Pending;
-import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.core.VmUuid;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
@@ -10,6 +9,7 @@ import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.VmNames;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Comparator;
@@ -67,7 +67,7 @@ final class Records {
     static JsonObject withVmName(JsonObject row, VmNames names) {
         Optional.ofNullable(row.getString("vm"))
                 .flatMap(VmUuid::parse)
-                .flatMap(names::find)
+                .flatMap(names::of)
                 .ifPresent(name -> row.put("vmName", name));
         return row;
     }

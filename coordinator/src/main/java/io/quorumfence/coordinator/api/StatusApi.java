@@ -100,7 +100,7 @@ public final class StatusApi {
             CellPicture cell = cells.stream()
                     .max(Comparator.<CellPicture, Boolean>comparing(
                                     one -> one.vms().containsKey(vm))
-                            .thenComparing(one -> one.names().find(vm).isPresent()))
+                            .thenComparing(one -> one.names().of(vm).isPresent()))
                     .orElseThrow();
             Optional<VmEntry> entry = catalog(cell).flatMap(catalog -> catalog.vm(vm));
             events(cell.status().cell(), vm)
@@ -131,7 +131,7 @@ public final class StatusApi {
     private static List<VmId> withName(String name, List<CellPicture> cells, Function<CellPicture, Stream<VmId>> vms) {
         return cells.stream()
                 .flatMap(cell -> vms.apply(cell)
-                        .filter(vm -> cell.names().find(vm).filter(name::equals).isPresent()))
+                        .filter(vm -> cell.names().of(vm).filter(name::equals).isPresent()))
                 .distinct()
                 .sorted()
                 .toList();

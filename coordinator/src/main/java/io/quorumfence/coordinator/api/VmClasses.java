@@ -2,7 +2,6 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.agents.ClassAnswer;
 import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.ClassList;
@@ -12,6 +11,7 @@ import io.quorumfence.model.Exemption;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.VmNames;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
@@ -49,7 +49,7 @@ final class VmClasses {
                 .flatMap(record -> record.exempt().stream())
                 .map(entry -> new ClassList.Unprotected(
                         entry.vm().toString(),
-                        names.find(entry.vm()).orElse(null),
+                        names.of(entry.vm()).orElse(null),
                         entry.vmClass(),
                         entry.by(),
                         entry.why(),
@@ -64,7 +64,7 @@ final class VmClasses {
                 .sorted(Map.Entry.comparingByKey())
                 .map(known -> new ClassList.BestEffort(
                         known.getKey().toString(),
-                        names.find(known.getKey()).orElse(null),
+                        names.of(known.getKey()).orElse(null),
                         known.getValue().host().value()))
                 .toList();
     }

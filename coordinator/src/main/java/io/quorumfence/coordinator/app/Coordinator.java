@@ -84,7 +84,7 @@ public final class Coordinator implements AutoCloseable {
         Gauge.builder(
                         "quorumfence_certificate_remaining_seconds",
                         () -> Duration.between(Instant.now(), end).toSeconds())
-                .description("Until the coordinator's certificate or its authority ends, and no agent answers")
+                .description("Until the coordinator's certificate or its CA expires, after which no agent answers")
                 .register(registry);
         access = new AccessControl(config.access(), config.listen().isLoopback(), document, history);
         Gauge.builder("quorumfence_access_warnings", () -> access.warnings().size())

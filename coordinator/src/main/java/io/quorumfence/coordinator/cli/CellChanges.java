@@ -2,9 +2,9 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.live.VmStories;
 import io.quorumfence.coordinator.view.Hosts;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

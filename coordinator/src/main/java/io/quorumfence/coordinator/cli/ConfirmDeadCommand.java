@@ -50,7 +50,7 @@ final class ConfirmDeadCommand implements Callable<Integer> {
     @Option(names = "--by", paramLabel = "NAME", description = "who confirms it; default: the current user")
     private String by = System.getProperty("user.name", "unknown");
 
-    @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the record and the journals")
+    @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the cell record and the journals")
     @SuppressWarnings("NullAway.Init")
     private String why;
 

@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.view.Decisions;
 import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.Observation;
 import io.quorumfence.coordinator.view.StartAnswer;
+import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +21,7 @@ final class DecisionScreen {
         if (permit != null) {
             lines.add("ALLOW (" + answer.reason() + ")" + after(answer.decidedInMs()) + ": VM "
                     + Text.vm(vm, answer.vmName()) + " may start once on host " + permit.destination());
-            lines.add("  permit " + permit.id() + " is " + Text.words(permit.stage()) + ", and expires in "
+            lines.add("  permit " + permit.id() + " is " + Phrases.words(permit.stage()) + ", and expires in "
                     + Text.span(permit.expiresInMs()));
             if (permit.redeemUrl() != null) {
                 lines.add("  redeem it right before the start:");

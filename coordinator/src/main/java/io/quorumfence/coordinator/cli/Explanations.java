@@ -7,11 +7,11 @@ import io.quorumfence.coordinator.view.Host;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.SelfFencing;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.model.message.Phrases;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -162,7 +162,7 @@ final class Explanations {
 
     static String claim(Claim claim) {
         return "Fence claim " + claim.token() + " on " + claim.suspect() + " (incarnation " + claim.counter() + ")"
-                + Text.after(" by ", claim.claimer()) + " is " + Text.words(claim.stage())
+                + Text.after(" by ", claim.claimer()) + " is " + Phrases.words(claim.stage())
                 + Text.after(", method ", claim.rung()) + Phrases.ended(Text.after(": ", claim.evidence()))
                 + (claim.evidence().isEmpty() ? "." : "");
     }

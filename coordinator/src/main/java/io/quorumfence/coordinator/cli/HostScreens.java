@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Permit;
+import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -123,7 +124,7 @@ final class HostScreens {
                                 && answering.contains(permit.destination())
                                 && !running.contains(permit.destination() + permit.vm())))
                 .map(permit -> "Permit " + permit.id() + " to start " + Text.vm(permit.vm(), names.get(permit.vm()))
-                        + " on " + permit.destination() + " is " + Text.words(permit.stage()) + " (request "
+                        + " on " + permit.destination() + " is " + Phrases.words(permit.stage()) + " (request "
                         + permit.requestId() + ").")
                 .toList();
     }
@@ -150,7 +151,7 @@ final class HostScreens {
 
     private static List<String> own(Host host, HostDetail.OwnReport own) {
         List<String> lines = new ArrayList<>();
-        lines.add("incarnation: " + host.counter() + ", " + Text.words(String.valueOf(host.phase())) + ", boot id "
+        lines.add("incarnation: " + host.counter() + ", " + Phrases.words(String.valueOf(host.phase())) + ", boot id "
                 + own.bootId());
         lines.add("lease: " + lease(host) + Text.after(", last renewed over ", host.leaseRenewedBy()));
         lines.add("self-fencing: " + terms(own.terms()) + (own.keeper().alive() ? "" : "; the keeper is NOT running"));

@@ -1,8 +1,8 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.model.message.Phrases;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

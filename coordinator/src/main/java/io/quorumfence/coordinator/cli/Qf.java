@@ -1,9 +1,11 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.cause.Causes;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "qf",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
-        description = "Asks a Quorumfence coordinator.",
+        description = "Shows and manages Quorumfence cells through a coordinator.",
         exitCodeOnInvalidInput = Exit.USAGE,
         exitCodeOnExecutionException = Exit.SOFTWARE,
         footer = {
@@ -26,7 +28,7 @@ import picocli.CommandLine.Spec;
             "With the agent's package also: doctor, cell init|enforce|rejoin|connect, record, replay, config.",
             "",
             "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;",
-            "64 the command line or the request is wrong; 69 nobody answers; 70 a fault in qf or the coordinator;",
+            "64 the command line or the request is wrong; 69 no coordinator answers; 70 internal error;",
             "77 no valid credentials, or their role does not allow it."
         })
 public final class Qf implements Runnable {
@@ -125,7 +127,8 @@ public final class Qf implements Runnable {
             at.getErr().println("qf: " + fault.getMessage());
             return fault.exit();
         }
-        at.getErr().println("qf: a fault in qf: " + why);
+        at.getErr().println("qf: internal error, please report it: " + Causes.of(why)
+ + Stream.of(why.getStackTrace()).findFirst().map(place -> " (" + place.getFileName() + ":" + place.getLineNumber() + ")").orElse(""));
         return Exit.SOFTWARE;
     }
 

@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.RiskSummary;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,12 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.model.message.VmNames;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What the commands' outputs and paths have in common. */
@@ -42,13 +44,11 @@ final class Text {
 
     /** The text with the VM's name in place of its UUID. */
     static String naming(String text, @Nullable String uuid, @Nullable String name) {
-        return uuid == null ? text : text.replace(uuid, vm(uuid, name));
+        VmNames one = vm -> Optional.ofNullable(name).filter(known -> !known.isEmpty() && vm.toString().equals(uuid));
+        return one.in(text);
     }
 
-    /** A constant of the cell record, such as {@code VMS_GONE}, as words. */
-    static String words(String constant) {
-        return constant.toLowerCase(Locale.ROOT).replace('_', ' ');
-    }
+    
 
     static String age(@Nullable Long ms) {
         return ms == null ? "never" : span(ms) + " ago";

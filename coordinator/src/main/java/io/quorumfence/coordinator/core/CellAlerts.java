@@ -4,7 +4,6 @@ import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.SelfFencing;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.HostId;
@@ -12,7 +11,9 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.Message;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.StartRefusal;
+import io.quorumfence.model.message.VmNames;
 import io.quorumfence.quorum.Quorum;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Every alert of a cell once, filed under the host and the VMs that it concerns. */
 public final class CellAlerts {
-    /** An agent raises these for a coordinator. They concern VMs, not that agent's host. */
-    private static final Set<String> RELAYED = Set.of(
+    /** The conditions of VMs say the same in more detail. */
+    private static final Set<String> OF_RECOVERY = Set.of(
             AlertCode.RECOVERY_AT_RISK.code(), AlertCode.RECOVERY_BLOCKED.code(), AlertCode.RECOVERY_HELD.code());
 
     private record Key(String code, @Nullable HostId host, List<VmId> vms, String ownText) {}
@@ -59,8 +60,14 @@ public final class CellAlerts {
         return List.copyOf(alerts.found.values());
     }
 
-    public static boolean isRelayed(String code) {
-        return RELAYED.contains(code);
+    /** Whether the alert only sums up what a planner says of its VMs. */
+    public static boolean repeatsRecovery(String code) {
+        return OF_RECOVERY.contains(code);
+    }
+
+    /** An agent raises these for a coordinator. They concern VMs, not that agent's host. */
+    private static boolean isRelayed(String code) {
+        return repeatsRecovery(code) || AlertCode.START_ORDER_TIMEOUT.is(code);
     }
 
     /** Whether the alert only repeats the {@link HostState} of a host. */
@@ -163,7 +170,7 @@ public final class CellAlerts {
     }
 
     private Alert alert(String code, String text, @Nullable HostId host, List<VmId> vms, List<String> raisedBy) {
-        List<VmRef> refs = vms.stream().map(names::ref).toList();
+        List<VmRef> refs = vms.stream().map(vm -> VmRefs.of(names, vm)).toList();
         return new Alert(
                 code,
                 Phrases.ended(names.in(text)),

@@ -25,7 +25,7 @@ public record CellHealth(Level level, List<String> problems) {
 
     /** Judges a cell by its hosts and alerts. */
     public static CellHealth of(CellView view) {
-        return of(view, CellAlerts.of(view, FailoverOutlook.of(view), VmNames.listed(view.state())), List.of());
+        return of(view, CellAlerts.of(view, FailoverOutlook.of(view), VmRefs.listed(view.state())), List.of());
     }
 
     /**

@@ -160,7 +160,7 @@ public final class CellView {
         if (latest instanceof AgentReport.Silent silent) {
             return silent.why();
         }
-        return latest == null ? "its agent is not configured here" : "its agent's answer is not usable";
+        return latest == null ? "its agent is not configured here" : "its agent's answer cannot be read";
     }
 
     /** What the other agents saw of a host, with the poll that brought it. */

@@ -10,6 +10,7 @@ import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.core.status.RecordView.RecordHost;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.AlertCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,15 +30,15 @@ final class Destination {
 
     private static Optional<Finding> unfitByItsWord(HostId host, AgentStatus status) {
         if (status.phase() != AgentPhase.JOINED) {
-            return no(host, "its life " + status.counter() + " is " + status.phase(), host.value());
+            return no(host, status.phase().isArriving() ? "it has not joined yet" : "it has lost its lease and is fencing itself", host.value());
         }
         if (!status.lease().live()) {
-            return no(host, "its lease is not live", host.value());
+            return no(host, "it has no lease", host.value());
         }
         if (status.keeper().latched()) {
-            return no(host, "its keeper has latched", host.value());
+            return no(host, "it has lost its lease and is fencing itself", host.value());
         }
-        if (status.alerts().stream().anyMatch(alert -> alert.code().equals("release-awaited"))) {
+        if (status.alerts().stream().anyMatch(alert -> AlertCode.RELEASE_AWAITED.is(alert.code()))) {
             return no(host, "it was fenced and waits for an operator: qf host release " + host, host.value());
         }
         return Optional.empty();
@@ -46,21 +47,21 @@ final class Destination {
     private static Optional<Finding> unfitByRecord(HostId host, AgentStatus status, RecordView record) {
         Optional<RecordHost> entry = record.host(host);
         if (entry.isEmpty() || entry.get().gone() || entry.get().counter() != status.counter()) {
-            String shown = entry.map(known -> "life " + known.counter() + (known.gone() ? ", gone" : ""))
-                    .orElse("no life of it");
-            return no(host, "its life " + status.counter() + " has not joined: the record shows " + shown, RECORD);
+            String shown = entry.map(known -> "incarnation " + known.counter() + (known.gone() ? ", which has ended" : ""))
+                    .orElse("none");
+            return no(host, "its incarnation " + status.counter() + " has not joined: the cell record shows " + shown, RECORD);
         }
         for (ClaimView claim : record.claims()) {
             boolean stands = claim.stage().isOpen() || claim.stage() == ClaimStage.PROVEN;
             if (claim.suspect().equals(host) && stands && claim.counter() >= status.counter()) {
-                return no(host, "claim " + claim.token() + " on it is " + claim.stage(), RECORD);
+                return no(host, "fence claim " + claim.token() + " on it is " + claim.stage(), RECORD);
             }
         }
         return record.openClaims(host).stream()
                 .findFirst()
                 .map(claim -> new No(
                         Reason.BOOT_BARRIER,
-                        "claim " + claim.token() + " on life " + claim.counter() + " of host " + host + " is still "
+                        "fence claim " + claim.token() + " on incarnation " + claim.counter() + " of host " + host + " is still "
                                 + claim.stage(),
                         List.of(Evidence.of(RECORD, host, "claim " + claim.token() + " " + claim.stage()))));
     }

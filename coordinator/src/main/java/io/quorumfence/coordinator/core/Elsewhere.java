@@ -78,7 +78,7 @@ final class Elsewhere {
         return new Evidence(
                 sight.observer().value(),
                 host,
-                "the newest beat it read lists the VM",
+                "its last heartbeat lists the VM",
                 "storage",
                 sight.view().storageAgeMs());
     }
@@ -103,7 +103,7 @@ final class Elsewhere {
             return Optional.of(Evidence.of(
                     Evidence.COORDINATOR,
                     host,
-                    "its agent does not answer (" + view.silence(host) + ") and nobody has a list of its newest life"));
+                    "its agent does not answer (" + view.silence(host) + ") and no peer has its current VM list"));
         }
         Sight sight = best.get();
         return sight.view().vms().complete()
@@ -111,7 +111,7 @@ final class Elsewhere {
                 : Optional.of(new Evidence(
                         sight.observer().value(),
                         host,
-                        "the newest beat it read has no complete list",
+                        "its last heartbeat has an incomplete VM list",
                         "storage",
                         sight.view().storageAgeMs()));
     }

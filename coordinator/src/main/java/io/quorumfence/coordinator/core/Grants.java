@@ -14,6 +14,8 @@ import io.quorumfence.coordinator.core.Verdict.Refuse;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +27,7 @@ import java.util.Set;
  */
 final class Grants {
     /** What another agent, or the same one later, may answer otherwise. */
-    private static final Set<String> WORTH_ANOTHER_LOOK = Set.of("proof-void", "stale-incarnation");
+    private static final Set<String> WORTH_ANOTHER_LOOK = Set.of(StartRefusal.PROOF_VOID.code(), CellRefusal.STALE_INCARNATION.code());
 
     private Grants() {}
 
@@ -49,12 +51,12 @@ final class Grants {
 
     private static Refuse tooLate(Notes notes, List<Evidence> evidence) {
         Rejected trouble = notes.trouble();
-        String why = trouble == null ? "no agent is fit to write it" : trouble.detail();
+        String why = trouble == null ? "no agent is ready to write it" : trouble.detail();
         Reason reason = trouble == null ? Reason.NO_AGENTS : Reason.ofCode(trouble.code(), Reason.NO_RECORD);
         String doubt = notes.inDoubt()
-                ? "; a permit may have been written all the same: asking again with the same request id finds out"
+                ? "; a permit may have been written anyway: ask again with the same request id"
                 : "";
-        return new Refuse(reason, "absence is shown, but no permit could be written in time: " + why + doubt, evidence);
+        return new Refuse(reason, "the VM is proven stopped, but no permit could be written in time: " + why + doubt, evidence);
     }
 
     /** Each agent may take its seconds to fail, and there may be many: the last one is not asked on old grounds. */
@@ -107,7 +109,7 @@ final class Grants {
     private static Refuse refusedByRecord(Rejected no, List<Evidence> evidence) {
         Reason reason = Reason.ofCode(no.code(), Reason.AMBIGUOUS);
         String text = reason.code().equals(no.code()) ? no.detail() : no.code() + ": " + no.detail();
-        return new Refuse(reason, "the record refused the permit: " + text, evidence);
+        return new Refuse(reason, "the cell record refused the permit: " + text, evidence);
     }
 
     private static void decided(Turn turn, StartRequest request, Granting granting, PermitView permit) {

@@ -1,10 +1,10 @@
 package io.quorumfence.coordinator.core;
 
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.SelfFencing;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.StartRefusal;
 import java.util.List;
 
@@ -37,7 +37,7 @@ public final class HostSentences {
                 id + " is fenced"
                         + host.proof()
                                 .map(ClaimView::rung)
-                                .map(code -> ": " + Phrases.fencingMethod(code))
+                                .map(code -> ": " + fencingMethod(code))
                                 .orElse("")
                         + ".";
             case SHUT_DOWN -> id + " was shut down in order.";
@@ -72,5 +72,19 @@ public final class HostSentences {
                 ? "Wait, and do not start its VMs by hand."
                 : host.host() + " cannot fence itself. Unless SSH or power fencing succeeds, make sure that it is"
                         + " powered off, then run qf host confirm-dead " + host.host() + " --why TEXT.";
+    }
+
+    /** A fencing method's code in words. */
+    public static String fencingMethod(String code) {
+        return switch (code) {
+            case "time" -> "its watchdog deadline passed";
+            case "sibling-ssh" -> "a peer stopped its VMs over SSH";
+            case "power" -> "its fence device reported it off";
+            case "poison-pill" -> "it stopped its own VMs and confirmed that on storage";
+            case "operator" -> "an operator confirmed that it is off";
+            case "reborn" -> "it has rebooted";
+            case "host-says" -> "its agent confirmed the stop";
+            default -> "fencing method " + code;
+        };
     }
 }

@@ -51,7 +51,7 @@ final class Judge {
         if (view.nowNs() >= Math.min(wait.deadlineNs(), capNs) + view.extraWaitNs(wait.awaited())) {
             return new No(
                     wait.awaited().whenOver(),
-                    wait.text() + "; the time for it is over and nothing was proven",
+                    wait.text() + "; the wait has timed out",
                     wait.evidence());
         }
         return new NotYet(wait.awaited(), wait.text(), Math.min(wait.deadlineNs(), capNs), wait.evidence());
@@ -115,7 +115,7 @@ final class Judge {
                 .findFirst()
                 .map(stranger -> new No(
                         Reason.UNKNOWN_HOST,
-                        "host " + stranger + " is not of cell " + view.state().cell(),
+                        "host " + stranger + " is not a member of cell " + view.state().cell(),
                         List.of(Evidence.of(Evidence.COORDINATOR, stranger, "not in the configured cell"))));
     }
 
@@ -166,7 +166,7 @@ final class Judge {
                 .toList();
         Map.Entry<HostId, Unreadable> first = bad.entrySet().iterator().next();
         Reason reason = first.getValue().tooOld() ? Reason.AGENT_TOO_OLD : Reason.AMBIGUOUS;
-        String text = "the agent of host " + first.getKey() + " answers, but not usably: "
+        String text = "the agent of host " + first.getKey() + " sends an answer that cannot be read: "
                 + first.getValue().why();
         return Optional.of(new No(reason, text, evidence));
     }

@@ -64,12 +64,12 @@ final class LastHost {
         HostId host = request.question().lastHost();
         List<Evidence> evidence = new ArrayList<>();
         HostId claimer = claim.claimer();
-        String by = Objects.requireNonNullElse(claim.rung(), "an unnamed rung")
+        String by = Objects.requireNonNullElse(claim.rung(), "an unknown method")
                 + (claim.level() == null ? "" : " (" + claim.level() + ")");
         evidence.add(Evidence.of(
                 claimer == null ? Evidence.RECORD : claimer.value(),
                 host,
-                "claim " + claim.token() + " on life " + claim.counter() + " PROVEN by " + by + ": "
+                "fence claim " + claim.token() + " on incarnation " + claim.counter() + " PROVEN by " + by + ": "
                         + claim.evidence()));
         evidence.addAll(Signs.lastSeen(host, view));
         return new AskPermit(new Proven(claim.token()), grantors(request, view), evidence);
@@ -80,7 +80,7 @@ final class LastHost {
         if (own.phase().isArriving()) {
             return new NotYet(
                     Awaited.JOIN,
-                    "host " + host + " is up, and its new life is " + own.phase(),
+                    "host " + host + " is up and has not rejoined yet",
                     request.notes().deadlineOf(Awaited.JOIN).orElse(view.nowNs() + policy.joinNs()),
                     List.of(Evidence.of(host.value(), host, "answers, phase " + own.phase())));
         }
@@ -93,13 +93,13 @@ final class LastHost {
         if (word instanceof NotKnown old) {
             return new No(
                     Reason.AGENT_TOO_OLD,
-                    "the agent of host " + host + " does not know the question after a VM; upgrade it first",
+                    "the agent of host " + host + " is too old to report whether a VM is absent; upgrade it first",
                     List.of(Evidence.of(Evidence.COORDINATOR, host, old.why())));
         }
         if (word instanceof NoAnswer none && request.notes().wordFailures() >= WORD_TRIES) {
             return new No(
                     Reason.AMBIGUOUS,
-                    "host " + host + " shows its status, but " + WORD_TRIES + " questions after the VM got no answer",
+                    "host " + host + " reports its status, but did not answer " + WORD_TRIES + " queries for the VM",
                     List.of(Evidence.of(Evidence.COORDINATOR, host, none.why())));
         }
         return new AskHost(host, List.of());
@@ -116,7 +116,7 @@ final class LastHost {
         List<Evidence> evidence = List.of(Evidence.of(
                 host.value(),
                 host,
-                "asked for the VM, says " + said.word().name().toLowerCase(Locale.ROOT) + ": " + said.reason()));
+                "reports the VM as " + said.word().name().toLowerCase(Locale.ROOT) + ": " + said.reason()));
         return switch (said.word()) {
             case ABSENT -> {
                 boolean before = Reborn.wasThereBefore(own.bootId(), request, view);

@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.core.status.RecordView.RecordHost;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,9 +29,9 @@ public record LostVms(String code, String text, List<VmId> vms) {
     public static LostVms of(HostId host, CellView view) {
         if (view.answering(host).isPresent()) {
             return no(
-                    "host-answers",
+                    ApiRefusal.HOST_ANSWERS.code(),
                     "the agent of host " + host + " answers: it has not lost its VMs; name the VMs"
-                            + " that shall move, and each is judged by itself");
+                            + " to move");
         }
         long counter = newestCounter(host, view);
         List<HostView> beats = view.sightsOf(host).stream()
@@ -39,15 +40,15 @@ public record LostVms(String code, String text, List<VmId> vms) {
                 .toList();
         if (beats.isEmpty()) {
             return no(
-                    "vm-list-unknown",
-                    "no agent that answers has read a beat of the newest life of host " + host + "; name its VMs");
+                    ApiRefusal.VM_LIST_UNKNOWN.code(),
+                    "no agent that answers has read a heartbeat of the current incarnation of host " + host + "; name its VMs");
         }
         Optional<HostView> cut =
                 beats.stream().filter(beat -> !beat.vms().complete()).findFirst();
         if (cut.isPresent()) {
             return no(
-                    "vm-list-cut",
-                    "the newest beat of host " + host + " names "
+                    ApiRefusal.VM_LIST_CUT.code(),
+                    "the last heartbeat of host " + host + " names "
                             + cut.get().vms().vms().size() + " VMs and says that there are more; name its VMs");
         }
         Set<VmId> vms = new TreeSet<>();

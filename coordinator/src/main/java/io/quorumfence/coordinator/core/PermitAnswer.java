@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.core;
 
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.message.StartRefusal;
 
 /** How the question for a permit, or for its end, ended at one agent. */
 public sealed interface PermitAnswer {
@@ -12,7 +13,7 @@ public sealed interface PermitAnswer {
     record Rejected(String code, String detail, boolean retryable) implements PermitAnswer {
         /** Redeemed, and its host ends it as soon as it can show that no such VM is there. */
         public boolean isEnding() {
-            return retryable && code.equals("permit-redeemed");
+            return retryable && StartRefusal.PERMIT_REDEEMED.is(code);
         }
     }
 

@@ -42,7 +42,7 @@ final class Placement {
 
     static Refuse refusal(StartQuestion question, Map<CellId, CellState> cells) {
         if (question.cell() != null && cells.containsKey(question.cell())) {
-            String text = "host " + question.lastHost() + " is of another cell than " + question.cell();
+            String text = "host " + question.lastHost() + " belongs to a cell other than " + question.cell();
             return new Refuse(Reason.CELL_UNKNOWN, text, List.of());
         }
         if (question.cell() != null) {

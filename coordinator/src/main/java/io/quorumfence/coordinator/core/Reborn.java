@@ -49,7 +49,7 @@ final class Reborn {
         ofLife.forEach(sight -> evidence.add(Evidence.of(
                 sight.observer().value(),
                 host,
-                "read a beat of its life " + life.counter() + ", after a new kernel boot; its complete list has no VM "
+                "read a heartbeat of incarnation " + life.counter() + ", after a reboot; its complete list lacks VM "
                         + vm)));
         evidence.addAll(Signs.lastSeen(host, view));
         HostWord basis = new HostWord(host, life.counter(), bootId, Rung.REBORN);

@@ -35,13 +35,13 @@ final class Signs {
                             sight.view().storageAgeMs(),
                             sinceNs + readLagNs(sight, view),
                             "storage",
-                            "saw its beat change",
+                            "saw a new heartbeat",
                             host,
                             view)
                     .ifPresent(found::add);
             List<HostView.PlaneAge> planes = sight.view().planes();
             if (planes.isEmpty()) {
-                sign(sight, sight.view().networkAgeMs(), sinceNs, "network", "was acknowledged by it", host, view)
+                sign(sight, sight.view().networkAgeMs(), sinceNs, "network", "got an acknowledgement", host, view)
                         .ifPresent(found::add);
             }
             planes.forEach(plane -> sign(
@@ -49,7 +49,7 @@ final class Signs {
                             plane.ageMs(),
                             sinceNs,
                             "plane " + plane.plane(),
-                            "was acknowledged by it",
+                            "got an acknowledgement",
                             host,
                             view)
                     .ifPresent(found::add));
@@ -98,7 +98,7 @@ final class Signs {
                             ? new Evidence(
                                     sight.observer().value(),
                                     host,
-                                    "last saw a sign of it" + (sight.view().suspected() ? ", suspects it" : ""),
+                                    "last saw it" + (sight.view().suspected() ? " and suspects it" : ""),
                                     null,
                                     Math.max(0, (view.nowNs() - seenNs.getAsLong()) / NS_PER_MS))
                             : Evidence.of(sight.observer().value(), host, "has never seen it");

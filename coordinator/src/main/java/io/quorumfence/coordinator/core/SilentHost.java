@@ -54,7 +54,7 @@ final class SilentHost {
         if (claim.isEmpty() && stormGuardShut(sights)) {
             return new No(
                     Reason.STORM_GUARD,
-                    "the storm guard is shut, so no agent may claim host " + host,
+                    "the storm guard holds back the fencing of host " + host,
                     Signs.lastSeen(host, view));
         }
         return awaitProof(request, view, sights, claim);
@@ -79,7 +79,7 @@ final class SilentHost {
         HostId host = request.question().lastHost();
         List<Evidence> evidence = new ArrayList<>(workOf(host, sights));
         evidence.addAll(Signs.lastSeen(host, view));
-        String doing = claim.map(open -> "claim " + open.token() + " by " + open.claimer() + " is " + open.stage())
+        String doing = claim.map(open -> open.claimer() + " is fencing it under claim " + open.token())
                 .orElse("it is suspected");
         Optional<Sight> timed = sights.stream()
                 .filter(sight -> sight.view().timeRung().possible())
@@ -87,7 +87,7 @@ final class SilentHost {
         boolean stillAlive = sights.stream().anyMatch(SilentHost::saysStillAlive);
         if (timed.isPresent()) {
             long opensInMs = opensInMs(sights);
-            String when = opensInMs > 0 ? "time proves its end in " + opensInMs + " ms" : "time may prove its end now";
+            String when = opensInMs > 0 ? "its watchdog deadline is in " + opensInMs + " ms" : "the proof is being recorded";
             return new NotYet(
                     Awaited.PROOF,
                     "host " + host + " is silent; " + doing + "; " + when,
@@ -96,17 +96,17 @@ final class SilentHost {
         }
         String terms = termsSay(host, sights);
         if (stillAlive) {
-            return new No(Reason.STILL_ALIVE, "a sibling found the VM's process alive on host " + host, evidence);
+            return new No(Reason.STILL_ALIVE, "SSH fencing found a VM still running on host " + host, evidence);
         }
         Optional<String> tried =
                 sights.stream().flatMap(sight -> sshVerdict(sight).stream()).findFirst();
         if (tried.isPresent() || sights.stream().noneMatch(SilentHost::mayProveBySsh)) {
-            String ssh = tried.map(verdict -> "; ssh ended as " + verdict).orElse("");
+            String ssh = tried.map(verdict -> "; SSH fencing ended with " + verdict).orElse("");
             return new No(Reason.NO_TIME_PROOF, "host " + host + " is silent, and " + terms + ssh, evidence);
         }
         return new NotYet(
                 Awaited.PROOF,
-                "host " + host + " is silent; " + doing + "; " + terms + "; only ssh may prove it",
+                "host " + host + " is silent; " + doing + "; " + terms + "; waiting for SSH fencing",
                 request.notes()
                         .deadlineOf(Awaited.PROOF)
                         .orElse(view.nowNs() + leaseLeftNs(view, sights) + policy.sshNs()),
@@ -160,9 +160,9 @@ final class SilentHost {
     private static String termsSay(HostId host, List<Sight> sights) {
         return sights.stream()
                 .map(sight ->
-                        "time proves nothing for it: " + sight.view().timeRung().reason())
+                        "it cannot fence itself: " + sight.view().timeRung().reason())
                 .findFirst()
-                .orElse("no agent has seen a beat of host " + host);
+                .orElse("no agent has seen a heartbeat of host " + host);
     }
 
     /** An agent that does not say so is taken at its deeds: while it works on the host, ssh may still answer. */
@@ -199,7 +199,7 @@ final class SilentHost {
                 .map(sight -> {
                     HostView.Work work = Objects.requireNonNull(sight.view().work());
                     return Evidence.of(
-                            sight.observer().value(), host, "works on it: " + work.stage() + " " + work.detail());
+                            sight.observer().value(), host, "is fencing it, stage " + work.stage() + (work.detail().isEmpty() ? "" : ", " + work.detail()));
                 })
                 .toList();
     }

@@ -20,6 +20,7 @@ import io.quorumfence.coordinator.core.Verdict.Refuse;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ public final class StartGate {
             return;
         }
         if (turn.openRequests() >= turn.policy().requestsMax()) {
-            turn.say(new TurnAway(asked.asker(), "too-many-requests", "too many requests are pending", true));
+            turn.say(new TurnAway(asked.asker(), ApiRefusal.TOO_MANY_REQUESTS.code(), "too many requests are pending", true));
             return;
         }
         open(turn, asked.id(), asked.question(), 1);
@@ -87,7 +88,7 @@ public final class StartGate {
             String text = "request id " + asked.id() + " was used for VM "
                     + known.question().vm() + " from " + known.question().lastHost() + " to "
                     + known.question().destination();
-            turn.say(new TurnAway(asked.asker(), "request-id-conflict", text, false));
+            turn.say(new TurnAway(asked.asker(), ApiRefusal.REQUEST_ID_CONFLICT.code(), text, false));
             return;
         }
         if (known.stage() instanceof Closed closed && closed.verdict() instanceof Refuse) {
@@ -127,12 +128,12 @@ public final class StartGate {
     private static void cancelAsked(Turn turn, CancelAsked asked) {
         Optional<StartRequest> known = turn.request(asked.id());
         if (known.isEmpty()) {
-            turn.say(new TurnAway(asked.asker(), "unknown-request", "no request has id " + asked.id(), false));
+            turn.say(new TurnAway(asked.asker(), ApiRefusal.UNKNOWN_REQUEST.code(), "no request has id " + asked.id(), false));
             return;
         }
         StartRequest request = known.get();
         if (request.stage() instanceof Ending) {
-            turn.say(new TurnAway(asked.asker(), "cancel-in-progress", "the permit is being ended", true));
+            turn.say(new TurnAway(asked.asker(), ApiRefusal.CANCEL_IN_PROGRESS.code(), "the permit is being ended", true));
         } else if (request.stage() instanceof Closed closed && closed.verdict() instanceof Allow allow) {
             List<HostId> agents = turn.enders(request, allow);
             endNext(turn, request, new Ending(0, turn.nowNs(), asked.asker(), allow, closed.tookNs(), agents));
@@ -152,7 +153,7 @@ public final class StartGate {
         boolean isOver = turn.nowNs() - ending.sinceNs() >= turn.grantNs(request);
         if (ending.left().isEmpty() || request.cell() == null || isOver) {
             turn.put(request.at(new Closed(ending.allow(), ending.tookNs())));
-            turn.say(new TurnAway(ending.asker(), "not-ended", "no agent could end the permit; it still stands", true));
+            turn.say(new TurnAway(ending.asker(), ApiRefusal.NOT_ENDED.code(), "no agent could end the permit; it is still open", true));
             return;
         }
         long call = turn.nextCall();

@@ -149,11 +149,11 @@ public final class StartQueue {
         boolean isNew = request.notes().queuedNs() == 0;
         StartRequest queued = isNew ? request.noting(request.notes().queued(turn.nowNs())) : request;
         long deadlineNs = queued.notes().queuedNs() + turn.policy().throttle().waitMaxNs();
-        String text = "absence is shown; place " + place + " of " + length + " in the queue: starting are "
+        String text = "the VM is proven stopped; place " + place + " of " + length + " in the queue; VMs now starting: "
                 + places.words(request.question().destination())
                 + (isBestEffort(request) ? "; class best-effort, so protected VMs come first" : "");
         if (turn.nowNs() >= deadlineNs) {
-            turn.close(queued, new Refuse(Reason.THROTTLED, text + "; its turn did not come in time", ask.evidence()));
+            turn.close(queued, new Refuse(Reason.THROTTLED, text + "; the wait has timed out", ask.evidence()));
         } else {
             turn.pend(queued, new NotYet(Awaited.TURN, text, deadlineNs, ask.evidence()));
         }

@@ -8,14 +8,13 @@ import io.quorumfence.coordinator.core.CellView.Sight;
 import io.quorumfence.coordinator.core.Evidence;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
-import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.store.EventLog.Event;
 import io.quorumfence.coordinator.view.Alert;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -126,7 +125,7 @@ public final class CellChanges {
                 now.put(key, alert);
             }
         });
-        CellAlerts.raised(view, VmNames.listed(view.state()))
+        CellAlerts.raised(view, VmRefs.listed(view.state()))
                 .forEach(alert -> now.put(List.of(alert.code(), String.valueOf(alert.host()), alert.vms()), alert));
         now.forEach((key, alert) -> {
             if (!alerts.containsKey(key)) {
@@ -171,7 +170,7 @@ public final class CellChanges {
                     "fenced",
                     host,
                     null,
-                    host + " is fenced: " + Phrases.fencingMethod(String.valueOf(claim.rung())) + ".",
+                    host + " is fenced: " + HostSentences.fencingMethod(String.valueOf(claim.rung())) + ".",
                     List.of(new Evidence(claimer, host, claim.evidence(), null, null)));
         }
         String stage = claim.stage().name().toLowerCase(Locale.ROOT).replace('_', ' ');

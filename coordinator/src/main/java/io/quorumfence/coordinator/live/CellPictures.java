@@ -1,7 +1,6 @@
 package io.quorumfence.coordinator.live;
 
 import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.recovery.Planner;
@@ -9,6 +8,7 @@ import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.message.VmNames;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +52,7 @@ public final class CellPictures {
     /** Over all cells. */
     public VmNames names() {
         return vm -> gate.state().cells().values().stream()
-                .flatMap(cell -> CellConditions.names(cell, planner(cell.cell())).find(vm).stream())
+                .flatMap(cell -> CellConditions.names(cell, planner(cell.cell())).of(vm).stream())
                 .findFirst();
     }
 

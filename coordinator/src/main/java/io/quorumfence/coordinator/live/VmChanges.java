@@ -3,11 +3,12 @@ package io.quorumfence.coordinator.live;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.store.EventLog;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -57,7 +58,7 @@ public final class VmChanges {
                 if (isNews(failure, before)) {
                     boolean migration = failure.kind() == VmFailure.Kind.MIGRATION;
                     events.add(event(
-                            migration ? "migration-failed" : "start-failed",
+                            migration ? "migration-failed" : RecoveryRefusal.START_FAILED.code(),
                             entry.vm(),
                             entry.at().host(),
                             (migration ? "The migration to " : "The start on ") + failure.host() + " failed: "

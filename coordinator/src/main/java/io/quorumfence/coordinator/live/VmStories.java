@@ -2,17 +2,19 @@ package io.quorumfence.coordinator.live;
 
 import io.quorumfence.coordinator.core.CellState;
 import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.HostCondition;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.coordinator.view.VmStory;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.message.VmNames;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +31,7 @@ import java.util.Set;
 public final class VmStories {
     private static final int STEPS_MAX = 50;
     private static final Set<String> FAILURES =
-            Set.of("host-down", "start-failed", "migration-failed", "vm-down", "refuse", "alert");
+            Set.of("host-down", RecoveryRefusal.START_FAILED.code(), "migration-failed", "vm-down", "refuse", "alert");
 
     private VmStories() {}
 
@@ -77,7 +79,7 @@ public final class VmStories {
                                 .findFirst())
                         .map(host -> new VmCondition(
                                 vm.toString(),
-                                picture.names().ref(vm).name(),
+                                VmRefs.of(picture.names(), vm).name(),
                                 VmState.STOPPED,
                                 host,
                                 null,

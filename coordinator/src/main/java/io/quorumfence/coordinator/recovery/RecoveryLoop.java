@@ -295,8 +295,9 @@ public final class RecoveryLoop implements GateListener {
         for (VmOutlook vm : outlooks) {
             String state = vm.phase().word() + " host=" + vm.host()
                     + (vm.destination() == null ? "" : " to=" + vm.destination());
-            now.put(vm.vm(), state);
-            if (!state.equals(logged.get(vm.vm()))) {
+            String shown = state + (VmOutlook.isAboutRisk(vm.code()) ? vm.code() : "");
+            now.put(vm.vm(), shown);
+            if (!shown.equals(logged.get(vm.vm()))) {
                 LOG.info("recovery vm={} name={} state={} {} {}", vm.vm(), vm.name(), state, vm.code(), vm.detail());
             }
         }

@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.core.GatePolicy;
 import io.quorumfence.coordinator.core.StartRequest;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -59,13 +60,13 @@ public final class FenceLoop implements GateListener {
         Round known = rounds.get(id);
         if (known != null && !known.request.question().equals(question)) {
             return Future.failedFuture(new TurnedAway(
-                    "request-id-conflict", "request id " + id + " was used for another host, VM or cell", false));
+                    ApiRefusal.REQUEST_ID_CONFLICT.code(), "request id " + id + " was used for another host, VM or cell", false));
         }
         if (known != null && stands(known)) {
             return await(known, waitMs);
         }
         if (open.size() >= gate.state().policy().requestsMax()) {
-            return Future.failedFuture(new TurnedAway("too-many-requests", "too many requests are pending", true));
+            return Future.failedFuture(new TurnedAway(ApiRefusal.TOO_MANY_REQUESTS.code(), "too many requests are pending", true));
         }
         int number = known == null ? 1 : known.request.progress().round() + 1;
         return await(begin(FenceRequest.open(id, question, number, gate.state(), gate.nowNs())), waitMs);
@@ -75,7 +76,7 @@ public final class FenceLoop implements GateListener {
     public Future<FenceRequest> look(String id, long waitMs) {
         Round known = rounds.get(id);
         if (known == null) {
-            return Future.failedFuture(new TurnedAway("unknown-request", "no fence request has this id", false));
+            return Future.failedFuture(new TurnedAway(ApiRefusal.UNKNOWN_REQUEST.code(), "no fence request has this id", false));
         }
         return known.request.shown() instanceof FenceAnswer.Gone
                 ? ask(id, known.request.question(), waitMs)

@@ -31,6 +31,7 @@ import io.quorumfence.coordinator.core.StartRequest;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
@@ -189,7 +190,7 @@ public final class GateLoop {
         return address(cell, host)
                 .map(agent -> calls.release(agent, by, why))
                 .orElseGet(() -> Future.succeededFuture(
-                        new ReleaseAnswer(503, "agent-silent", "the agent of " + host + " is not configured here")));
+                        new ReleaseAnswer(503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
     }
 
     /** Hands an operator's wish about a VM to one agent of its cell, which takes it to the record. */
@@ -197,7 +198,7 @@ public final class GateLoop {
         return address(cell, host)
                 .map(agent -> calls.vmClass(agent, vm, vmClass, by, why))
                 .orElseGet(() -> Future.succeededFuture(
-                        ClassAnswer.no(503, "agent-silent", "the agent of " + host + " is not configured here")));
+                        ClassAnswer.no(503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
     }
 
     /** Hands an operator's wish about a member to one agent of its cell, which takes it to the record. */
@@ -205,7 +206,7 @@ public final class GateLoop {
         return address(cell, host)
                 .map(agent -> calls.member(agent, wish))
                 .orElseGet(() -> Future.succeededFuture(
-                        MemberAnswer.no(503, "agent-silent", "the agent of " + host + " is not configured here")));
+                        MemberAnswer.no(503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
     }
 
     /** Has a permit ended by its destination's agent. */
@@ -249,7 +250,7 @@ public final class GateLoop {
     }
 
     static TurnedAway gateStopped() {
-        return new TurnedAway("gate-stopped", "the gate has stopped after a fault; its log has the details", true);
+        return new TurnedAway(ApiRefusal.GATE_STOPPED.code(), "the gate has stopped after a fault; its log has the details", true);
     }
 
     private void take(GateObservation seen) {
@@ -362,7 +363,7 @@ public final class GateLoop {
                 .filter(agent -> !agent.host().equals(naming.suspect()))
                 .forEach(agent -> calls.siblings(agent, naming.suspect(), naming.siblings())
                         .onSuccess(trouble -> trouble.ifPresent(why -> LOG.debug(
-                                "host {} was not told whom a caller vetted for {}: {}",
+                                "host {} did not get the caller's siblings for {}: {}",
                                 agent.host(),
                                 naming.suspect(),
                                 why))));

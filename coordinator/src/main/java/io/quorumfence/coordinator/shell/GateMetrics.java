@@ -63,7 +63,7 @@ public final class GateMetrics implements GateListener {
 
     private void closed(GateEvent.Judged judged) {
         Timer.builder(PREFIX + "gate_decision")
-                .description("From the ask to the final answer of its round")
+                .description("From the request to the final verdict of its round")
                 .tag("verdict", judged.verdict().word())
                 .register(registry)
                 .record(judged.tookNs(), TimeUnit.NANOSECONDS);

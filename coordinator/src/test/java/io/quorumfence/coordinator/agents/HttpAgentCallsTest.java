@@ -143,10 +143,10 @@ class HttpAgentCallsTest {
         authority.files("h3", past);
         try (FakeCell old = FakeCell.start(VERTX, authority, "h3")) {
             AgentCalls calls = calls(authority.files("coordinator"));
-            assertThat(why(calls, old.address("h3"))).isEqualTo("TLS: the certificate or its authority has ended");
+            assertThat(why(calls, old.address("h3"))).isEqualTo("TLS: the certificate or its CA has expired");
         }
         assertThat(why(calls(authority.files("coordinator2", past)), cell.address("h1")))
-                .isEqualTo("TLS: it does not take this machine's certificate");
+                .isEqualTo("TLS: it rejects this machine's certificate");
     }
 
     private String why(AgentCalls calls, AgentAddress agent) {

@@ -121,7 +121,7 @@ class CoordinatorTest {
         HttpResponse<String> answer = rig.ask(body("r1").put("wait", "60s"));
         assertThat(answer.statusCode()).isEqualTo(409);
         assertThat(json(answer).getString("code")).isEqualTo("host-alive");
-        assertThat(json(answer).getString("detail")).contains("saw its beat change on storage");
+        assertThat(json(answer).getString("detail")).contains("saw a new heartbeat on storage");
     }
 
     @Test
@@ -139,7 +139,7 @@ class CoordinatorTest {
         assertThat(answer.statusCode()).isEqualTo(409);
         JsonObject problem = json(answer);
         assertThat(problem.getString("code")).isEqualTo("unknown-host");
-        assertThat(problem.getString("detail")).contains("host h9 is not of cell ");
+        assertThat(problem.getString("detail")).contains("host h9 is not a member of cell ");
         assertThat(problem.getString("wouldChange")).isEqualTo("Check the name with qf hosts.");
         assertThat(rig.cell.record().permits()).isEmpty();
         assertThat(rig.cell.agent("h1").received).noneMatch(seen -> seen.endsWith("/absence"));

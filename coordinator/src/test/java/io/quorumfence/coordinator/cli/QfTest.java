@@ -171,7 +171,7 @@ class QfTest {
                 .startsWith("ALLOW (host-says), after ")
                 .contains("may start once on host h2")
                 .contains("qf redeem https://127.0.0.1:")
-                .contains("h1: asked for the VM, says absent");
+                .contains("h1: reports the VM as absent");
     }
 
     @Test

@@ -194,6 +194,24 @@ class RecoveryCommandsTest {
     }
 
     @Test
+    void aRunThatOnlyTheCoordinatorKnowsIsHeldUntilItIsForcedByTheRunThatTheAgentsKnow() {
+        start();
+        VmId vm = cell.publish("web", "h1", List.of(), entry -> entry);
+        awaitOutput("web", "recovery");
+        long shared = cell.entry(vm).run();
+        cell.restartUnshared(vm);
+        rig.cell.provenByTime("h1", "h2");
+        awaitOutput("h1 made a change that has not reached the other hosts", "status");
+
+        assertThat(run("vm", "retry", "web")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("catalog-behind: VM web stays held");
+        assertThat(cell.edits).isEmpty();
+
+        assertThat(run("vm", "retry", "web", "--force")).as(qf.err).isZero();
+        assertThat(cell.edits.get(0).body().getJsonObject("force").getLong("run")).isEqualTo(shared);
+    }
+
+    @Test
     void anEditWithoutEffectIsNoSuccess() {
         start();
         held("web", Hold.BEHIND);

@@ -42,7 +42,7 @@ class GateFlowTest {
         assertThat(bench.verdict().word()).isEqualTo("ALLOW");
         assertThat(bench.verdict().code()).isEqualTo("host-says");
         assertThat(bench.verdict().evidence())
-                .anySatisfy(seen -> assertThat(seen.saw()).contains("says absent: listed behind the barrier"));
+                .anySatisfy(seen -> assertThat(seen.saw()).contains("reports the VM as absent: listed behind the barrier"));
     }
 
     @Test
@@ -146,7 +146,7 @@ class GateFlowTest {
         bench.h2.sees(bench.h1).aged(2_400L, 2_400L).suspected().time(true, "armed", 9_000L);
         bench.runMs(500);
         assertThat(bench.verdict().code()).isEqualTo("awaiting-proof");
-        assertThat(bench.text()).contains("claim 3 by h2 is CLAIMED").contains("time proves its end in 8500 ms");
+        assertThat(bench.text()).contains("h2 is fencing it under claim 3").contains("watchdog deadline is in 8500 ms");
         bench.runMs(9_000);
         bench.record.claim(3, bench.h1, 1, "h2", ClaimStage.PROVEN);
         bench.runMs(200);
@@ -166,7 +166,7 @@ class GateFlowTest {
             bench.passMs(100).statuses();
         }
         assertThat(bench.verdict().code()).isEqualTo("host-alive");
-        assertThat(bench.text()).contains("host h2 saw its beat change on storage 200 ms ago");
+        assertThat(bench.text()).contains("host h2 saw a new heartbeat on storage 200 ms ago");
     }
 
     @Test
@@ -179,7 +179,7 @@ class GateFlowTest {
             bench.passMs(100).statuses();
         }
         assertThat(bench.verdict().code()).isEqualTo("host-alive");
-        assertThat(bench.text()).contains("host h3 was acknowledged by it on plane management");
+        assertThat(bench.text()).contains("host h3 got an acknowledgement on plane management");
     }
 
     @Test

@@ -105,7 +105,7 @@ class GatePermitsTest {
             }
         }
         assertThat(bench.verdict().code()).isEqualTo("no-record");
-        assertThat(bench.text()).contains("asking again with the same request id finds out");
+        assertThat(bench.text()).contains("ask again with the same request id");
     }
 
     @Test

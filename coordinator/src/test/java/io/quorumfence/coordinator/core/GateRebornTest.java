@@ -22,7 +22,7 @@ class GateRebornTest {
         assertThat(rungAsked()).isEqualTo("reborn");
         bench.permitDecided("reborn");
         assertThat(bench.verdict().code()).isEqualTo("reborn");
-        assertThat(bench.verdict().evidence().toString()).contains("life 2");
+        assertThat(bench.verdict().evidence().toString()).contains("incarnation 2");
     }
 
     @Test

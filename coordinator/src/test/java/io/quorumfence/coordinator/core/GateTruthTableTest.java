@@ -95,7 +95,7 @@ class GateTruthTableTest {
                     b.h1.sees(b.h3).aged(9_000L, null);
                     b.h2.sees(b.h3).aged(1_000L, null).lists(false);
                 }),
-                row("silent-host-may-have-it", "nobody has a list", b -> {
+                row("silent-host-may-have-it", "no peer has its current VM list", b -> {
                     b.vmEnded().silent.add(b.h3.id);
                     b.h1.views.remove(b.h3.id);
                     b.h2.views.remove(b.h3.id);
@@ -139,17 +139,17 @@ class GateTruthTableTest {
                         "destination-unfit",
                         "does not answer",
                         b -> b.vmEnded().silent.add(b.h2.id)),
-                row("destination-unfit", "JOINING", b -> b.vmEnded().h2.phase = AgentPhase.JOINING),
-                row("destination-unfit", "LATCHED", b -> b.vmEnded().h2.phase = AgentPhase.LATCHED),
+                row("destination-unfit", "has not joined yet", b -> b.vmEnded().h2.phase = AgentPhase.JOINING),
+                row("destination-unfit", "lost its lease", b -> b.vmEnded().h2.phase = AgentPhase.LATCHED),
                 row("destination-unfit", "lease", b -> b.vmEnded().h2.leaseLive = false),
-                row("destination-unfit", "keeper", b -> b.vmEnded().h2.latched = true),
-                row("destination-unfit", "life 2 has not joined: the record shows life 1", b -> {
+                row("destination-unfit", "fencing itself", b -> b.vmEnded().h2.latched = true),
+                row("destination-unfit", "2 has not joined: the cell record shows incarnation 1", b -> {
                     b.h2.counter = 2;
                     b.vmEnded();
                 }),
                 row(
                         "destination-unfit",
-                        "the record shows life 1, gone",
+                        "incarnation 1, which has ended",
                         b -> b.vmEnded().record.gone(b.h2)),
                 row(
                         "destination-unfit",
@@ -159,7 +159,7 @@ class GateTruthTableTest {
                         "destination-unfit",
                         "claim 4 on it is PROVEN",
                         b -> b.vmEnded().record.claim(4, b.h2, 1, "h3", ClaimStage.PROVEN)),
-                row("boot-barrier", "claim 4 on life 1 of host h2 is still POWER_INTENT", b -> {
+                row("boot-barrier", "claim 4 on incarnation 1 of host h2 is still POWER_INTENT", b -> {
                     b.h2.counter = 2;
                     b.vmEnded().record.joined(b.h2).claim(4, b.h2, 1, "h3", ClaimStage.POWER_INTENT);
                 }));
@@ -175,28 +175,28 @@ class GateTruthTableTest {
                         b -> b.vmEnded().recordFrozen.addAll(b.hosts.keySet())),
                 row(
                         "agent-too-old",
-                        "host h3 answers, but not usably: HTTP 404",
+                        "host h3 sends an answer that cannot be read: HTTP 404",
                         b -> b.vmEnded().unreadable.put(b.h3.id, new Unreadable("HTTP 404 on /v1/status", true, 0, 0))),
                 row(
                         "ambiguous",
-                        "host h1 answers, but not usably: status version 2",
+                        "host h1 sends an answer that cannot be read: status version 2",
                         b -> b.unreadable.put(b.h1.id, new Unreadable("status version 2", false, 0, 0))));
     }
 
     /** Silent, and nothing can prove it. */
     private static Stream<Arguments> silentWithoutProof() {
         return Stream.of(
-                row("no-time-proof", "time proves nothing for it: no watchdog", b -> {
+                row("no-time-proof", "it cannot fence itself: no watchdog", b -> {
                     b.suspectedByAll(9_000);
                     b.h2.sees(b.h1).aged(9_000L, 9_000L).suspected().time(false, "no watchdog", null);
                     b.h3.sees(b.h1).aged(9_000L, 9_000L).suspected().time(false, "no watchdog", null);
                 }),
-                row("no-time-proof", "no agent has seen a beat of host h1", b -> {
+                row("no-time-proof", "no agent has seen a heartbeat of host h1", b -> {
                     b.suspectedByAll(9_000).record.claim(3, b.h1, 1, "h2", ClaimStage.CLAIMED);
                     b.h2.views.remove(b.h1.id);
                     b.h3.views.remove(b.h1.id);
                 }),
-                row("still-alive", "found the VM's process alive on host h1", b -> {
+                row("still-alive", "found a VM still running on host h1", b -> {
                     b.suspectedByAll(9_000);
                     b.h2.sees(b.h1)
                             .aged(9_000L, 9_000L)
@@ -205,7 +205,7 @@ class GateTruthTableTest {
                             .sshSays("STILL_ALIVE");
                     b.h3.sees(b.h1).aged(9_000L, 9_000L).suspected().time(false, "no watchdog", null);
                 }),
-                row("no-time-proof", "no watchdog; ssh ended as UNREACHABLE", b -> {
+                row("no-time-proof", "no watchdog; SSH fencing ended with UNREACHABLE", b -> {
                     onlySsh(b, true);
                     b.h2.sees(b.h1)
                             .aged(9_000L, 9_000L)
@@ -214,7 +214,7 @@ class GateTruthTableTest {
                             .ssh(true)
                             .sshSays("UNREACHABLE");
                 }),
-                row("storm-guard", "storm guard is shut", b -> {
+                row("storm-guard", "storm guard holds back", b -> {
                     b.suspectedByAll(9_000);
                     b.h2.sees(b.h1)
                             .aged(9_000L, 9_000L)

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
 /** FAKE. A real coordinator with recovery, before fake agents that share one catalog and start nothing. */
@@ -71,6 +72,24 @@ public final class FakeRecovery implements AutoCloseable {
         return entry.vm();
     }
 
+    /**
+     * The VM's host starts it again, and tells only the coordinator. The other agents keep the earlier run. Its agent
+     * then sends no more reports.
+     */
+    public void restartUnshared(VmId vm) {
+        VmEntry known = entry(vm);
+        HostId host = known.at().host();
+        Catalog own = new Catalog();
+        own.merge(known.numbered(known.run() + 1, 0));
+        own.merge(new Catalog.Sync(List.of(new Catalog.Change(vm, known.run() + 1, 0, host)), List.of(), List.of()));
+        JsonObject last = json(new RecoveryCalls.Report(
+                new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, own.since(0)),
+                new RecoveryCalls.Capacity("", 3_584, 3_584, List.of(), List.of(), new RecoveryCalls.Survey(List.of(), List.of()))));
+        AtomicBoolean isSent = new AtomicBoolean();
+        rig.cell.agent(host.value()).calls.put(RecoveryCalls.POLL, body -> isSent.getAndSet(true) ? Optional.empty() : Optional.of(last));
+        Waits.until("the coordinator has the run", isSent::get);
+    }
+
     /** Publishes a change that an agent would make. */
     public synchronized void change(VmId vm, UnaryOperator<VmEntry> change) {
         catalog.merge(change.apply(entry(vm)));
@@ -104,7 +123,7 @@ public final class FakeRecovery implements AutoCloseable {
         if (edit.forget() != null && !knowsAnotherRun) {
             replace(entry(edit.forget().vm()).ended(VmEntry.State.STOPPED));
         }
-        if (edit.force() != null && !knowsAnotherRun) {
+        if (edit.force() != null && !knowsAnotherRun && entry(edit.force().vm()).run() == edit.force().run()) {
             VmEntry entry = entry(edit.force().vm());
             replace(entry.described(
                     entry.profile(), requireNonNull(entry.machine()).released(false)));
@@ -113,7 +132,7 @@ public final class FakeRecovery implements AutoCloseable {
     }
 
     private void replace(VmEntry entry) {
-        catalog.merge(entry.numbered(entry.run() + 1, 0));
+        catalog.merge(entry.numbered(entry.run() + 4_096, 0));
     }
 
     private static JsonObject json(Record message) {

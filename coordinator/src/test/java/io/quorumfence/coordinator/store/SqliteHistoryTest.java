@@ -38,7 +38,7 @@ class SqliteHistoryTest {
     private static final StartQuestion QUESTION =
             new StartQuestion(VM, H1, H2, List.of(new HostId("h3")), new CellId("lab1"));
     private static final List<Evidence> EVIDENCE =
-            List.of(Evidence.seen(H2, H1, "saw its beat change", "storage", 212), Evidence.of("record", H1, "claim 3"));
+            List.of(Evidence.seen(H2, H1, "saw a new heartbeat", "storage", 212), Evidence.of("record", H1, "claim 3"));
     private static final Verdict ALLOW =
             new Verdict.Allow(new PermitView(7, "r1", VM, H1, H2, 4, PermitStage.GRANTED, "time"), 120_000, EVIDENCE);
 

@@ -190,7 +190,7 @@ public final class GateCaller {
         return String.join("; ", parts);
     }
 
-    /** {@code h2 of h1: last saw a sign of it (1200 ms ago)}. */
+    /** {@code h2 of h1: last saw it (1200 ms ago)}. */
     private static String observation(JsonNode item) {
         if (!item.has("saw")) {
             return item.isTextual() ? item.asText() : item.toString();

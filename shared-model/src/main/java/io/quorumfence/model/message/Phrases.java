@@ -3,9 +3,13 @@ package io.quorumfence.model.message;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lists, counts and spans as they read in a sentence. */
 public final class Phrases {
+    private static final int NAMED_MAX = 4;
+
     private Phrases() {}
 
     /** "h1", "h1 and h2", "h1, h2 and h3". */
@@ -33,5 +37,37 @@ public final class Phrases {
     /** "3.2 s". */
     public static String seconds(long ms) {
         return String.format(Locale.ROOT, "%.1f s", ms / 1000.0);
+    }
+
+    /** The form that agrees with the number. */
+    public static String agreeing(long number, String singular, String plural) {
+        return number == 1 ? singular : plural;
+    }
+
+    /** "h1", "h1 and h2", "h1, h2, h3 and 60 more". */
+    public static String some(List<?> items) {
+        return items.size() <= NAMED_MAX
+                ? list(items)
+                : list(Stream.concat(items.stream().limit(NAMED_MAX - 1), Stream.of(items.size() - NAMED_MAX + 1 + " more")).toList());
+    }
+
+    /** A duration in its largest useful unit, without decimals. */
+    public static String roughly(long ms) {
+        long seconds = Math.max(1, Math.round(ms / 1_000.0));
+        if (seconds < 120) {
+            return seconds + " s";
+        }
+        long hours = seconds / 3_600;
+        return hours < 2 ? seconds / 60 + " min" : hours < 48 ? hours + " h" : hours / 24 + " days";
+    }
+
+    /** Ends the clause with a full stop. Its first letter stays, because it may be that of a name. */
+    public static String ended(String clause) {
+        return clause.isEmpty() || clause.endsWith(".") || clause.endsWith("?") ? clause : clause + ".";
+    }
+
+    /** Joins the sentences that are not empty. */
+    public static String joined(String... sentences) {
+        return Stream.of(sentences).filter(sentence -> !sentence.isEmpty()).collect(Collectors.joining(" "));
     }
 }

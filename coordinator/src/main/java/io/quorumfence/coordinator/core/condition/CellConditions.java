@@ -7,7 +7,7 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.FailoverOutlook;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
-import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
@@ -18,12 +18,13 @@ import io.quorumfence.coordinator.view.Health;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Incident;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmCounts;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.VmNames;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -48,7 +49,7 @@ public final class CellConditions {
         FailoverOutlook outlook = FailoverOutlook.of(view);
         List<Alert> raised = CellAlerts.of(view, outlook, names);
         List<Alert> alerts = raised.stream()
-                .filter(alert -> recovery.isEmpty() || !CellAlerts.isRelayed(alert.code()))
+                .filter(alert -> recovery.isEmpty() || !CellAlerts.repeatsRecovery(alert.code()))
                 .toList();
         failures.open(view);
         Map<VmId, VmCondition> vms = new VmConditions(view, recovery, names, alerts).all(failures.vmsByHost());
@@ -82,9 +83,9 @@ public final class CellConditions {
 
     /** The names in the hosts' lists, and else those in the catalog. */
     public static VmNames names(CellState cell, Optional<Planner> recovery) {
-        return VmNames.listed(cell)
-                .or(vm -> recovery.flatMap(planner -> planner.catalog().vm(vm))
-                        .map(entry -> entry.profile().name()));
+        VmNames listed = VmRefs.listed(cell);
+        return vm -> listed.of(vm)
+                .or(() -> recovery.flatMap(planner -> planner.catalog().vm(vm)).map(entry -> entry.profile().name()));
     }
 
     /** A VM that recovery was told to leave alone does not make the cell degraded. */

@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.core.condition;
 
 import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.core.VmNames;
 import io.quorumfence.coordinator.view.CellStatus;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.VmNames;
 import java.util.List;
 import java.util.Map;
 

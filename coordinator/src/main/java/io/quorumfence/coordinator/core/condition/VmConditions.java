@@ -5,7 +5,7 @@ import io.quorumfence.coordinator.core.AgentTrack;
 import io.quorumfence.coordinator.core.CellState;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.HostAssessment;
-import io.quorumfence.coordinator.core.VmNames;
+import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
@@ -22,6 +22,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.StartRefusal;
+import io.quorumfence.model.message.VmNames;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -171,7 +172,7 @@ final class VmConditions {
     }
 
     private Optional<VmCondition> of(VmId vm, Place place) {
-        VmRef ref = names.ref(vm);
+        VmRef ref = VmRefs.of(names, vm);
         VmOutlook outlook = outlooks.get(vm);
         Optional<VmEntry> entry = recovery.flatMap(planner -> planner.catalog().vm(vm));
         String libvirtState = place.libvirtState();

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -53,7 +54,7 @@ final class Launches {
                 pass.show(Restarts.outlook(
                                 entry,
                                 VmOutlook.Phase.STARTING,
-                                "permit-open",
+                                RecoveryRefusal.PERMIT_OPEN.code(),
                                 "permit " + permit.id() + " is " + permit.stage())
                         .to(permit.destination()));
             });

@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.core.recovery;
 
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,11 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
-import io.quorumfence.coordinator.view.Phrases;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
@@ -131,10 +133,10 @@ final class Pass {
     Optional<VmOutlook> exclusion(VmEntry entry) {
         VmPolicy policy = catalog.policy(entry);
         if (facts.ignored().contains(entry.vm())) {
-            return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, "vm-not-protected", "its class is ignore"));
+            return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, StartRefusal.VM_NOT_PROTECTED.code(), "its class is ignore"));
         }
         if (!policy.restartOrDefault()) {
-            return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, "restart-off", "its policy turns restarts off"));
+            return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, RecoveryRefusal.RESTART_OFF.code(), "its policy turns restarts off"));
         }
         Optional<Machine.Hold> hold = holds.of(entry);
         if (hold.isPresent()) {
@@ -142,13 +144,13 @@ final class Pass {
         }
         if (entry.state() == VmEntry.State.VANISHED) {
             return Optional.of(
-                    VmOutlook.of(entry, Phase.HELD, "end-unknown", "it ended, and libvirt does not say why"));
+                    VmOutlook.of(entry, Phase.HELD, RecoveryRefusal.END_UNKNOWN.code(), "it ended, and libvirt does not say why"));
         }
         if (entry.state() == VmEntry.State.CRASHED && entry.crashes() > policy.maxRestartsOrDefault()) {
             return Optional.of(VmOutlook.of(
                     entry,
                     Phase.HELD,
-                    "crash-loop",
+                    RecoveryRefusal.CRASH_LOOP.code(),
                     "it crashed " + Phrases.count(entry.crashes(), "time") + " in a row"));
         }
         return hostsGivenUp(entry) >= HOSTS_TRIED ? Optional.of(unplaced(entry)) : Optional.empty();
@@ -157,8 +159,8 @@ final class Pass {
     VmOutlook unplaced(VmEntry entry) {
         String why = placer.objections(entry, VmFailure.Kind.START);
         return hostsGivenUp(entry) > 0
-                ? VmOutlook.of(entry, Phase.HELD, "start-failed", why)
-                : VmOutlook.of(entry, Phase.BLOCKED, "no-host", why);
+                ? VmOutlook.of(entry, Phase.HELD, RecoveryRefusal.START_FAILED.code(), why)
+                : VmOutlook.of(entry, Phase.BLOCKED, RecoveryRefusal.NO_HOST.code(), why);
     }
 
     /** Names the VMs of a lost or drained host whose present run its agent has not published. */
@@ -170,7 +172,7 @@ final class Pass {
                                         || catalog.isBehind(vm).isEmpty())
                                 .isEmpty())
                 .sorted()
-                .forEach(vm -> show(unknown(vm, host, Phase.BLOCKED, "no-definition")));
+                .forEach(vm -> show(unknown(vm, host, Phase.BLOCKED, RecoveryRefusal.NO_DEFINITION.code())));
     }
 
     VmOutlook unknown(VmId vm, HostId host, Phase phase, String code) {

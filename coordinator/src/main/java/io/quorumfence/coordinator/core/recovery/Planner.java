@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
@@ -205,12 +206,12 @@ public final class Planner {
 
     private VmOutlook atRest(Pass pass, VmEntry entry) {
         if (pass.facts.isDown(entry)) {
-            return VmOutlook.of(entry, Phase.LEFT_ALONE, "mode-manual", "it is down, and recovery.mode is manual");
+            return VmOutlook.of(entry, Phase.LEFT_ALONE, RecoveryRefusal.MODE_MANUAL.code(), "it is down, and recovery.mode is manual");
         }
         if (entry.state() != VmEntry.State.RUNNING
                 || pass.facts.host(entry.at().host()).health() == CellFacts.Health.GONE) {
             return Restarts.outlook(
-                    entry, Phase.WAITING, "vm-listed", "a host lists it, and has not reported it running");
+                    entry, Phase.WAITING, RecoveryRefusal.VM_LISTED.code(), "a host lists it, and has not reported it running");
         }
         return Drains.staying(pass, entry, losses.running(pass, entry));
     }

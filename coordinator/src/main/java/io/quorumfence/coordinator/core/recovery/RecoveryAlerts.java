@@ -3,14 +3,15 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.RecoveryCalls.Notice;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -28,53 +29,53 @@ final class RecoveryAlerts {
     private final Map<VmId, Long> riskSinceNs = new HashMap<>();
 
     List<Notice> of(Pass pass, Set<VmId> outOfOrder) {
-        Map<String, List<String>> names = new TreeMap<>();
+        Map<AlertCode, List<String>> names = new EnumMap<>(AlertCode.class);
         Set<VmId> waiting = new HashSet<>();
         Set<VmId> atRisk = new HashSet<>();
         for (VmOutlook vm : pass.outlooks.values()) {
-            String alert = switch (vm.phase()) {
-                case HELD -> "recovery-held";
+            AlertCode alert = switch (vm.phase()) {
+                case HELD -> AlertCode.RECOVERY_HELD;
                 case RUNNING -> {
                     if (!vm.code().equals(VmOutlook.AT_RISK)) {
-                        yield "";
+                        yield null;
                     }
                     atRisk.add(vm.vm());
                     yield pass.nowNs - riskSinceNs.computeIfAbsent(vm.vm(), id -> pass.nowNs) >= RISK_NS
-                            ? "recovery-at-risk"
-                            : "";
+                            ? AlertCode.RECOVERY_AT_RISK
+                            : null;
                 }
-                case MIGRATING, LEFT_ALONE -> "";
+                case MIGRATING, LEFT_ALONE -> null;
                 case BLOCKED, WAITING, STARTING -> {
                     waiting.add(vm.vm());
                     long waitedNs = pass.nowNs - sinceNs.computeIfAbsent(vm.vm(), id -> pass.nowNs);
-                    boolean queued = vm.code().equals("throttled") || vm.code().equals(StartOrder.CODE);
+                    boolean queued = StartRefusal.THROTTLED.is(vm.code()) || vm.code().equals(StartOrder.CODE);
                     yield !queued && waitedNs > (vm.phase() == Phase.BLOCKED ? BLOCKED_NS : OVERDUE_NS)
-                            ? "recovery-blocked"
-                            : "";
+                            ? AlertCode.RECOVERY_BLOCKED
+                            : null;
                 }
             };
-            if (!alert.isEmpty()) {
+            if (alert != null) {
                 names.computeIfAbsent(alert, code -> new ArrayList<>()).add(vm.name());
             }
         }
         outOfOrder.forEach(vm -> pass.catalog
                 .vm(vm)
                 .ifPresent(
-                        entry -> names.computeIfAbsent(AlertCode.START_ORDER_TIMEOUT.code(), code -> new ArrayList<>())
+                        entry -> names.computeIfAbsent(AlertCode.START_ORDER_TIMEOUT, code -> new ArrayList<>())
                                 .add(entry.profile().name())));
         sinceNs.keySet().retainAll(waiting);
         riskSinceNs.keySet().retainAll(atRisk);
         return names.entrySet().stream()
-                .map(kind -> new Notice(kind.getKey(), text(kind.getKey(), kind.getValue())))
+                .map(kind -> new Notice(kind.getKey().code(), text(kind.getKey(), kind.getValue())))
                 .toList();
     }
 
     /** Reasons change from pass to pass, and each new text would be delivered as a new alert. */
-    private static String text(String code, List<String> names) {
+    private static String text(AlertCode code, List<String> names) {
         String what = switch (code) {
-            case "recovery-held" -> "VMs are held and wait for an operator: ";
-            case "recovery-blocked" -> "VMs cannot be restarted or migrated: ";
-            case "start-order-timeout" -> "VMs start although a VM that they start after is not ready: ";
+            case RECOVERY_HELD -> "VMs are held and wait for an operator: ";
+            case RECOVERY_BLOCKED -> "VMs cannot be restarted or migrated: ";
+            case START_ORDER_TIMEOUT -> "VMs start although a VM that they start after is not ready: ";
             default -> "VMs may not come back after the loss of their host: ";
         };
         return what + names.stream().sorted().limit(NAMED_MAX).collect(Collectors.joining(", "))

@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -113,7 +114,7 @@ final class Restarts {
         if (edits.holds(entry.vm(), pass.nowNs)) {
             attempt.cancel(pass);
             return outlook(
-                    entry, Phase.WAITING, "just-edited", "its definition has just changed, and may change again");
+                    entry, Phase.WAITING, RecoveryRefusal.JUST_EDITED.code(), "its definition has just changed, and may change again");
         }
         Optional<HostId> chosen = attempt.pendingDestination()
                 .filter(host ->
@@ -123,7 +124,7 @@ final class Restarts {
             attempt.cancel(pass);
             if (isOwnHostBooting(pass, entry) && attempt.waitsForOwnHost(pass.nowNs)) {
                 pass.placer.reserve(entry, entry.at().host());
-                return outlook(entry, Phase.WAITING, "host-booting", "its own host has booted and is not ready yet");
+                return outlook(entry, Phase.WAITING, RecoveryRefusal.HOST_BOOTING.code(), "its own host has booted and is not ready yet");
             }
             chosen = pass.placer.choose(entry, VmFailure.Kind.START, attempt.refusals);
         }
@@ -141,7 +142,7 @@ final class Restarts {
             // Requests that wait for a proof would all be granted at once.
             boolean wouldPileUp = pace.isSlow(pass.nowNs) && !pass.facts.isDown(entry);
             if (wouldPileUp || !pace.take(pass.nowNs)) {
-                return outlook(entry, Phase.WAITING, "storage-slow", "starts are spaced out while a storage is slow")
+                return outlook(entry, Phase.WAITING, RecoveryRefusal.STORAGE_SLOW.code(), "starts are spaced out while a storage is slow")
                         .to(destination);
             }
             ask(pass, entry, attempt, destination);
@@ -192,7 +193,7 @@ final class Restarts {
                         ? VmOutlook.of(
                                 entry,
                                 phase,
-                                "image-locked",
+                                RecoveryRefusal.IMAGE_LOCKED.code(),
                                 failure.reason() + " (failed on " + failure.host() + "). NFSv4 frees the lock of "
                                         + entry.at().host() + " when its lease ends, NFSv3 only when it boots")
                         : VmOutlook.of(

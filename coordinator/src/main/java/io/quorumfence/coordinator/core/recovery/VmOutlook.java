@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +21,11 @@ public record VmOutlook(
         String code,
         String detail) {
     /** A running VM that would not come back after the loss of its host, or may not. */
-    public static final String AT_RISK = "at-risk";
+    public static final String AT_RISK = RecoveryRefusal.AT_RISK.code();
     /** The same, but its policy accepts that. */
-    public static final String RISK_ACCEPTED = "risk-accepted";
+    public static final String RISK_ACCEPTED = RecoveryRefusal.RISK_ACCEPTED.code();
     /** A running VM that is placed by the rule of older agents. */
-    public static final String OLDER_AGENT = "older-agent";
+    public static final String OLDER_AGENT = RecoveryRefusal.OLDER_AGENT.code();
 
     /** Where the VM stands. */
     public enum Phase {

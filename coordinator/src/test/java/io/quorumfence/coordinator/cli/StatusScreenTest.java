@@ -1,0 +1,86 @@
+package io.quorumfence.coordinator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.core.AgentReport;
+import io.quorumfence.coordinator.core.AgentTrack;
+import io.quorumfence.coordinator.core.CellState;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.GatePolicy;
+import io.quorumfence.coordinator.core.condition.CellConditions;
+import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.core.status.AgentPhase;
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.HostTerms;
+import io.quorumfence.coordinator.core.status.HostView;
+import io.quorumfence.coordinator.core.status.OwnVms;
+import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.VmList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** {@code qf status} stays on one screen in a cell of 64 hosts and 5,000 VMs. */
+class StatusScreenTest {
+    private static final CellId CELL = new CellId("big");
+    private static final List<HostId> HOSTS = IntStream.rangeClosed(1, 64).mapToObj(n -> new HostId("kvm" + n)).toList();
+    private static final HostTerms TERMS = new HostTerms("stop-vms", 10_000, 3_000, 5_000, "device", true, 3_000);
+    private static final UUID BOOT = new UUID(0, 1);
+
+    private static List<VmId> vms(HostId host) {
+        return IntStream.range(0, 5_000)
+                .filter(n -> n % 64 == HOSTS.indexOf(host))
+                .mapToObj(n -> new VmId(new UUID(1, n)))
+                .toList();
+    }
+
+    private static List<String> status(String storageState) {
+        RecordView record = new RecordView(
+                1, HOSTS, HOSTS.stream().map(host -> new RecordView.RecordHost(host, 1, BOOT, false)).toList(),
+                List.of(), List.of(), List.of(), List.of(), List.of());
+        List<HostView> views = HOSTS.stream()
+                .map(host -> new HostView(host, 1, BOOT, AgentPhase.JOINED, false, 100L, 100L, List.of(), false, null, TERMS,
+                        new HostView.RungView(true, "", 28_000L), true, new VmList(vms(host), true), 3_000L, null, ""))
+                .toList();
+        Map<HostId, AgentTrack> agents = new LinkedHashMap<>();
+        for (HostId host : HOSTS) {
+            AgentStatus status = new AgentStatus(
+                    CELL, host, 1, BOOT, AgentPhase.JOINED, new AgentStatus.Lease(true, 9_000, 100L, 100L), TERMS,
+                    new AgentStatus.Keeper(true, true, 9_000L, false),
+                    Stream.of("s1", "s2", "s3")
+                            .map(id -> new AgentStatus.StorageLane(id, id.equals("s3") ? storageState : "ok", 100L, 2L, ""))
+                            .toList(),
+                    views,
+                    new OwnVms(vms(host).stream().map(vm -> new OwnVms.OwnVm(vm, "app", 1, "running")).toList(), true),
+                    record, new AgentStatus.Cluster(64, "joined"), List.of());
+            AgentReport.Answered answer = new AgentReport.Answered(status, 0, 0);
+            agents.put(host, new AgentTrack(answer, answer));
+        }
+        CellView view = CellView.of(new CellState(CELL, agents, Map.of(), false, false, 0, Map.of()), GatePolicy.standard(), 0);
+        return StatusScreen.of(new CellConditions().next(view, Optional.empty(), Risks.NONE).status(), false);
+    }
+
+    @Test
+    void aHealthyCellTakesThreeLines() {
+        assertThat(status("ok"))
+                .containsExactly(
+                        "HEALTHY  cell big: All 64 hosts are up. 5000 VMs are running.",
+                        "",
+                        "The cell survives 63 more host failures in turn, or 32 at once. A failover takes about 28 s.");
+    }
+
+    @Test
+    void aStorageThatFailsOnEveryHostDoesNotFillTheScreen() {
+        assertThat(status("failed"))
+                .hasSizeLessThan(12)
+                .contains("  Quorum storage s3 is failed on kvm1. [storage-lost]", "  and 61 more; qf status --all lists them");
+    }
+}

@@ -1,0 +1,153 @@
+package io.quorumfence.coordinator.core;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.core.condition.CellConditions;
+import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.core.status.AgentPhase;
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.Health;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmRef;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The one condition of each host and VM in a cell without recovery, and where its alerts are filed. */
+class ConditionsTest {
+    private final GateBench bench = new GateBench();
+    private final CellConditions conditions = new CellConditions();
+
+    private CellPicture picture() {
+        bench.passMs(4_000).statuses();
+        return conditions.next(bench.view(), Optional.empty(), Risks.NONE);
+    }
+
+    private static HostCondition host(CellPicture picture, HostDouble host) {
+        return requireNonNull(picture.hosts().get(host.id));
+    }
+
+    private static VmCondition vm(CellPicture picture) {
+        return requireNonNull(picture.vms().get(GateBench.VM));
+    }
+
+    private void raise(HostDouble by, String code, String text, @Nullable HostDouble about, VmId... vms) {
+        by.alerts.add(new AgentStatus.Alert(code, text, 0, about == null ? null : about.id, List.of(vms)));
+    }
+
+    @Test
+    void aVmIsFollowedFromTheFailureOfItsHostToItsStartElsewhere() {
+        assertThat(picture().status().summary()).containsExactly("All 3 hosts are up. 1 VM is running.");
+
+        bench.silent.add(bench.h1.id);
+        assertThat(host(picture(), bench.h1).state()).isEqualTo(HostState.UNREACHABLE);
+        assertThat(vm(picture()).state()).isEqualTo(VmState.UNKNOWN);
+        assertThat(picture().status().incidents()).isEmpty();
+
+        bench.h2.sees(bench.h1).aged(14_000L, 14_000L).suspected().time(true, "armed", 11_000L);
+        bench.h3.sees(bench.h1).aged(14_000L, 14_000L).suspected();
+        assertThat(picture().status().summary()).containsExactly("h1 failed 14 s ago. 1 VM can start elsewhere in about 11 s.");
+
+        bench.record.claim(1, bench.h1, 1, "h2", ClaimStage.PROVEN);
+        assertThat(picture().status().summary()).containsExactly("h1 failed 18 s ago and is fenced. 1 VM is down.");
+        assertThat(vm(picture()).code()).isEqualTo("recovery-off");
+
+        bench.record.permit(7, "r", GateBench.VM, "h1", bench.h2, PermitStage.GRANTED);
+        assertThat(vm(picture())).extracting(VmCondition::state, VmCondition::destination).containsExactly(VmState.RESTARTING, "h2");
+
+        bench.h2.vms.add(GateBench.VM);
+        assertThat(picture().status().summary().get(0)).endsWith("is fenced. 1 VM moved.");
+
+        bench.h2.vms.clear();
+        assertThat(picture().vms()).as("its owner stopped it on h2").isEmpty();
+    }
+
+    @Test
+    void anIncidentEndsWhenItsHostIsBack() {
+        bench.suspectedByAll(5_000);
+        assertThat(picture().status().incidents()).hasSize(1);
+
+        bench.silent.clear();
+        bench.everybodySeesEverybody();
+        assertThat(picture().status().incidents()).isEmpty();
+        assertThat(picture().status().verdict()).isEqualTo(Health.HEALTHY);
+    }
+
+    @Test
+    void aHostThatFencesItselfKeepsTheVmsThatItNoLongerLists() {
+        picture();
+        bench.h1.phase = AgentPhase.LATCHED;
+        bench.vmEnded();
+
+        CellPicture picture = picture();
+        assertThat(host(picture, bench.h1).state()).isEqualTo(HostState.LEASE_LOST);
+        assertThat(picture.status().summary())
+                .containsExactly("h1 lost its lease 4 s ago and is fencing itself. 1 VM can start elsewhere once it is fenced.");
+    }
+
+    @Test
+    void aHostWhoseAgentIsAwayHasNotFailed() {
+        picture();
+        bench.silent.add(bench.h1.id);
+        raise(bench.h2, "agent-away", "h1 has no running agent", bench.h1);
+        raise(bench.h3, "agent-away", "h1 has had no running agent for a while", bench.h1);
+
+        CellPicture picture = picture();
+        assertThat(host(picture, bench.h1).state()).isEqualTo(HostState.AGENT_AWAY);
+        assertThat(vm(picture).state()).isEqualTo(VmState.RUNNING);
+        assertThat(picture.status().incidents()).isEmpty();
+        assertThat(picture.status().verdict()).isEqualTo(Health.DEGRADED);
+        assertThat(picture.status().alerts()).singleElement().satisfies(alert -> {
+            assertThat(alert.host()).isEqualTo("h1");
+            assertThat(alert.raisedBy()).containsExactly("h2", "h3");
+        });
+        assertThat(host(picture, bench.h2).alerts()).isEmpty();
+    }
+
+    @Test
+    void anAlertOfALaterReleaseShowsAtItsHostAndItsVmByName() {
+        raise(bench.h1, "from-a-later-release", "VM " + GateBench.VM + " reads /vm/" + GateBench.VM + ".img", bench.h1, GateBench.VM);
+
+        CellPicture picture = picture();
+        assertThat(vm(picture).alerts()).extracting(Alert::line).containsExactly("h1: VM vm reads /vm/" + GateBench.VM + ".img.");
+        assertThat(host(picture, bench.h1).alerts()).isEqualTo(picture.status().alerts()).hasSize(1);
+    }
+
+    @Test
+    void anOlderAgentsAlertIsAboutItsOwnHostUnlessItOnlyRelaysIt() {
+        raise(bench.h2, "certificate", "expires soon", null);
+        raise(bench.h2, "recovery-held", "VMs are held: db", null);
+        raise(bench.h3, "recovery-held", "VMs are held: db", null);
+
+        assertThat(picture().problems())
+                .containsExactly("VMs are held: db. [recovery-held]", "h2: expires soon. [certificate]");
+    }
+
+    @Test
+    void aHostThatOnlyAPeerMissesIsCutOffAndKeepsItsVms() {
+        bench.h2.sees(bench.h1).aged(5_000L, 5_000L).suspected();
+        raise(bench.h2, "host-suspected", "no heartbeat from h1", null);
+
+        CellPicture picture = picture();
+        assertThat(picture.problems()).containsExactly("h1 answers the coordinator, but its heartbeats do not reach h2.");
+        assertThat(vm(picture).state()).isEqualTo(VmState.RUNNING);
+    }
+
+    @Test
+    void aCommandNamesAVmByItsUuidIfAShellWouldInterpretItsName() {
+        String remedy = "Start the VM on HOST, or run qf vm retry VM.";
+        assertThat(Remedies.filled(remedy, bench.h1.id, List.of(new VmRef("id", "db-1"))))
+                .isEqualTo("Start the VM on h1, or run qf vm retry db-1.");
+        assertThat(Remedies.filled(remedy, null, List.of(new VmRef("id", "a; $(b)")))).endsWith("qf vm retry id.");
+    }
+}
