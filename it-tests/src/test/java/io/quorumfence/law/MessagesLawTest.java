@@ -20,7 +20,8 @@ class MessagesLawTest {
     private static final List<Message> ALL = Stream.<Message>concat(
                     Stream.of(AlertCode.values()), RefusalCode.all().stream())
             .toList();
-    private static final List<String> USERS = List.of("shared-model/", "host-agent/src/main/java/", "coordinator/src/main/java/");
+    private static final List<String> USERS =
+            List.of("shared-model/", "host-agent/src/main/java/", "coordinator/src/main/java/");
     /** {@code Machine.Hold} has released constants, which a {@code switch} needs at compile time. */
     private static final List<String> SPELLERS = List.of("/model/message/", "/model/recovery/Machine.java");
 

@@ -155,13 +155,15 @@ final class Answers {
             return new ReleaseAnswer(200, "", "");
         }
         if (code == 404) {
-            return new ReleaseAnswer(409, ApiRefusal.AGENT_TOO_OLD.code(), who + "HTTP 404 on /v1/release; upgrade its agent first");
+            return new ReleaseAnswer(
+                    409, ApiRefusal.AGENT_TOO_OLD.code(), who + "HTTP 404 on /v1/release; upgrade its agent first");
         }
         try {
             var problem = read(response, AgentResponses.Problem.class);
             return new ReleaseAnswer(code >= 500 ? 503 : 409, problem.code(), who + detail(problem, code));
         } catch (InvalidMessage e) {
-            return new ReleaseAnswer(503, ApiRefusal.AGENT_UNREADABLE.code(), who + "HTTP " + code + ", " + oneLine(e.getMessage()));
+            return new ReleaseAnswer(
+                    503, ApiRefusal.AGENT_UNREADABLE.code(), who + "HTTP " + code + ", " + oneLine(e.getMessage()));
         }
     }
 
@@ -171,13 +173,15 @@ final class Answers {
             return new ConfirmAnswer(agent.host(), "", "");
         }
         if (code == 404) {
-            return new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "HTTP 404; upgrade its agent first");
+            return new ConfirmAnswer(
+                    agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "HTTP 404; upgrade its agent first");
         }
         try {
             var problem = read(response, AgentResponses.Problem.class);
             return new ConfirmAnswer(agent.host(), problem.code(), detail(problem, code));
         } catch (InvalidMessage e) {
-            return new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_UNREADABLE.code(), "HTTP " + code + ", " + oneLine(e.getMessage()));
+            return new ConfirmAnswer(
+                    agent.host(), ApiRefusal.AGENT_UNREADABLE.code(), "HTTP " + code + ", " + oneLine(e.getMessage()));
         }
     }
 

@@ -217,7 +217,8 @@ public final class HttpAgentCalls implements AgentCalls {
                 limits.permitMs(),
                 body,
                 response -> Answers.confirmed(agent, response),
-                cause -> new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_SILENT.code(), Answers.trouble(cause, limits.permitMs())));
+                cause -> new ConfirmAnswer(
+                        agent.host(), ApiRefusal.AGENT_SILENT.code(), Answers.trouble(cause, limits.permitMs())));
     }
 
     @Override

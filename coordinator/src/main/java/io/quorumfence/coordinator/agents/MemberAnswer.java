@@ -38,7 +38,8 @@ public record MemberAnswer(int status, String code, String detail, String state,
             var problem = Answers.read(response, AgentResponses.Problem.class);
             return no(status >= 500 ? 503 : 409, problem.code(), who + problem.detail());
         } catch (InvalidMessage e) {
-            return no(503, ApiRefusal.AGENT_UNREADABLE.code(), who + "HTTP " + status + ", and no JSON that can be read");
+            return no(
+                    503, ApiRefusal.AGENT_UNREADABLE.code(), who + "HTTP " + status + ", and no JSON that can be read");
         }
     }
 }

@@ -50,9 +50,8 @@ final class ConfirmDead {
             Reply.badRequest(String.valueOf(e.getMessage())).send(request);
             return;
         } catch (DecodeException | ClassCastException | IllegalArgumentException e) {
-            Reply.badRequest(
-                            "the body must be {\"host\": its name once more, \"counter\" and \"bootId\" of its incarnation,"
-                                    + " \"by\", \"why\"}")
+            Reply.badRequest("the body must be {\"host\": its name, \"counter\" and \"bootId\" of its incarnation,"
+                            + " \"by\", \"why\"}")
                     .send(request);
             return;
         }
@@ -117,7 +116,7 @@ final class ConfirmDead {
         }
         Long counter = body.getLong("counter");
         if (counter == null || counter < 1) {
-            throw new BadBody("field 'counter' must be life.counter of GET /v1/hosts/" + host);
+            throw new BadBody("field 'counter' must be `life.counter` of GET /v1/hosts/" + host);
         }
         boolean override = Boolean.TRUE.equals(body.getBoolean("overrideStorm"));
         return new OperatorSays(host, counter, UUID.fromString(OneHost.text(body, "bootId")), by, why, override);

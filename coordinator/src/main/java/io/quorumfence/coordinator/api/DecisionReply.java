@@ -106,7 +106,8 @@ final class DecisionReply {
                 place == 0 ? null : place,
                 refused == null
                         ? null
-                        : refused.nextStep(question.lastHost(), question.destination(), VmRefs.of(names, question.vm())),
+                        : refused.nextStep(
+                                question.lastHost(), question.destination(), VmRefs.of(names, question.vm())),
                 isProblem ? Problem.typeOf(verdict.code()) : null,
                 isProblem ? title : null,
                 isProblem ? 409 : null,

@@ -76,12 +76,12 @@ final class Members {
                         .isEmpty())
                 .toList();
         return wish.add() && !unaware.isEmpty()
-                ? Optional.of(
-                        Reply.refusal(
-                                409,
-                                CellRefusal.NOT_CONFIGURED,
-                                "agent.yaml on " + Phrases.some(unaware) + " does not list " + wish.host()
-                                        + " directly after the cell's members; add it there on every host, reload, and try again"))
+                ? Optional.of(Reply.refusal(
+                        409,
+                        CellRefusal.NOT_CONFIGURED,
+                        "agent.yaml on " + Phrases.some(unaware) + " does not list " + wish.host()
+                                + " directly after the cell's members; add it there on every"
+                                + " host, reload, and try again"))
                 : Optional.empty();
     }
 

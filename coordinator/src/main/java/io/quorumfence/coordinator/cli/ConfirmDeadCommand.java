@@ -50,7 +50,11 @@ final class ConfirmDeadCommand implements Callable<Integer> {
     @Option(names = "--by", paramLabel = "NAME", description = "who confirms it; default: the current user")
     private String by = System.getProperty("user.name", "unknown");
 
-    @Option(names = "--why", required = true, paramLabel = "TEXT", description = "kept in the cell record and the journals")
+    @Option(
+            names = "--why",
+            required = true,
+            paramLabel = "TEXT",
+            description = "kept in the cell record and the journals")
     @SuppressWarnings("NullAway.Init")
     private String why;
 
@@ -99,7 +103,7 @@ final class ConfirmDeadCommand implements Callable<Integer> {
     private List<String> statement(HostDetail shown) {
         Host summary = shown.summary();
         List<String> lines = new ArrayList<>(List.of(Explanations.hostState(summary)));
-        summary.seenBy().forEach(seen -> lines.add(Explanations.observer(seen)));
+        summary.seenBy().forEach(seen -> lines.add(Explanations.observer(summary, seen)));
         Map<String, String> names = new HashMap<>(Objects.requireNonNullElse(summary.lastVmNames(), Map.of()));
         Set<String> vms =
                 new TreeSet<>(shown.lost() == null ? List.of() : shown.lost().vms());

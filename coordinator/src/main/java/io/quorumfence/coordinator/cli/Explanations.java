@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** A host and a VM in plain sentences. Pure. */
 final class Explanations {
@@ -113,7 +112,7 @@ final class Explanations {
         host.seenBy().stream()
                 .sorted(Comparator.comparing(seen -> !seen.suspected()))
                 .limit(OBSERVERS_MAX)
-                .forEach(seen -> lines.add(observer(seen)));
+                .forEach(seen -> lines.add(observer(host, seen)));
         if (host.seenBy().size() > OBSERVERS_MAX) {
             lines.add("qf host show " + host.host() + " lists all "
                     + host.seenBy().size() + " peers.");
@@ -123,17 +122,14 @@ final class Explanations {
         return lines;
     }
 
-    static String observer(Host.Sighting seen) {
-        return seen.who() + " " + sighting(seen.storageAgeMs(), "storage") + " and "
-                + sighting(seen.networkAgeMs(), "the network")
-                + (seen.suspected()
-                        ? ", and suspects it" + Text.after("; its last fencing attempt ended with ", seen.lastRefusal())
-                        : "")
-                + ".";
-    }
-
-    private static String sighting(@Nullable Long ageMs, String where) {
-        return ageMs == null ? "never saw it on " + where : "saw it on " + where + " " + Text.age(ageMs);
+    static String observer(Host host, Host.Sighting seen) {
+        boolean isFenced = host.condition() != null && host.condition().state() == HostState.FENCED;
+        return seen.who() + (seen.suspected() ? " suspects it." : " does not suspect it.") + " Last seen on storage: "
+                + Text.age(seen.storageAgeMs()) + ", on the network: " + Text.age(seen.networkAgeMs()) + "."
+                + Phrases.ended(
+                        seen.suspected() && !isFenced
+                                ? Text.after(" Its last fencing attempt: ", seen.lastRefusal())
+                                : "");
     }
 
     /** Empty where there is nothing left to fence. */

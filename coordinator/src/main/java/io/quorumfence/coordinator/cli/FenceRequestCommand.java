@@ -16,8 +16,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code qf fence-request}. */
 @Command(
         name = "fence-request",
-        description =
-                "Asks whether a host's VMs are proven stopped. Starts no fencing. Exit code 0 ALLOW, 3 REFUSE, 4 PENDING.")
+        description = "Asks whether a host's VMs are proven stopped. Starts no fencing."
+                + " Exit code 0 ALLOW, 3 REFUSE, 4 PENDING.")
 final class FenceRequestCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Hosts in detail: the table of {@code qf hosts}, the end of {@code qf status --all}, and {@code qf host show}. Pure. */
+/** Hosts in detail, for {@code qf hosts}, {@code qf status --all} and {@code qf host show}. Pure. */
 final class HostScreens {
     private HostScreens() {}
 

@@ -127,8 +127,12 @@ public final class Qf implements Runnable {
             at.getErr().println("qf: " + fault.getMessage());
             return fault.exit();
         }
-        at.getErr().println("qf: internal error, please report it: " + Causes.of(why)
- + Stream.of(why.getStackTrace()).findFirst().map(place -> " (" + place.getFileName() + ":" + place.getLineNumber() + ")").orElse(""));
+        at.getErr()
+                .println("qf: internal error, please report it: " + Causes.of(why)
+                        + Stream.of(why.getStackTrace())
+                                .findFirst()
+                                .map(place -> " (" + place.getFileName() + ":" + place.getLineNumber() + ")")
+                                .orElse(""));
         return Exit.SOFTWARE;
     }
 

@@ -44,11 +44,10 @@ final class Text {
 
     /** The text with the VM's name in place of its UUID. */
     static String naming(String text, @Nullable String uuid, @Nullable String name) {
-        VmNames one = vm -> Optional.ofNullable(name).filter(known -> !known.isEmpty() && vm.toString().equals(uuid));
+        VmNames one = vm -> Optional.ofNullable(name)
+                .filter(known -> !known.isEmpty() && vm.toString().equals(uuid));
         return one.in(text);
     }
-
-    
 
     static String age(@Nullable Long ms) {
         return ms == null ? "never" : span(ms) + " ago";

@@ -30,7 +30,12 @@ final class Destination {
 
     private static Optional<Finding> unfitByItsWord(HostId host, AgentStatus status) {
         if (status.phase() != AgentPhase.JOINED) {
-            return no(host, status.phase().isArriving() ? "it has not joined yet" : "it has lost its lease and is fencing itself", host.value());
+            return no(
+                    host,
+                    status.phase().isArriving()
+                            ? "it has not joined yet"
+                            : "it has lost its lease and is fencing itself",
+                    host.value());
         }
         if (!status.lease().live()) {
             return no(host, "it has no lease", host.value());
@@ -47,9 +52,13 @@ final class Destination {
     private static Optional<Finding> unfitByRecord(HostId host, AgentStatus status, RecordView record) {
         Optional<RecordHost> entry = record.host(host);
         if (entry.isEmpty() || entry.get().gone() || entry.get().counter() != status.counter()) {
-            String shown = entry.map(known -> "incarnation " + known.counter() + (known.gone() ? ", which has ended" : ""))
+            String shown = entry.map(
+                            known -> "incarnation " + known.counter() + (known.gone() ? ", which has ended" : ""))
                     .orElse("none");
-            return no(host, "its incarnation " + status.counter() + " has not joined: the cell record shows " + shown, RECORD);
+            return no(
+                    host,
+                    "its incarnation " + status.counter() + " has not joined: the cell record shows " + shown,
+                    RECORD);
         }
         for (ClaimView claim : record.claims()) {
             boolean stands = claim.stage().isOpen() || claim.stage() == ClaimStage.PROVEN;
@@ -61,8 +70,8 @@ final class Destination {
                 .findFirst()
                 .map(claim -> new No(
                         Reason.BOOT_BARRIER,
-                        "fence claim " + claim.token() + " on incarnation " + claim.counter() + " of host " + host + " is still "
-                                + claim.stage(),
+                        "fence claim " + claim.token() + " on incarnation " + claim.counter() + " of host " + host
+                                + " is still " + claim.stage(),
                         List.of(Evidence.of(RECORD, host, "claim " + claim.token() + " " + claim.stage()))));
     }
 

@@ -27,7 +27,8 @@ import java.util.Set;
  */
 final class Grants {
     /** What another agent, or the same one later, may answer otherwise. */
-    private static final Set<String> WORTH_ANOTHER_LOOK = Set.of(StartRefusal.PROOF_VOID.code(), CellRefusal.STALE_INCARNATION.code());
+    private static final Set<String> WORTH_ANOTHER_LOOK =
+            Set.of(StartRefusal.PROOF_VOID.code(), CellRefusal.STALE_INCARNATION.code());
 
     private Grants() {}
 
@@ -53,10 +54,10 @@ final class Grants {
         Rejected trouble = notes.trouble();
         String why = trouble == null ? "no agent is ready to write it" : trouble.detail();
         Reason reason = trouble == null ? Reason.NO_AGENTS : Reason.ofCode(trouble.code(), Reason.NO_RECORD);
-        String doubt = notes.inDoubt()
-                ? "; a permit may have been written anyway: ask again with the same request id"
-                : "";
-        return new Refuse(reason, "the VM is proven stopped, but no permit could be written in time: " + why + doubt, evidence);
+        String doubt =
+                notes.inDoubt() ? "; a permit may have been written anyway: ask again with the same request id" : "";
+        return new Refuse(
+                reason, "the VM is proven stopped, but no permit could be written in time: " + why + doubt, evidence);
     }
 
     /** Each agent may take its seconds to fail, and there may be many: the last one is not asked on old grounds. */

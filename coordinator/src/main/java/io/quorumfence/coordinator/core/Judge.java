@@ -49,10 +49,7 @@ final class Judge {
                         request.notes().queuedNs() + policy.throttle().waitMaxNs())
                 : askedCapNs;
         if (view.nowNs() >= Math.min(wait.deadlineNs(), capNs) + view.extraWaitNs(wait.awaited())) {
-            return new No(
-                    wait.awaited().whenOver(),
-                    wait.text() + "; the wait has timed out",
-                    wait.evidence());
+            return new No(wait.awaited().whenOver(), wait.text() + "; the wait has timed out", wait.evidence());
         }
         return new NotYet(wait.awaited(), wait.text(), Math.min(wait.deadlineNs(), capNs), wait.evidence());
     }
@@ -115,7 +112,8 @@ final class Judge {
                 .findFirst()
                 .map(stranger -> new No(
                         Reason.UNKNOWN_HOST,
-                        "host " + stranger + " is not a member of cell " + view.state().cell(),
+                        "host " + stranger + " is not a member of cell "
+                                + view.state().cell(),
                         List.of(Evidence.of(Evidence.COORDINATOR, stranger, "not in the configured cell"))));
     }
 

@@ -30,8 +30,7 @@ public record LostVms(String code, String text, List<VmId> vms) {
         if (view.answering(host).isPresent()) {
             return no(
                     ApiRefusal.HOST_ANSWERS.code(),
-                    "the agent of host " + host + " answers: it has not lost its VMs; name the VMs"
-                            + " to move");
+                    "the agent of host " + host + " answers: it has not lost its VMs; name the VMs" + " to move");
         }
         long counter = newestCounter(host, view);
         List<HostView> beats = view.sightsOf(host).stream()
@@ -41,7 +40,8 @@ public record LostVms(String code, String text, List<VmId> vms) {
         if (beats.isEmpty()) {
             return no(
                     ApiRefusal.VM_LIST_UNKNOWN.code(),
-                    "no agent that answers has read a heartbeat of the current incarnation of host " + host + "; name its VMs");
+                    "no agent that answers has read a heartbeat of the current incarnation of host " + host
+                            + "; name its VMs");
         }
         Optional<HostView> cut =
                 beats.stream().filter(beat -> !beat.vms().complete()).findFirst();

@@ -87,7 +87,8 @@ final class SilentHost {
         boolean stillAlive = sights.stream().anyMatch(SilentHost::saysStillAlive);
         if (timed.isPresent()) {
             long opensInMs = opensInMs(sights);
-            String when = opensInMs > 0 ? "its watchdog deadline is in " + opensInMs + " ms" : "the proof is being recorded";
+            String when =
+                    opensInMs > 0 ? "its watchdog deadline is in " + opensInMs + " ms" : "the proof is being recorded";
             return new NotYet(
                     Awaited.PROOF,
                     "host " + host + " is silent; " + doing + "; " + when,
@@ -101,7 +102,8 @@ final class SilentHost {
         Optional<String> tried =
                 sights.stream().flatMap(sight -> sshVerdict(sight).stream()).findFirst();
         if (tried.isPresent() || sights.stream().noneMatch(SilentHost::mayProveBySsh)) {
-            String ssh = tried.map(verdict -> "; SSH fencing ended with " + verdict).orElse("");
+            String ssh =
+                    tried.map(verdict -> "; SSH fencing ended with " + verdict).orElse("");
             return new No(Reason.NO_TIME_PROOF, "host " + host + " is silent, and " + terms + ssh, evidence);
         }
         return new NotYet(
@@ -199,7 +201,10 @@ final class SilentHost {
                 .map(sight -> {
                     HostView.Work work = Objects.requireNonNull(sight.view().work());
                     return Evidence.of(
-                            sight.observer().value(), host, "is fencing it, stage " + work.stage() + (work.detail().isEmpty() ? "" : ", " + work.detail()));
+                            sight.observer().value(),
+                            host,
+                            "is fencing it, stage " + work.stage()
+                                    + (work.detail().isEmpty() ? "" : ", " + work.detail()));
                 })
                 .toList();
     }

@@ -76,7 +76,8 @@ public final class StartGate {
             return;
         }
         if (turn.openRequests() >= turn.policy().requestsMax()) {
-            turn.say(new TurnAway(asked.asker(), ApiRefusal.TOO_MANY_REQUESTS.code(), "too many requests are pending", true));
+            turn.say(new TurnAway(
+                    asked.asker(), ApiRefusal.TOO_MANY_REQUESTS.code(), "too many requests are pending", true));
             return;
         }
         open(turn, asked.id(), asked.question(), 1);
@@ -128,12 +129,14 @@ public final class StartGate {
     private static void cancelAsked(Turn turn, CancelAsked asked) {
         Optional<StartRequest> known = turn.request(asked.id());
         if (known.isEmpty()) {
-            turn.say(new TurnAway(asked.asker(), ApiRefusal.UNKNOWN_REQUEST.code(), "no request has id " + asked.id(), false));
+            turn.say(new TurnAway(
+                    asked.asker(), ApiRefusal.UNKNOWN_REQUEST.code(), "no request has id " + asked.id(), false));
             return;
         }
         StartRequest request = known.get();
         if (request.stage() instanceof Ending) {
-            turn.say(new TurnAway(asked.asker(), ApiRefusal.CANCEL_IN_PROGRESS.code(), "the permit is being ended", true));
+            turn.say(new TurnAway(
+                    asked.asker(), ApiRefusal.CANCEL_IN_PROGRESS.code(), "the permit is being ended", true));
         } else if (request.stage() instanceof Closed closed && closed.verdict() instanceof Allow allow) {
             List<HostId> agents = turn.enders(request, allow);
             endNext(turn, request, new Ending(0, turn.nowNs(), asked.asker(), allow, closed.tookNs(), agents));
@@ -153,7 +156,11 @@ public final class StartGate {
         boolean isOver = turn.nowNs() - ending.sinceNs() >= turn.grantNs(request);
         if (ending.left().isEmpty() || request.cell() == null || isOver) {
             turn.put(request.at(new Closed(ending.allow(), ending.tookNs())));
-            turn.say(new TurnAway(ending.asker(), ApiRefusal.NOT_ENDED.code(), "no agent could end the permit; it is still open", true));
+            turn.say(new TurnAway(
+                    ending.asker(),
+                    ApiRefusal.NOT_ENDED.code(),
+                    "no agent could end the permit; it is still open",
+                    true));
             return;
         }
         long call = turn.nextCall();

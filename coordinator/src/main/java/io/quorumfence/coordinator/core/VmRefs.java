@@ -11,7 +11,9 @@ public final class VmRefs {
 
     /** The names in the hosts' lists, now or earlier. */
     public static VmNames listed(CellState cell) {
-        return vm -> Optional.ofNullable(cell.lastKnown().get(vm)).map(CellState.Sighting::name).filter(name -> !name.isEmpty());
+        return vm -> Optional.ofNullable(cell.lastKnown().get(vm))
+                .map(CellState.Sighting::name)
+                .filter(name -> !name.isEmpty());
     }
 
     public static VmRef of(VmNames names, VmId vm) {

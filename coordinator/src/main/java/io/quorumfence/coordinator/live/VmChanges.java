@@ -35,7 +35,7 @@ public final class VmChanges {
             if (vm.state() == VmState.DOWN && !ApiRefusal.RECOVERY_OFF.is(vm.code())) {
                 troubled.add(id);
                 if (!vm.code().equals(down.put(id, vm.code()))) {
-                    events.add(event("vm-down", id, new HostId(vm.host()), "It stays down. " + vm.reason()));
+                    events.add(event("vm-down", id, new HostId(vm.host()), "It stays down. Reason: " + vm.reason()));
                 }
             } else if (vm.state() == VmState.RESTARTING) {
                 down.remove(id);

@@ -30,15 +30,21 @@ import java.util.Set;
 /** Tells what happened to one VM, from its condition and the event log. Pure. */
 public final class VmStories {
     private static final int STEPS_MAX = 50;
-    private static final Set<String> FAILURES =
-            Set.of("host-down", RecoveryRefusal.START_FAILED.code(), "migration-failed", "vm-down", "refuse", "alert");
+    private static final Set<String> FAILURES = Set.of(
+            "host-down",
+            "suspected",
+            RecoveryRefusal.START_FAILED.code(),
+            "migration-failed",
+            "vm-down",
+            "refuse",
+            "alert");
 
     private VmStories() {}
 
     /**
      * Empty if nothing is known of the VM.
      *
-     * @param events of the VM, and those of kind host-down, fenced and host-up of any host; each kind newest first
+     * @param events of the VM, and those of kind host-down, suspected, fenced and host-up; each kind newest first
      */
     public static Optional<VmStory> of(
             VmId vm, CellPicture picture, Optional<VmEntry> entry, List<Event> events, String historyTrouble) {
@@ -138,6 +144,12 @@ public final class VmStories {
         told.sort(Comparator.comparingLong(Event::atMs));
         List<VmStory.Step> steps = new ArrayList<>();
         for (Event event : told) {
+            // The suspicion says more than that the agent stopped answering a moment earlier.
+            if (event.kind().equals("suspected")
+                    && !steps.isEmpty()
+                    && steps.get(steps.size() - 1).kind().equals("host-down")) {
+                steps.remove(steps.size() - 1);
+            }
             sentence(event, names)
                     .filter(text -> steps.isEmpty()
                             || !steps.get(steps.size() - 1).text().equals(text))

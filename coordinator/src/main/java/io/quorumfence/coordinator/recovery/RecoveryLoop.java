@@ -43,6 +43,8 @@ public final class RecoveryLoop implements GateListener {
     private static final long BATCH_MS = 25;
     private static final long POLL_PAUSE_MS = 100;
     private static final int EFFECT_LOOKS = 30;
+    private static final String NO_DEFINITION =
+            "no agent that answers has a definition of the VM; boot its host, or define it again";
     private static final String ONLY_OLDER = "it needs an agent of this release, and none answers; upgrade one";
 
     private final Vertx vertx;
@@ -139,16 +141,13 @@ public final class RecoveryLoop implements GateListener {
         }
         RecoveryCalls.Poll all = new RecoveryCalls.Poll(Cursor.START, planner.alertsFor(host));
         return call(host, RecoveryCalls.POLL, all, RecoveryCalls.Report.class)
-                .compose(
-                        report -> report.feed().changes().vms().stream()
-                                .filter(entry -> entry.vm().equals(latest.vm()))
-                                .filter(entry -> entry.run() == latest.run()
-                                        || (entry.run() < latest.run() && entry.state() != VmEntry.State.STOPPED))
-                                .map(entry -> Future.succeededFuture(new RecoveryCalls.Run(entry.vm(), entry.run())))
-                                .findFirst()
-                                .orElseGet(
-                                        () -> Future.failedFuture(
-                                                "no agent that answers has a definition of the VM; boot its host, or define it again")));
+                .compose(report -> report.feed().changes().vms().stream()
+                        .filter(entry -> entry.vm().equals(latest.vm()))
+                        .filter(entry -> entry.run() == latest.run()
+                                || (entry.run() < latest.run() && entry.state() != VmEntry.State.STOPPED))
+                        .map(entry -> Future.succeededFuture(new RecoveryCalls.Run(entry.vm(), entry.run())))
+                        .findFirst()
+                        .orElseGet(() -> Future.failedFuture(NO_DEFINITION)));
     }
 
     /** An agent also confirms an edit that it ignores because it knows another run. */

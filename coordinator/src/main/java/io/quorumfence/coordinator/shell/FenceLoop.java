@@ -60,13 +60,16 @@ public final class FenceLoop implements GateListener {
         Round known = rounds.get(id);
         if (known != null && !known.request.question().equals(question)) {
             return Future.failedFuture(new TurnedAway(
-                    ApiRefusal.REQUEST_ID_CONFLICT.code(), "request id " + id + " was used for another host, VM or cell", false));
+                    ApiRefusal.REQUEST_ID_CONFLICT.code(),
+                    "request id " + id + " was used for another host, VM or cell",
+                    false));
         }
         if (known != null && stands(known)) {
             return await(known, waitMs);
         }
         if (open.size() >= gate.state().policy().requestsMax()) {
-            return Future.failedFuture(new TurnedAway(ApiRefusal.TOO_MANY_REQUESTS.code(), "too many requests are pending", true));
+            return Future.failedFuture(
+                    new TurnedAway(ApiRefusal.TOO_MANY_REQUESTS.code(), "too many requests are pending", true));
         }
         int number = known == null ? 1 : known.request.progress().round() + 1;
         return await(begin(FenceRequest.open(id, question, number, gate.state(), gate.nowNs())), waitMs);
@@ -76,7 +79,8 @@ public final class FenceLoop implements GateListener {
     public Future<FenceRequest> look(String id, long waitMs) {
         Round known = rounds.get(id);
         if (known == null) {
-            return Future.failedFuture(new TurnedAway(ApiRefusal.UNKNOWN_REQUEST.code(), "no fence request has this id", false));
+            return Future.failedFuture(
+                    new TurnedAway(ApiRefusal.UNKNOWN_REQUEST.code(), "no fence request has this id", false));
         }
         return known.request.shown() instanceof FenceAnswer.Gone
                 ? ask(id, known.request.question(), waitMs)

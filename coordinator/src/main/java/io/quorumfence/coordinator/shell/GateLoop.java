@@ -189,24 +189,24 @@ public final class GateLoop {
     public Future<ReleaseAnswer> release(CellId cell, HostId host, String by, String why) {
         return address(cell, host)
                 .map(agent -> calls.release(agent, by, why))
-                .orElseGet(() -> Future.succeededFuture(
-                        new ReleaseAnswer(503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
+                .orElseGet(() -> Future.succeededFuture(new ReleaseAnswer(
+                        503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
     }
 
     /** Hands an operator's wish about a VM to one agent of its cell, which takes it to the record. */
     public Future<ClassAnswer> vmClass(CellId cell, HostId host, VmId vm, String vmClass, String by, String why) {
         return address(cell, host)
                 .map(agent -> calls.vmClass(agent, vm, vmClass, by, why))
-                .orElseGet(() -> Future.succeededFuture(
-                        ClassAnswer.no(503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
+                .orElseGet(() -> Future.succeededFuture(ClassAnswer.no(
+                        503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
     }
 
     /** Hands an operator's wish about a member to one agent of its cell, which takes it to the record. */
     public Future<MemberAnswer> member(CellId cell, HostId host, MemberWish wish) {
         return address(cell, host)
                 .map(agent -> calls.member(agent, wish))
-                .orElseGet(() -> Future.succeededFuture(
-                        MemberAnswer.no(503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
+                .orElseGet(() -> Future.succeededFuture(MemberAnswer.no(
+                        503, ApiRefusal.AGENT_SILENT.code(), "the agent of " + host + " is not configured here")));
     }
 
     /** Has a permit ended by its destination's agent. */
@@ -250,7 +250,8 @@ public final class GateLoop {
     }
 
     static TurnedAway gateStopped() {
-        return new TurnedAway(ApiRefusal.GATE_STOPPED.code(), "the gate has stopped after a fault; its log has the details", true);
+        return new TurnedAway(
+                ApiRefusal.GATE_STOPPED.code(), "the gate has stopped after a fault; its log has the details", true);
     }
 
     private void take(GateObservation seen) {

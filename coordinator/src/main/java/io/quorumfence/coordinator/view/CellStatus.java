@@ -9,7 +9,7 @@ import java.util.List;
  * @param summary the sentences to show first: the incidents' headlines and the VMs that are down apart from them, or
  *     else one such as "All 3 hosts are up, and 19 VMs are running."
  * @param incidents the failed hosts, newest first
- * @param vms the VMs that have a {@link VmCondition#reason} and are not merely at risk, those that are down first; at
+ * @param vms the VMs that have a {@link VmCondition#code} and are not merely at risk, those that are down first; at
  *     most 200. {@code GET /v1/vms} has all VMs
  * @param hosts every host but those that were removed
  * @param alerts every alert of the cell once. Those about a host or VM are repeated in its condition. Recovery's own

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param agoMs since the host was last seen; null if no agent and not this coordinator saw it go
  * @param headline such as "kvm1 failed 14 s ago. 19 VMs restart in about 11 s." or "kvm1 failed 2 min ago and is
  *     fenced. 14 VMs moved, 5 are down."
- * @param restartInMs estimate of the time until its VMs can start elsewhere; null if it is fenced already, or if waiting
+ * @param restartInMs about how long until its VMs can start elsewhere; null if it is fenced already, or if waiting
  *     would not fence it
  * @param vms the VMs that it had, by their present state
  * @param moved how many of them run on another host

@@ -63,7 +63,8 @@ class FenceRequestTest {
         rig.cell.agent("h1").vms().clear();
 
         assertThat(run("fence-request h1 --wait 20s --vm vm-1")).isZero();
-        assertThat(qf.out).contains("host-says, VM_ABSENT", "VM vm-1 is proven not to run", "hooks enforce a single start");
+        assertThat(qf.out)
+                .contains("host-says, VM_ABSENT", "VM vm-1 is proven not to run", "hooks enforce a single start");
         assertThat(run("start-request --vm vm-1 --last-host H1 --destination h2 --wait 20s"))
                 .isZero();
         assertThat(run("fence-request h1 --wait 20s --vm vm-1")).isEqualTo(Exit.REFUSED);

@@ -82,19 +82,19 @@ class IncidentStoryTest {
                 h1 is fenced: its watchdog deadline passed.
 
                 What happened:
-                  TIME  h1 has stopped sending heartbeats on every storage and network.
+                  TIME  No heartbeat from h1 on any storage or network.
                   TIME  h1 is fenced: its watchdog deadline passed.
                   TIME  It got a permit to start on hN.
                 """)
                 .containsSubsequence(
                         "TIME  The start on h2 failed: LIBVIRT.",
                         "TIME  The start on h3 failed: LIBVIRT.",
-                        "TIME  It stays down. LIBVIRT");
+                        "TIME  It stays down. Reason: LIBVIRT");
         assertThat(shown(incident, 0, "explain", "vm", "web1")).startsWith("""
                 web1 is running on hN.
 
                 What happened:
-                  TIME  h1 has stopped sending heartbeats on every storage and network.
+                  TIME  No heartbeat from h1 on any storage or network.
                   TIME  h1 is fenced: its watchdog deadline passed.
                   TIME  It got a permit to start on hN.
                   TIME  It runs on hN. It was on h1.

@@ -208,7 +208,8 @@ class RecoveryCommandsTest {
         assertThat(cell.edits).isEmpty();
 
         assertThat(run("vm", "retry", "web", "--force")).as(qf.err).isZero();
-        assertThat(cell.edits.get(0).body().getJsonObject("force").getLong("run")).isEqualTo(shared);
+        assertThat(cell.edits.get(0).body().getJsonObject("force").getLong("run"))
+                .isEqualTo(shared);
     }
 
     @Test

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 /** {@code qf status} stays on one screen in a cell of 64 hosts and 5,000 VMs. */
 class StatusScreenTest {
     private static final CellId CELL = new CellId("big");
-    private static final List<HostId> HOSTS = IntStream.rangeClosed(1, 64).mapToObj(n -> new HostId("kvm" + n)).toList();
+    private static final List<HostId> HOSTS =
+            IntStream.rangeClosed(1, 64).mapToObj(n -> new HostId("kvm" + n)).toList();
     private static final HostTerms TERMS = new HostTerms("stop-vms", 10_000, 3_000, 5_000, "device", true, 3_000);
     private static final UUID BOOT = new UUID(0, 1);
 
@@ -44,28 +45,67 @@ class StatusScreenTest {
 
     private static List<String> status(String storageState) {
         RecordView record = new RecordView(
-                1, HOSTS, HOSTS.stream().map(host -> new RecordView.RecordHost(host, 1, BOOT, false)).toList(),
-                List.of(), List.of(), List.of(), List.of(), List.of());
+                1,
+                HOSTS,
+                HOSTS.stream()
+                        .map(host -> new RecordView.RecordHost(host, 1, BOOT, false))
+                        .toList(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of());
         List<HostView> views = HOSTS.stream()
-                .map(host -> new HostView(host, 1, BOOT, AgentPhase.JOINED, false, 100L, 100L, List.of(), false, null, TERMS,
-                        new HostView.RungView(true, "", 28_000L), true, new VmList(vms(host), true), 3_000L, null, ""))
+                .map(host -> new HostView(
+                        host,
+                        1,
+                        BOOT,
+                        AgentPhase.JOINED,
+                        false,
+                        100L,
+                        100L,
+                        List.of(),
+                        false,
+                        null,
+                        TERMS,
+                        new HostView.RungView(true, "", 28_000L),
+                        true,
+                        new VmList(vms(host), true),
+                        3_000L,
+                        null,
+                        ""))
                 .toList();
         Map<HostId, AgentTrack> agents = new LinkedHashMap<>();
         for (HostId host : HOSTS) {
             AgentStatus status = new AgentStatus(
-                    CELL, host, 1, BOOT, AgentPhase.JOINED, new AgentStatus.Lease(true, 9_000, 100L, 100L), TERMS,
+                    CELL,
+                    host,
+                    1,
+                    BOOT,
+                    AgentPhase.JOINED,
+                    new AgentStatus.Lease(true, 9_000, 100L, 100L),
+                    TERMS,
                     new AgentStatus.Keeper(true, true, 9_000L, false),
                     Stream.of("s1", "s2", "s3")
-                            .map(id -> new AgentStatus.StorageLane(id, id.equals("s3") ? storageState : "ok", 100L, 2L, ""))
+                            .map(id -> new AgentStatus.StorageLane(
+                                    id, id.equals("s3") ? storageState : "ok", 100L, 2L, ""))
                             .toList(),
                     views,
-                    new OwnVms(vms(host).stream().map(vm -> new OwnVms.OwnVm(vm, "app", 1, "running")).toList(), true),
-                    record, new AgentStatus.Cluster(64, "joined"), List.of());
+                    new OwnVms(
+                            vms(host).stream()
+                                    .map(vm -> new OwnVms.OwnVm(vm, "app", 1, "running"))
+                                    .toList(),
+                            true),
+                    record,
+                    new AgentStatus.Cluster(64, "joined"),
+                    List.of());
             AgentReport.Answered answer = new AgentReport.Answered(status, 0, 0);
             agents.put(host, new AgentTrack(answer, answer));
         }
-        CellView view = CellView.of(new CellState(CELL, agents, Map.of(), false, false, 0, Map.of()), GatePolicy.standard(), 0);
-        return StatusScreen.of(new CellConditions().next(view, Optional.empty(), Risks.NONE).status(), false);
+        CellView view =
+                CellView.of(new CellState(CELL, agents, Map.of(), false, false, 0, Map.of()), GatePolicy.standard(), 0);
+        return StatusScreen.of(
+                new CellConditions().next(view, Optional.empty(), Risks.NONE).status(), false);
     }
 
     @Test
@@ -81,6 +121,8 @@ class StatusScreenTest {
     void aStorageThatFailsOnEveryHostDoesNotFillTheScreen() {
         assertThat(status("failed"))
                 .hasSizeLessThan(12)
-                .contains("  Quorum storage s3 is failed on kvm1. [storage-lost]", "  and 61 more; qf status --all lists them");
+                .contains(
+                        "  Quorum storage s3 is failed on kvm1. [storage-lost]",
+                        "  and 61 more; qf status --all lists them");
     }
 }

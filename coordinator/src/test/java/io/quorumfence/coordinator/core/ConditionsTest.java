@@ -56,14 +56,17 @@ class ConditionsTest {
 
         bench.h2.sees(bench.h1).aged(14_000L, 14_000L).suspected().time(true, "armed", 11_000L);
         bench.h3.sees(bench.h1).aged(14_000L, 14_000L).suspected();
-        assertThat(picture().status().summary()).containsExactly("h1 failed 14 s ago. 1 VM can start elsewhere in about 11 s.");
+        assertThat(picture().status().summary())
+                .containsExactly("h1 failed 14 s ago. 1 VM can start elsewhere in about 11 s.");
 
         bench.record.claim(1, bench.h1, 1, "h2", ClaimStage.PROVEN);
         assertThat(picture().status().summary()).containsExactly("h1 failed 18 s ago and is fenced. 1 VM is down.");
         assertThat(vm(picture()).code()).isEqualTo("recovery-off");
 
         bench.record.permit(7, "r", GateBench.VM, "h1", bench.h2, PermitStage.GRANTED);
-        assertThat(vm(picture())).extracting(VmCondition::state, VmCondition::destination).containsExactly(VmState.RESTARTING, "h2");
+        assertThat(vm(picture()))
+                .extracting(VmCondition::state, VmCondition::destination)
+                .containsExactly(VmState.RESTARTING, "h2");
 
         bench.h2.vms.add(GateBench.VM);
         assertThat(picture().status().summary().get(0)).endsWith("is fenced. 1 VM moved.");
@@ -92,7 +95,8 @@ class ConditionsTest {
         CellPicture picture = picture();
         assertThat(host(picture, bench.h1).state()).isEqualTo(HostState.LEASE_LOST);
         assertThat(picture.status().summary())
-                .containsExactly("h1 lost its lease 4 s ago and is fencing itself. 1 VM can start elsewhere once it is fenced.");
+                .containsExactly(
+                        "h1 lost its lease 4 s ago and is fencing itself. 1 VM can start elsewhere once it is fenced.");
     }
 
     @Test
@@ -116,11 +120,20 @@ class ConditionsTest {
 
     @Test
     void anAlertOfALaterReleaseShowsAtItsHostAndItsVmByName() {
-        raise(bench.h1, "from-a-later-release", "VM " + GateBench.VM + " reads /vm/" + GateBench.VM + ".img", bench.h1, GateBench.VM);
+        raise(
+                bench.h1,
+                "from-a-later-release",
+                "VM " + GateBench.VM + " reads /vm/" + GateBench.VM + ".img",
+                bench.h1,
+                GateBench.VM);
 
         CellPicture picture = picture();
-        assertThat(vm(picture).alerts()).extracting(Alert::line).containsExactly("h1: VM vm reads /vm/" + GateBench.VM + ".img.");
-        assertThat(host(picture, bench.h1).alerts()).isEqualTo(picture.status().alerts()).hasSize(1);
+        assertThat(vm(picture).alerts())
+                .extracting(Alert::line)
+                .containsExactly("h1: VM vm reads /vm/" + GateBench.VM + ".img.");
+        assertThat(host(picture, bench.h1).alerts())
+                .isEqualTo(picture.status().alerts())
+                .hasSize(1);
     }
 
     @Test
@@ -139,7 +152,8 @@ class ConditionsTest {
         raise(bench.h2, "host-suspected", "no heartbeat from h1", null);
 
         CellPicture picture = picture();
-        assertThat(picture.problems()).containsExactly("h1 answers the coordinator, but its heartbeats do not reach h2.");
+        assertThat(picture.problems())
+                .containsExactly("h1 answers the coordinator, but its heartbeats do not reach h2.");
         assertThat(vm(picture).state()).isEqualTo(VmState.RUNNING);
     }
 
@@ -148,6 +162,7 @@ class ConditionsTest {
         String remedy = "Start the VM on HOST, or run qf vm retry VM.";
         assertThat(Remedies.filled(remedy, bench.h1.id, List.of(new VmRef("id", "db-1"))))
                 .isEqualTo("Start the VM on h1, or run qf vm retry db-1.");
-        assertThat(Remedies.filled(remedy, null, List.of(new VmRef("id", "a; $(b)")))).endsWith("qf vm retry id.");
+        assertThat(Remedies.filled(remedy, null, List.of(new VmRef("id", "a; $(b)"))))
+                .endsWith("qf vm retry id.");
     }
 }

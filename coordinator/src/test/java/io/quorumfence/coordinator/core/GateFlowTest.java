@@ -42,7 +42,8 @@ class GateFlowTest {
         assertThat(bench.verdict().word()).isEqualTo("ALLOW");
         assertThat(bench.verdict().code()).isEqualTo("host-says");
         assertThat(bench.verdict().evidence())
-                .anySatisfy(seen -> assertThat(seen.saw()).contains("reports the VM as absent: listed behind the barrier"));
+                .anySatisfy(
+                        seen -> assertThat(seen.saw()).contains("reports the VM as absent: listed behind the barrier"));
     }
 
     @Test

@@ -51,7 +51,7 @@ public final class FakeIncident implements AutoCloseable {
         rig.cell.powerLoss("h1");
         await("/v1/status", "4 VMs restart in about");
         await("/v1/status", "1 will not be restarted");
-        await("/v1/events?kind=host-down", "h1");
+        await("/v1/events?kind=suspected", "h1");
     }
 
     public void fencing() {

@@ -84,9 +84,13 @@ public final class FakeRecovery implements AutoCloseable {
         own.merge(new Catalog.Sync(List.of(new Catalog.Change(vm, known.run() + 1, 0, host)), List.of(), List.of()));
         JsonObject last = json(new RecoveryCalls.Report(
                 new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, own.since(0)),
-                new RecoveryCalls.Capacity("", 3_584, 3_584, List.of(), List.of(), new RecoveryCalls.Survey(List.of(), List.of()))));
+                new RecoveryCalls.Capacity(
+                        "", 3_584, 3_584, List.of(), List.of(), new RecoveryCalls.Survey(List.of(), List.of()))));
         AtomicBoolean isSent = new AtomicBoolean();
-        rig.cell.agent(host.value()).calls.put(RecoveryCalls.POLL, body -> isSent.getAndSet(true) ? Optional.empty() : Optional.of(last));
+        rig.cell
+                .agent(host.value())
+                .calls
+                .put(RecoveryCalls.POLL, body -> isSent.getAndSet(true) ? Optional.empty() : Optional.of(last));
         Waits.until("the coordinator has the run", isSent::get);
     }
 
@@ -123,7 +127,9 @@ public final class FakeRecovery implements AutoCloseable {
         if (edit.forget() != null && !knowsAnotherRun) {
             replace(entry(edit.forget().vm()).ended(VmEntry.State.STOPPED));
         }
-        if (edit.force() != null && !knowsAnotherRun && entry(edit.force().vm()).run() == edit.force().run()) {
+        if (edit.force() != null
+                && !knowsAnotherRun
+                && entry(edit.force().vm()).run() == edit.force().run()) {
             VmEntry entry = entry(edit.force().vm());
             replace(entry.described(
                     entry.profile(), requireNonNull(entry.machine()).released(false)));

@@ -48,7 +48,7 @@ class RecoveryRoutesTest {
         api.post(POLICY, Map.of("priority", 7), LIMIT);
         api.post(POLICY, Map.of("hosts", List.of("h1")), LIMIT);
         assertThat(api.text("/v1/plan?lose=h1", LIMIT))
-                .contains("\"fits\":false", "h2 is not an allowed host", "\"priority\":7");
+                .contains("\"fits\":false", "its policy allows only h1", "\"priority\":7");
         api.post(POLICY, Map.of("reset", true), LIMIT);
         assertThat(api.text(POLICY, LIMIT)).contains("\"priority\":0", "\"hosts\":[]");
     }

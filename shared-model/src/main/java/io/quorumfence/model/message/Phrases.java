@@ -48,7 +48,9 @@ public final class Phrases {
     public static String some(List<?> items) {
         return items.size() <= NAMED_MAX
                 ? list(items)
-                : list(Stream.concat(items.stream().limit(NAMED_MAX - 1), Stream.of(items.size() - NAMED_MAX + 1 + " more")).toList());
+                : list(Stream.concat(
+                                items.stream().limit(NAMED_MAX - 1), Stream.of(items.size() - NAMED_MAX + 1 + " more"))
+                        .toList());
     }
 
     /** A duration in its largest useful unit, without decimals. */

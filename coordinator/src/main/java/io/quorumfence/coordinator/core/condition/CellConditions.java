@@ -68,7 +68,7 @@ public final class CellConditions {
                 incidents,
                 VmCounts.of(all),
                 all.stream()
-                        .filter(vm -> !vm.reason().isEmpty() && !VmOutlook.isAboutRisk(vm.code()))
+                        .filter(vm -> !vm.code().isEmpty() && !VmOutlook.isAboutRisk(vm.code()))
                         .sorted(Comparator.comparing(VmCondition::state).reversed())
                         .limit(VMS_SHOWN_MAX)
                         .toList(),
@@ -85,7 +85,8 @@ public final class CellConditions {
     public static VmNames names(CellState cell, Optional<Planner> recovery) {
         VmNames listed = VmRefs.listed(cell);
         return vm -> listed.of(vm)
-                .or(() -> recovery.flatMap(planner -> planner.catalog().vm(vm)).map(entry -> entry.profile().name()));
+                .or(() -> recovery.flatMap(planner -> planner.catalog().vm(vm))
+                        .map(entry -> entry.profile().name()));
     }
 
     /** A VM that recovery was told to leave alone does not make the cell degraded. */

@@ -13,6 +13,8 @@ import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmPolicy;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -95,15 +97,22 @@ final class VmReasons {
                 return new Why(hold.get().code(), sentence(hold.get().why()), planner.wayOut(hold.get(), entry.get()));
             }
         }
-        String nextStep = RecoveryRefusal.NO_HOST.is(outlook.code())
-                        && entry.filter(this::isTied).isPresent()
-                ? "Bring " + entry.get().home() + " back. The VM then starts there by itself."
-                : Remedies.ofRefusal(outlook.code(), outlook.host(), vm);
+        String nextStep = entry.filter(known -> RecoveryRefusal.NO_HOST.is(outlook.code()))
+                .flatMap(known -> whenRestricted(vm, known))
+                .orElseGet(() -> Remedies.ofRefusal(outlook.code(), outlook.host(), vm));
         return new Why(outlook.code(), sentence(outlook.detail()), nextStep);
     }
 
-    private boolean isTied(VmEntry entry) {
-        return entry.tie(recovery.orElseThrow().catalog().policy(entry)).isPresent();
+    /** The next step for a VM that only some hosts may run. */
+    private Optional<String> whenRestricted(VmRef vm, VmEntry entry) {
+        VmPolicy policy = recovery.orElseThrow().catalog().policy(entry);
+        if (entry.tie(policy).isPresent()) {
+            return Optional.of("Bring " + entry.home() + " back. The VM then starts there by itself.");
+        }
+        String remedy = "Make one of those hosts available, or allow more with qf vm policy VM --hosts LIST.";
+        return policy.hostsOrDefault().isEmpty()
+                ? Optional.empty()
+                : Optional.of(Remedies.filled(remedy, null, List.of(vm)));
     }
 
     private Optional<VmEntry> entry(VmOutlook outlook) {

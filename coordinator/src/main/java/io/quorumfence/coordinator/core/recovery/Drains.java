@@ -147,16 +147,25 @@ final class Drains {
         if (open.isPresent()) {
             awaitEnd(pass, entry, open.get());
         } else if (!pass.reports.containsKey(source)) {
-            pass.show(
-                    VmOutlook.of(entry, Phase.WAITING, ApiRefusal.AGENT_SILENT.code(), "the agent of " + source + " does not answer"));
+            pass.show(VmOutlook.of(
+                    entry,
+                    Phase.WAITING,
+                    ApiRefusal.AGENT_SILENT.code(),
+                    "the agent of " + source + " does not answer"));
         } else if (destination.isEmpty()) {
             pass.show(VmOutlook.of(
-                    entry, Phase.BLOCKED, RecoveryRefusal.NOT_MIGRATED.code(), pass.placer.objections(entry, VmFailure.Kind.MIGRATION)));
+                    entry,
+                    Phase.BLOCKED,
+                    RecoveryRefusal.NOT_MIGRATED.code(),
+                    pass.placer.objections(entry, VmFailure.Kind.MIGRATION)));
         } else if (moving >= AT_ONCE) {
             pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
         } else if (!pass.knows(destination.get(), entry)) {
             pass.show(VmOutlook.of(
-                    entry, Phase.WAITING, ApiRefusal.AGENT_SILENT.code(), destination.get() + " has not checked the VM yet"));
+                    entry,
+                    Phase.WAITING,
+                    ApiRefusal.AGENT_SILENT.code(),
+                    destination.get() + " has not checked the VM yet"));
         } else {
             // libvirt must keep refusing a VM whose disk is known to be local.
             Migrate order = new Migrate(
@@ -182,7 +191,10 @@ final class Drains {
             pass.commands.add(new RecoveryCommand.EndReservation(permit.destination(), permit.id()));
         }
         pass.show(Restarts.outlook(
-                entry, Phase.WAITING, RecoveryRefusal.PERMIT_OPEN.code(), permit.destination() + " still has permit " + permit.id()));
+                entry,
+                Phase.WAITING,
+                RecoveryRefusal.PERMIT_OPEN.code(),
+                permit.destination() + " still has permit " + permit.id()));
     }
 
     private void underWay(Pass pass, VmEntry entry, HostId destination) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The one place that decides whether a VM's catalog entry may be out of date, so that the VM must not start from it. */
+/** The one place that decides whether a VM's catalog entry may be too old to start it from. */
 final class Holds {
     private final Catalog catalog;
     private final Map<HostId, HostFindings> reports;

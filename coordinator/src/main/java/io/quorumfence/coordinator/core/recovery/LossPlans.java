@@ -8,9 +8,11 @@ import io.quorumfence.model.recovery.VmFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -29,8 +31,19 @@ final class LossPlans {
     private static final String OLDER =
             "an older agent described it, so its files are compared by name and its firmware state is not copied";
 
-    /** @param survives how many hosts may fail before one of this host's VMs has none left */
-    private record Plan(long atNs, Map<VmId, String> risks, int survives) {}
+    /**
+     * A risk counts once two plans in a row have found it. Right after a failover, a plan may catch a change on its way
+     * to the other hosts, and in a large cell the next plan of that host would be long in coming.
+     *
+     * @param risks those that count
+     * @param found those that this plan found
+     * @param survives how many hosts may fail before one of this host's VMs has none left
+     */
+    private record Plan(long atNs, Map<VmId, String> risks, Set<VmId> found, int survives) {
+        boolean isConfirmed() {
+            return risks.size() == found.size();
+        }
+    }
 
     private final Map<HostId, Plan> plans = new TreeMap<>();
     private final Map<VmId, Long> unpublishedSinceNs = new HashMap<>();
@@ -66,10 +79,10 @@ final class LossPlans {
             int affordable = ENTRIES_PER_STEP / Math.max(1, now.catalog.wanted().size());
             living.stream()
                     .filter(host -> plannedNs(host) <= now.nowNs - PERIOD_NS)
-                    .sorted(Comparator.comparingLong(this::plannedNs))
+                    .sorted(Comparator.comparing(this::isConfirmed).thenComparingLong(this::plannedNs))
                     .limit(Math.max(1, Math.min(HOSTS_PER_STEP, affordable)))
                     .toList()
-                    .forEach(host -> plans.put(host, replan(passes.apply(now.facts.without(host)), host)));
+                    .forEach(host -> plans.put(host, replan(passes.apply(now.facts.without(host)), host, now.facts)));
         }
         if (memoryNs <= now.nowNs - PERIOD_NS) {
             memoryNs = now.nowNs;
@@ -102,15 +115,25 @@ final class LossPlans {
         return VmOutlook.of(entry, Phase.RUNNING, code, risks.size() == 1 ? risks.get(0) : String.join("; ", risks));
     }
 
-    private static Plan replan(Pass pass, HostId lost) {
+    private Plan replan(Pass pass, HostId lost, CellFacts now) {
+        Set<VmId> before = Optional.ofNullable(plans.get(lost)).map(Plan::found).orElse(Set.of());
+        Set<VmId> found = new HashSet<>();
         Map<VmId, String> risks = new HashMap<>();
         int survives = Integer.MAX_VALUE;
         for (VmOutlook vm : plan(pass, lost)) {
             VmEntry entry = pass.catalog.vm(vm.vm()).orElse(null);
-            if (entry == null || entry.state() != VmEntry.State.RUNNING || vm.phase() == Phase.LEFT_ALONE) {
+            // What keeps a VM down now, such as its failed starts, says nothing about its next run.
+            if (entry == null
+                    || entry.state() != VmEntry.State.RUNNING
+                    || now.isDown(entry)
+                    || vm.phase() == Phase.LEFT_ALONE) {
                 continue;
             }
             if (vm.destination() == null) {
+                found.add(vm.vm());
+                if (!before.contains(vm.vm())) {
+                    continue;
+                }
                 risks.put(vm.vm(), "it would stay down if " + lost + " failed: " + vm.detail());
             }
             if (pass.counts(entry)) {
@@ -118,7 +141,12 @@ final class LossPlans {
                         Math.min(survives, vm.destination() == null ? 0 : Math.max(1, pass.placer.spareHosts(entry)));
             }
         }
-        return new Plan(pass.nowNs, risks, survives);
+        return new Plan(pass.nowNs, risks, found, survives);
+    }
+
+    private boolean isConfirmed(HostId host) {
+        Plan plan = plans.get(host);
+        return plan == null || plan.isConfirmed();
     }
 
     private void showUnpublished(Pass pass, List<HostId> living) {

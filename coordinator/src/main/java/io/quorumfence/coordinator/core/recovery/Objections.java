@@ -12,6 +12,8 @@ import java.util.Optional;
 /** Says why no host takes a VM, giving each reason once however many hosts share it. */
 final class Objections {
     private static final int REASONS_MAX = 4;
+    private static final Map<String, String> PLURALS =
+            Map.of("is", "are", "has", "have", "does", "do", "cannot", "cannot", "must", "must");
 
     private final Map<String, List<HostId>> byReason = new LinkedHashMap<>();
     private final Map<String, List<VmFailure>> byFailure = new LinkedHashMap<>();
@@ -41,8 +43,7 @@ final class Objections {
         // In a large cell the numbers in a reason differ from host to host.
         byReason.entrySet().stream()
                 .limit(REASONS_MAX)
-                .forEach(shared -> parts.add((shared.getValue().size() == 1 ? "" : "each of ")
-                        + Phrases.some(shared.getValue()) + " " + shared.getKey()));
+                .forEach(shared -> parts.add(clause(shared.getValue(), shared.getKey())));
         int others = byReason.values().stream()
                 .skip(REASONS_MAX)
                 .mapToInt(List::size)
@@ -51,5 +52,16 @@ final class Objections {
             parts.add(Phrases.count(others, "more host") + " cannot take it either");
         }
         return parts.isEmpty() ? "the cell has no other host" : String.join("; ", parts);
+    }
+
+    private static String clause(List<HostId> hosts, String why) {
+        if (hosts.size() == 1) {
+            return hosts.get(0) + " " + why;
+        }
+        String verb = why.split(" ", 2)[0];
+        String plural = PLURALS.get(verb);
+        return plural == null
+                ? "each of " + Phrases.some(hosts) + " " + why
+                : Phrases.some(hosts) + " " + plural + why.substring(verb.length());
     }
 }

@@ -133,18 +133,20 @@ final class Pass {
     Optional<VmOutlook> exclusion(VmEntry entry) {
         VmPolicy policy = catalog.policy(entry);
         if (facts.ignored().contains(entry.vm())) {
-            return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, StartRefusal.VM_NOT_PROTECTED.code(), "its class is ignore"));
+            return Optional.of(
+                    VmOutlook.of(entry, Phase.LEFT_ALONE, StartRefusal.VM_NOT_PROTECTED.code(), "its class is ignore"));
         }
         if (!policy.restartOrDefault()) {
-            return Optional.of(VmOutlook.of(entry, Phase.LEFT_ALONE, RecoveryRefusal.RESTART_OFF.code(), "its policy turns restarts off"));
+            return Optional.of(VmOutlook.of(
+                    entry, Phase.LEFT_ALONE, RecoveryRefusal.RESTART_OFF.code(), "its policy turns restarts off"));
         }
         Optional<Machine.Hold> hold = holds.of(entry);
         if (hold.isPresent()) {
             return Optional.of(VmOutlook.of(entry, Phase.HELD, hold.get().code(), holds.explained(hold.get(), entry)));
         }
         if (entry.state() == VmEntry.State.VANISHED) {
-            return Optional.of(
-                    VmOutlook.of(entry, Phase.HELD, RecoveryRefusal.END_UNKNOWN.code(), "it ended, and libvirt does not say why"));
+            return Optional.of(VmOutlook.of(
+                    entry, Phase.HELD, RecoveryRefusal.END_UNKNOWN.code(), "it ended, and libvirt does not say why"));
         }
         if (entry.state() == VmEntry.State.CRASHED && entry.crashes() > policy.maxRestartsOrDefault()) {
             return Optional.of(VmOutlook.of(

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
@@ -109,14 +110,19 @@ final class Placer {
         boolean leaves =
                 move == Kind.MIGRATION || health == CellFacts.Health.GONE || health == CellFacts.Health.SUSPECTED;
         Optional<String> tie = tie(entry, move);
+        List<HostId> allowed = traits(entry).policy().hostsOrDefault();
         Objections found = new Objections();
         facts.hosts().keySet().stream()
                 .filter(host -> !(leaves && host.equals(own)) && (tie.isEmpty() || host.equals(entry.home())))
+                .filter(host -> tie.isPresent() || allowed.isEmpty() || allowed.contains(host))
                 .sorted(Comparator.comparing(host -> unavailable(host).isPresent()))
                 .forEach(host -> givenUp(entry, move, host)
                         .ifPresentOrElse(
                                 found::add, () -> objection(entry, move, host).ifPresent(why -> found.add(host, why))));
-        return found.text(tie.map(why -> "it can run only on " + entry.home() + ": " + why));
+        return found.text(tie.map(why -> "it can run only on " + entry.home() + ": " + why)
+                .or(() -> allowed.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of("its policy allows only " + Phrases.some(allowed))));
     }
 
     Optional<String> objection(VmEntry entry, Kind move, HostId host) {

@@ -206,12 +206,19 @@ public final class Planner {
 
     private VmOutlook atRest(Pass pass, VmEntry entry) {
         if (pass.facts.isDown(entry)) {
-            return VmOutlook.of(entry, Phase.LEFT_ALONE, RecoveryRefusal.MODE_MANUAL.code(), "it is down, and recovery.mode is manual");
+            return VmOutlook.of(
+                    entry,
+                    Phase.LEFT_ALONE,
+                    RecoveryRefusal.MODE_MANUAL.code(),
+                    "it is down, and recovery.mode is manual");
         }
         if (entry.state() != VmEntry.State.RUNNING
                 || pass.facts.host(entry.at().host()).health() == CellFacts.Health.GONE) {
             return Restarts.outlook(
-                    entry, Phase.WAITING, RecoveryRefusal.VM_LISTED.code(), "a host lists it, and has not reported it running");
+                    entry,
+                    Phase.WAITING,
+                    RecoveryRefusal.VM_LISTED.code(),
+                    "a host lists it, and has not reported it running");
         }
         return Drains.staying(pass, entry, losses.running(pass, entry));
     }

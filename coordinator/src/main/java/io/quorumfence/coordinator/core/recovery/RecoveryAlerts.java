@@ -48,7 +48,8 @@ final class RecoveryAlerts {
                 case BLOCKED, WAITING, STARTING -> {
                     waiting.add(vm.vm());
                     long waitedNs = pass.nowNs - sinceNs.computeIfAbsent(vm.vm(), id -> pass.nowNs);
-                    boolean queued = StartRefusal.THROTTLED.is(vm.code()) || vm.code().equals(StartOrder.CODE);
+                    boolean queued =
+                            StartRefusal.THROTTLED.is(vm.code()) || vm.code().equals(StartOrder.CODE);
                     yield !queued && waitedNs > (vm.phase() == Phase.BLOCKED ? BLOCKED_NS : OVERDUE_NS)
                             ? AlertCode.RECOVERY_BLOCKED
                             : null;
@@ -60,9 +61,8 @@ final class RecoveryAlerts {
         }
         outOfOrder.forEach(vm -> pass.catalog
                 .vm(vm)
-                .ifPresent(
-                        entry -> names.computeIfAbsent(AlertCode.START_ORDER_TIMEOUT, code -> new ArrayList<>())
-                                .add(entry.profile().name())));
+                .ifPresent(entry -> names.computeIfAbsent(AlertCode.START_ORDER_TIMEOUT, code -> new ArrayList<>())
+                        .add(entry.profile().name())));
         sinceNs.keySet().retainAll(waiting);
         riskSinceNs.keySet().retainAll(atRisk);
         return names.entrySet().stream()

@@ -114,7 +114,10 @@ final class Restarts {
         if (edits.holds(entry.vm(), pass.nowNs)) {
             attempt.cancel(pass);
             return outlook(
-                    entry, Phase.WAITING, RecoveryRefusal.JUST_EDITED.code(), "its definition has just changed, and may change again");
+                    entry,
+                    Phase.WAITING,
+                    RecoveryRefusal.JUST_EDITED.code(),
+                    "its definition has just changed, and may change again");
         }
         Optional<HostId> chosen = attempt.pendingDestination()
                 .filter(host ->
@@ -124,7 +127,11 @@ final class Restarts {
             attempt.cancel(pass);
             if (isOwnHostBooting(pass, entry) && attempt.waitsForOwnHost(pass.nowNs)) {
                 pass.placer.reserve(entry, entry.at().host());
-                return outlook(entry, Phase.WAITING, RecoveryRefusal.HOST_BOOTING.code(), "its own host has booted and is not ready yet");
+                return outlook(
+                        entry,
+                        Phase.WAITING,
+                        RecoveryRefusal.HOST_BOOTING.code(),
+                        "its own host has booted and is not ready yet");
             }
             chosen = pass.placer.choose(entry, VmFailure.Kind.START, attempt.refusals);
         }
@@ -142,7 +149,11 @@ final class Restarts {
             // Requests that wait for a proof would all be granted at once.
             boolean wouldPileUp = pace.isSlow(pass.nowNs) && !pass.facts.isDown(entry);
             if (wouldPileUp || !pace.take(pass.nowNs)) {
-                return outlook(entry, Phase.WAITING, RecoveryRefusal.STORAGE_SLOW.code(), "starts are spaced out while a storage is slow")
+                return outlook(
+                                entry,
+                                Phase.WAITING,
+                                RecoveryRefusal.STORAGE_SLOW.code(),
+                                "starts are spaced out while a storage is slow")
                         .to(destination);
             }
             ask(pass, entry, attempt, destination);

@@ -10,6 +10,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +29,43 @@ class LossPlansTest {
     private final PlannerRig rig = new PlannerRig(RecoverySettings.Mode.RESTART);
 
     @Test
+    void aChangeOnItsWayToTheOtherHostsIsNoRiskUnlessItStaysBehind() {
+        VmEntry vm = rig.vm(H1);
+        for (int edit = 1; edit <= 4; edit++) {
+            rig.announce(vm, edit);
+            rig.run(1);
+            assertThat(rig.outlook(vm).code()).isNotEqualTo(VmOutlook.AT_RISK);
+            rig.catalog.merge(vm.numbered(vm.run(), edit));
+            rig.run(2);
+        }
+        rig.announce(vm, 5);
+        rig.run(4);
+        assertThat(rig.outlook(vm).code()).isEqualTo(VmOutlook.AT_RISK);
+    }
+
+    @Test
+    void theFailedStartsOfAnEarlierRunAreNoRisk() {
+        VmEntry vm = rig.vm(H1);
+        rig.hosts.put(H1, new CellFacts.Host(Health.FIT, new UUID(0, 2), true, Set.of()));
+        rig.fail(vm, PlannerRig.H2, VmFailure.Kind.START, 2);
+        rig.fail(vm, PlannerRig.H3, VmFailure.Kind.START, 2);
+        rig.run(5);
+
+        rig.catalog.merge(vm.started(new VmEntry.Location(H1, new UUID(0, 2), 1), vm.profile()));
+        rig.run(1);
+
+        assertThat(rig.outlook(vm).phase()).isEqualTo(VmOutlook.Phase.RUNNING);
+        assertThat(rig.outlook(vm).code()).isNotEqualTo(VmOutlook.AT_RISK);
+    }
+
+    @Test
     void namesAVmForWhichNoHostHasMemoryUntilOneHas() {
         VmEntry large = rig.vm(H1, 3_000, VmPolicy.UNSET);
         VmEntry other = rig.vm(H2, 2_000, VmPolicy.UNSET);
         rig.vm(H3, 2_000, VmPolicy.UNSET);
         rig.run(1);
         assertThat(rig.outlook(large).code()).isEqualTo(VmOutlook.AT_RISK);
-        assertThat(rig.outlook(large).detail())
-                .contains("if h1 failed", "each of h2 and h3 has 2096 MiB of memory free");
+        assertThat(rig.outlook(large).detail()).contains("if h1 failed", "h2 and h3 have 2096 MiB of memory free");
         assertThat(rig.planner.survives()).isZero();
         assertThat(rig.alerts()).isEmpty();
         rig.run(3);

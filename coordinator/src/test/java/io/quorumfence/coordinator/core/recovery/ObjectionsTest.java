@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** A reason stays readable however large the cell is. */
 class ObjectionsTest {
-    private static final List<HostId> HOSTS = IntStream.rangeClosed(1, 64).mapToObj(n -> new HostId("h" + n)).toList();
+    private static final List<HostId> HOSTS =
+            IntStream.rangeClosed(1, 64).mapToObj(n -> new HostId("h" + n)).toList();
 
     @Test
     void aSharedReasonIsGivenOnceAndLibvirtsComesFirst() {
@@ -20,7 +21,7 @@ class ObjectionsTest {
         found.add(new VmFailure(HOSTS.get(0), VmFailure.Kind.START, 2, "Permission denied"));
 
         assertThat(found.text(Optional.empty()))
-                .isEqualTo("Permission denied (failed 2 times on h1); each of h2, h3, h4 and 60 more does not see network lan");
+                .isEqualTo("Permission denied (failed 2 times on h1); h2, h3, h4 and 60 more do not see network lan");
     }
 
     @Test
