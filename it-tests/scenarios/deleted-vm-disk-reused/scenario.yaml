@@ -10,7 +10,7 @@ steps:
   - fail: {host: all, storage: vm, path: /v1.raw, error: ENOENT}
   - wait: 6s
   - stop-vm: {vm: v1, on: h1, how: kill}
-  - await-recovery: {vm: v1, is: blocked, mentions: [does not see path], within: 20s}
+  - await-recovery: {vm: v1, is: blocked, mentions: [not see path], within: 20s}
   - virsh: {on: h1, vm: v1, say: "undefine v1"}
   - virsh: {on: h2, vm: v2, say: "define {xml}"}
   - virsh: {on: h2, vm: v2, say: "detach-disk v2 vda --config"}

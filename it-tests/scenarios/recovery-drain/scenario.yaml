@@ -12,7 +12,7 @@ steps:
   - await: {process: {vm: a1, on: h2}, within: 5s}
   # A guest that migrates goes on writing under the name of the host on which it booted.
   - hold: {writing: {vm: v1, on: h1}, for: 4s}
-  - qf: {say: "host drain h2", ends: 3, mentions: [NOT EMPTY, h1 is drained]}
+  - qf: {say: "host drain h2", ends: 3, mentions: [NOT EMPTY, h1 and h3 are drained]}
   - together:
       - cut: h2
       - hang: {host: h2, storage: all}
@@ -21,7 +21,7 @@ steps:
       - heal: h2
       - mend: {host: h2, storage: all}
   - await: {phase: {host: h2, is: JOINED}, within: 30s}
-  - await-recovery: {vm: v1, is: blocked, mentions: [no-host, h2 is drained]}
+  - await-recovery: {vm: v1, is: blocked, mentions: [no-host, are drained]}
   - qf: host resume h3
   - await: {writing: {vm: v1, on: h3}, within: 60s}
   - await-recovery: {vm: a1, is: running, on: h3}

@@ -9,7 +9,7 @@ steps:
   - await: {sees: {host: all, of: all}, within: 60s}
   - stop-coordinator: 1
   - start-coordinator: 1
-  - qf: {say: status, mentions: "Hazelcast members: h1, h3 (as seen by h1, h3)", within: 90s}
+  - qf: {say: status --all, mentions: "Hazelcast members: h1, h3 (as seen by h1, h3)", within: 90s}
   - shell: {on: all, run: wc -l </var/log/qf/agent.log >/run/lines-before}
   - wait: 45s
   - shell:

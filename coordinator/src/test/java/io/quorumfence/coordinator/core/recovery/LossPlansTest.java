@@ -63,7 +63,7 @@ class LossPlansTest {
         VmEntry large = rig.vm(H1, 3_000, VmPolicy.UNSET);
         VmEntry other = rig.vm(H2, 2_000, VmPolicy.UNSET);
         rig.vm(H3, 2_000, VmPolicy.UNSET);
-        rig.run(1);
+        rig.run(3);
         assertThat(rig.outlook(large).code()).isEqualTo(VmOutlook.AT_RISK);
         assertThat(rig.outlook(large).detail()).contains("if h1 failed", "h2 and h3 have 2096 MiB of memory free");
         assertThat(rig.planner.survives()).isZero();
@@ -95,7 +95,7 @@ class LossPlansTest {
     @CsvSource({"1000, 2", "2000, 1", "3000, 0"})
     void memoryLimitsTheFailuresSurvived(long memoryMiB, int failures) {
         List.of(H1, H2, H3).forEach(host -> rig.vm(host, memoryMiB, VmPolicy.UNSET));
-        rig.run(1);
+        rig.run(3);
         assertThat(rig.planner.survives()).isEqualTo(failures);
     }
 
@@ -107,9 +107,9 @@ class LossPlansTest {
         assertThat(rig.planner.survives()).isEqualTo(1);
         assertThat(rig.outlook(vm).code()).isEmpty();
         rig.survey(H3, Map.of(NETWORK, Part.Flaw.MISSING));
-        rig.run(2);
+        rig.run(4);
         assertThat(rig.planner.survives()).isZero();
-        assertThat(rig.outlook(vm).detail()).contains("h3 does not see network lan");
+        assertThat(rig.outlook(vm).detail()).contains("h2 and h3 do not see network lan");
     }
 
     @Test

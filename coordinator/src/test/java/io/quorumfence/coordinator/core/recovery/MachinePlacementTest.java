@@ -94,10 +94,10 @@ class MachinePlacementTest {
     @ParameterizedTest
     @CsvSource({
         "HUNG, gets no answer, 0",
-        "UNCHECKED, has not checked, 0",
-        "MISSING, does not see, 0",
+        "UNCHECKED, not checked, 0",
+        "MISSING, not see, 0",
         "OTHER_SERVER, from another server, 1",
-        "DIFFERENT, has something else, 0"
+        "DIFFERENT, something else, 0"
     })
     void aFlawKeepsTheVmOffTheHost(Flaw flaw, String reason, int asksOnceNamed) {
         VmEntry vm = rig.machine(H1, DISK);

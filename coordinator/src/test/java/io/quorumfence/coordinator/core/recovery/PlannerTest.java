@@ -98,7 +98,7 @@ class PlannerTest {
         VmEntry low = rig.vm(H1, 3_000, VmPolicy.UNSET);
         VmEntry high = rig.vm(H1, 3_000, new VmPolicy(null, 5, null, null, null));
         assertThat(rig.asks(12)).containsExactly(new StartQuestion(high.vm(), H1, H3, List.of(), new CellId("c"), 5));
-        assertThat(rig.outlook(low).detail()).contains("h3 has 1096 MiB of memory free, 3000 MiB are needed");
+        assertThat(rig.outlook(low).detail()).contains("h2 and h3 have 1096 MiB of memory free, 3000 MiB are needed");
         assertThat(rig.alerts()).containsExactly("recovery-at-risk", "recovery-blocked");
     }
 
