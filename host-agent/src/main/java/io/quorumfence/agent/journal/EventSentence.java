@@ -39,7 +39,7 @@ public record EventSentence(Level level, String text) {
                 .apply(event);
     }
 
-    /** The kinds of event that have a sentence. The first call builds them all, which an event loop must not wait for. */
+    /** The events that have a sentence. The first call builds the table, so make it outside an event loop. */
     public static Set<Class<?>> kinds() {
         return BY_KIND.keySet();
     }

@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.core.HostChecks;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.Uplinks;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.recovery.GuestStates.Answer;
 import io.quorumfence.model.recovery.GuestStates.Panics;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -167,7 +168,7 @@ public final class HealthWatch {
                     } catch (IOException e) {
                         LOG.debug("cannot watch the {}: {}", what, e.getMessage());
                     } catch (RuntimeException e) {
-                        LOG.warn("cannot watch the {}: {}", what, e.toString());
+                        LOG.warn("cannot watch the {}: {}", what, Causes.of(e));
                     }
                     Thread.sleep(pauseMs);
                 }

@@ -4,6 +4,7 @@ import io.quorumfence.agent.probe.libvirt.DiskConnection;
 import io.quorumfence.agent.recovery.host.SharedIds;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,8 +99,8 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
             lastTrouble = "";
             return true;
         } catch (IOException | RuntimeException e) {
-            if (!e.toString().equals(lastTrouble)) {
-                lastTrouble = e.toString();
+            if (!Causes.of(e).equals(lastTrouble)) {
+                lastTrouble = Causes.of(e);
                 LOG.warn("The disk watch cannot list the VMs, and tries again. cause={}", e.getMessage());
             }
             disconnect();
