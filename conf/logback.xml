@@ -19,6 +19,10 @@
     <appender-ref ref="console"/>
   </appender>
   <logger name="com.hazelcast" level="WARN"/>
+  <!-- When a host fails, these repeat with stack traces what the agent says itself. No decision rests on them. -->
+  <logger name="com.hazelcast.spi.impl.operationservice" level="ERROR"/>
+  <logger name="com.hazelcast.spi.impl.operationexecutor.slowoperationdetector" level="ERROR"/>
+  <logger name="com.hazelcast.internal.cluster.impl.ClusterHeartbeatManager" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="net.schmizz" level="ERROR"/>
   <root level="INFO">

@@ -30,6 +30,8 @@ import io.quorumfence.model.event.JournalEvent.WatchdogFound;
 import io.quorumfence.model.event.JournalEvent.WatchdogMissing;
 import io.quorumfence.model.event.JournalEvent.WouldHave;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.StartRefusal;
+import org.slf4j.event.Level;
 
 /** What this host says of itself: its membership, its lease, its self-fencing and its alerts. */
 final class HostSentences {
@@ -65,7 +67,7 @@ final class HostSentences {
                 MemberDecided.class,
                 e -> info("{} changed the membership of {} to {}{}.", e.by(), e.host(), e.state(), because(e.why())));
         table.add(HostLeft.class, e -> info("{} has left the cell.", e.host()));
-        table.add(RequestRefused.class, e -> info("Refused the {} ({}): {}.", e.request(), e.code(), e.detail()));
+        table.add(RequestRefused.class, HostSentences::refused);
         table.add(
                 StorageDropped.class,
                 e -> warn("This host no longer uses quorum storage {}: {}.", e.storage(), e.why()));
@@ -106,6 +108,12 @@ final class HostSentences {
         table.add(
                 ReactionChanged.class,
                 e -> warn("{} turned self-fencing {} for {}.", e.by(), e.on() ? "on" : "off", e.host()));
+    }
+
+    /** After a failed start, recovery asks to end the permit until the VM is verified gone. */
+    private static EventSentence refused(RequestRefused e) {
+        String text = "Refused the " + e.request() + " (" + e.code() + "): " + e.detail() + ".";
+        return new EventSentence(StartRefusal.PERMIT_REDEEMED.is(e.code()) ? Level.DEBUG : Level.INFO, text);
     }
 
     private static EventSentence watchdog(WatchdogFound e) {

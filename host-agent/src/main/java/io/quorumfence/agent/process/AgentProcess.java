@@ -51,6 +51,7 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.MacKeys;
@@ -270,13 +271,13 @@ public final class AgentProcess {
     private void tellStart(LocalEffects local) {
         configAlert.ifPresent(local::execute);
         LOG.info(
-                "The agent of {} in cell {} has started: action {}, watchdog {}, {} hosts, {} storages.",
+                "The agent of {} in cell {} has started: action {}, watchdog {}, {}, {}.",
                 cell.host(),
                 cell.cell(),
-                cell.action(),
-                cell.watchdog(),
-                cell.members().size(),
-                cell.storages().size());
+                cell.action().word(),
+                Phrases.words(cell.watchdog()),
+                Phrases.count(cell.members().size(), "host"),
+                Phrases.count(cell.storages().size(), "storage"));
         LOG.info("{}", meaning);
     }
 

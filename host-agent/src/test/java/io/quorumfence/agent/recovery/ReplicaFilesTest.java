@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +54,23 @@ class ReplicaFilesTest {
 
     private static Optional<Bundle.Vm> find(Replica in) {
         return in.call(core -> core.catalog().find(VM));
+    }
+
+    @Test
+    void theLogLearnsTheNameOfAVmThatEntersTheCatalogOrIsLoaded() throws Exception {
+        Map<VmId, String> names = new HashMap<>();
+        replica.tellNames(names::put);
+        ReplicaFiles files = new ReplicaFiles(directory, replica);
+        files.load();
+        run();
+        assertThat(names).containsExactly(Map.entry(VM, "v1"));
+
+        files.save(0);
+        names.clear();
+        Replica restarted = replica();
+        restarted.tellNames(names::put);
+        new ReplicaFiles(directory, restarted).load();
+        assertThat(names).containsExactly(Map.entry(VM, "v1"));
     }
 
     private void run() {
