@@ -59,7 +59,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
         this.spec = spec;
         this.outlets = outlets;
         core = new DiskCore(spec.settings());
-        guests = new LibvirtGuests(spec.uri(), spec.nowNs(), this::affects, this::take);
+        guests = new LibvirtGuests(spec.uri(), spec.nowNs(), this, this::take);
         checks = new DiskChecks(spec.lane(), "drbdsetup", guests::cephKey, threads, this::take);
         resumes.allowCoreThreadTimeOut(true);
     }

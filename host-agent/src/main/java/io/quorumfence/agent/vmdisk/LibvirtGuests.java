@@ -23,7 +23,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /** The thread that lists the VMs with their disks and passes on their I/O errors. */
 final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtGuests.class);
-    private static final long IDLE_S = 10;
+    /** Events tell of all but changed disks, so an idle host lists rarely. */
+    private static final long IDLE_S = 30;
     /** A failing disk raises an event for each request. */
     private static final long PAUSE_MS = 1_000;
     /** So many definitions are read again with each list, to find disks that were plugged in or moved. */
@@ -45,7 +45,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     private final String uri;
     private final LongSupplier nowNs;
-    private final Predicate<VmId> isTroubled;
+    private final DiskTrouble trouble;
     private final Consumer<DiskInput> sink;
     private final Semaphore events = new Semaphore(0);
     /** Whether the latest error was for lack of space. */
@@ -55,10 +55,10 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private volatile @Nullable DiskConnection connection;
     private String lastTrouble = "";
 
-    LibvirtGuests(String uri, LongSupplier nowNs, Predicate<VmId> isTroubled, Consumer<DiskInput> sink) {
+    LibvirtGuests(String uri, LongSupplier nowNs, DiskTrouble trouble, Consumer<DiskInput> sink) {
         this.uri = uri;
         this.nowNs = nowNs;
-        this.isTroubled = isTroubled;
+        this.trouble = trouble;
         this.sink = sink;
     }
 
@@ -77,18 +77,27 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     public void run() {
         try {
             while (true) {
-                boolean isCalm = look() && known.keySet().stream().noneMatch(isTroubled);
+                look();
                 Thread.sleep(PAUSE_MS);
-                if (events.tryAcquire(isCalm ? IDLE_S : 1, TimeUnit.SECONDS)) {
-                    events.drainPermits();
-                }
+                awaitReason();
             }
         } catch (InterruptedException e) {
             disconnect();
         }
     }
 
-    private boolean look() {
+    /** Waits for an event, a VM in trouble or a lost connection. */
+    private void awaitReason() throws InterruptedException {
+        for (int second = 0; second < IDLE_S && !events.tryAcquire(1, TimeUnit.SECONDS); second++) {
+            DiskConnection open = connection;
+            if (open == null || !open.isAlive() || trouble.affectsHost()) {
+                break;
+            }
+        }
+        events.drainPermits();
+    }
+
+    private void look() {
         try {
             DiskConnection open = connection;
             if (open == null) {
@@ -97,14 +106,12 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
             }
             list(open);
             lastTrouble = "";
-            return true;
         } catch (IOException | RuntimeException e) {
             if (!Causes.of(e).equals(lastTrouble)) {
                 lastTrouble = Causes.of(e);
                 LOG.warn("The disk watch cannot list the VMs, and tries again. cause={}", e.getMessage());
             }
             disconnect();
-            return false;
         }
     }
 
@@ -176,7 +183,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
                 .forEach(entry -> stale.add(entry.getKey()));
         unknown.forEach(device -> stale.add(device.vm()));
         known.forEach((vm, old) -> {
-            if (begunNs - old.readNs() > TROUBLED_NS && isTroubled.test(vm)) {
+            if (begunNs - old.readNs() > TROUBLED_NS && trouble.affects(vm)) {
                 stale.add(vm);
             }
         });

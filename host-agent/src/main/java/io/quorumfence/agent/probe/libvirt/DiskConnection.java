@@ -157,6 +157,15 @@ public final class DiskConnection implements AutoCloseable {
         return VmId.of(Native.toString(text));
     }
 
+    /** False once the daemon has closed the connection. Does not call the daemon. */
+    public boolean isAlive() {
+        try {
+            return connection.isAlive();
+        } catch (LibvirtException e) {
+            return false;
+        }
+    }
+
     /** Two calls to the daemon, and one more for each paused domain. */
     public Map<VmId, Active> list() throws IOException {
         Map<VmId, Active> active = new HashMap<>();
