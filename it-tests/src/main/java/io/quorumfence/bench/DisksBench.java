@@ -1,6 +1,5 @@
 package io.quorumfence.bench;
 
-import java.lang.management.ManagementFactory;
 import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.core.DiskFacts;
 import io.quorumfence.agent.vmdisk.DiskWatch;
@@ -14,6 +13,7 @@ import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -107,7 +107,11 @@ final class DisksBench implements Callable<Integer> {
             figures.put("bench", "disks");
             figures.put("vms", vms);
             figures.put("seconds", seconds);
-            figures.put("jvmOptions", ManagementFactory.getRuntimeMXBean().getInputArguments().stream().filter(option -> option.startsWith("-XX")).toList());
+            figures.put(
+                    "jvmOptions",
+                    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                            .filter(option -> option.startsWith("-XX"))
+                            .toList());
             figures.put("jvmCpuPercent", Figures.round(100 * (after[0] - before[0]) / seconds));
             figures.put("childrenCpuPercent", Figures.round(100 * (after[1] - before[1]) / seconds));
             figures.put("ofWhichGuestsPercent", Figures.round(100 * (guests.cpuSeconds() - guestsBefore) / seconds));

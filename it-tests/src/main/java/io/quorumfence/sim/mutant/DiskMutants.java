@@ -70,6 +70,19 @@ final class DiskMutants {
 
     static List<Mutant> ofKnowledge() {
         return List.of(
+                watch("stops-on-an-old-offer", RULE, "guest.hasOfferedAfter(peer, dueNs)", "true", "disk-peer-dies"),
+                watch(
+                        "stops-on-an-old-error",
+                        RULE,
+                        "failure.atNs() >= loss.image().workedNs",
+                        "true",
+                        "disk-error-over"),
+                watch(
+                        "a-good-read-ends-no-loss",
+                        "Reads.java",
+                        "!image.isLost() && image.result != ReadResult.HUNG",
+                        "false",
+                        "disk-flaps"),
                 watch("stops-on-an-old-list", RULE, "nowNs - guest.listedNs > LISTED_NS", "false", "disk-no-libvirt"),
                 Mutant.of("resumes-without-a-lease", "0130")
                         .core(

@@ -57,6 +57,8 @@ final class DiskAttacks {
                 kept("disk-name-fails", "only opening it fails", "no error", DiskAttacks::nameFails),
                 kept("disk-full-then-lost", "it paused for lack of space", "lack of space", DiskAttacks::fullThenLost),
                 kept("disk-no-libvirt", "libvirt hangs", "libvirt", DiskAttacks::libvirtHangs),
+                kept("disk-peer-dies", "the peer dies just before", "no other host", DiskAttacks::peerDies),
+                kept("disk-error-over", "the guest's error is over", "no error", DiskAttacks::errorIsOver),
                 kept("disk-policy", "its policy allows no peer", "recovery", DiskAttacks::forbid),
                 kept("disk-ignored", "its class is ignore", "class is ignore", DiskAttacks::ignore),
                 kept("disk-disarmed", "self-fencing is off", "self-fencing is off", DiskAttacks::disarm));
@@ -129,6 +131,18 @@ final class DiskAttacks {
 
     private static void libvirtHangs(Stage stage) {
         stage.h(1).vms.libvirtHangs = true;
+    }
+
+    private static void peerDies(Stage stage) {
+        stage.run(15_000);
+        stage.powerOff(2);
+    }
+
+    private static void errorIsOver(Stage stage) {
+        stage.run(2_000);
+        disks(stage, 1).set(Path.WELL);
+        stage.run(5_000);
+        disks(stage, 1).quirks.add(Quirk.NAME_FAILS);
     }
 
     private static void forbid(Stage stage) {
