@@ -2,7 +2,9 @@ package io.quorumfence.coordinator.store;
 
 import io.quorumfence.coordinator.core.Reason;
 import io.quorumfence.coordinator.render.VerdictJson;
+import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.sql.Connection;
@@ -109,9 +111,12 @@ final class EventTable {
             json.put(column, row.getString(column));
         }
         if (row.getString("kind").equals("refuse")) {
+            HostId host = new HostId(row.getString("host"));
+            HostId destination = new HostId(Objects.requireNonNullElse(row.getString("destination"), host.value()));
+            String vm = Objects.requireNonNullElse(row.getString("vm"), "VM");
             Arrays.stream(Reason.values())
                     .filter(reason -> reason.code().equals(code))
-                    .forEach(reason -> json.put("wouldChange", reason.wouldChange()));
+                    .forEach(reason -> json.put("wouldChange", reason.nextStep(host, destination, new VmRef(vm, vm))));
         }
         return json.put("evidence", new JsonArray(row.getString("evidence")));
     }

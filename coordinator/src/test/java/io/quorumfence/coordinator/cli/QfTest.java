@@ -268,7 +268,7 @@ class QfTest {
             assertThat(plain("cell", "disarm", "--by", "ops", "--config", config.toString()))
                     .isEqualTo(1);
             assertThat(qf.out)
-                    .contains("DISARMED  h1: in force: disarmed; what it promised stands until")
+                    .contains("DISARMED  h1: in force: disarmed; it still fences itself until")
                     .contains("NOT DONE  h3: HTTP 404: its agent is too old");
             assertThat(plain("cell", "disarm", "--by", "ops", "--host", "h1", "--config", config.toString()))
                     .isZero();
