@@ -43,38 +43,37 @@ class StatusScreenTest {
                 .toList();
     }
 
-    private static List<String> status(String storageState) {
-        RecordView record = new RecordView(
-                1,
-                HOSTS,
-                HOSTS.stream()
-                        .map(host -> new RecordView.RecordHost(host, 1, BOOT, false))
-                        .toList(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of());
-        List<HostView> views = HOSTS.stream()
-                .map(host -> new HostView(
-                        host,
-                        1,
-                        BOOT,
-                        AgentPhase.JOINED,
-                        false,
-                        100L,
-                        100L,
-                        List.of(),
-                        false,
-                        null,
-                        TERMS,
-                        new HostView.RungView(true, "", 28_000L),
-                        true,
-                        new VmList(vms(host), true),
-                        3_000L,
-                        null,
-                        ""))
+    private static RecordView record() {
+        List<RecordView.RecordHost> joined = HOSTS.stream()
+                .map(host -> new RecordView.RecordHost(host, 1, BOOT, false))
                 .toList();
+        return new RecordView(1, HOSTS, joined, List.of(), List.of(), List.of(), List.of(), List.of());
+    }
+
+    private static HostView seen(HostId host) {
+        return new HostView(
+                host,
+                1,
+                BOOT,
+                AgentPhase.JOINED,
+                false,
+                100L,
+                100L,
+                List.of(),
+                false,
+                null,
+                TERMS,
+                new HostView.RungView(true, "", 28_000L),
+                true,
+                new VmList(vms(host), true),
+                3_000L,
+                null,
+                "");
+    }
+
+    private static List<String> status(String storageState) {
+        RecordView record = record();
+        List<HostView> views = HOSTS.stream().map(StatusScreenTest::seen).toList();
         Map<HostId, AgentTrack> agents = new LinkedHashMap<>();
         for (HostId host : HOSTS) {
             AgentStatus status = new AgentStatus(

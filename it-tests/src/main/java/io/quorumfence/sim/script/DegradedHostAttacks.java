@@ -99,7 +99,7 @@ final class DegradedHostAttacks {
         fail(cell, Defect.NO_CARRIER, 2, 3);
         cell.run(2_000);
         cell.recovery.drain(cell.h(1));
-        cell.mustShow("blocked not-migrated each of h2 and h3 has no carrier");
+        cell.mustShow("blocked not-migrated h2 and h3 have no carrier");
     }
 
     private static void fail(RecoveryStage cell, Defect defect, int... hosts) {
