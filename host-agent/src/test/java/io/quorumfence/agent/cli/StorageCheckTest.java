@@ -76,7 +76,7 @@ class StorageCheckTest {
                 "kind: etcd, endpoints: ['ftp://localhost'] | 78 | must be like https://",
                 "kind: etcd, endpoints: ['http://me:planted@localhost'] | 78 | without a user",
                 "kind: etcd, endpoints: ['http://localhost'], tls: {ca: /ca} | 78 | write https",
-                "kind: etcd, endpoints: [localhost], tls: {key: /k} | 78 | go together",
+                "kind: etcd, endpoints: [localhost], tls: {key: /k} | 78 | are needed together",
                 "kind: etcd, endpoints: [localhost], tls: {ca: DIR/none} | 1 | tls section cannot be used"
             })
     void namesWhatIsWrongInOneLine(String keys, int code, String line) throws IOException {
