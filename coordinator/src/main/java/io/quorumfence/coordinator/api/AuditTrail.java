@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.access.Role;
-import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.ApiReader;
 import io.quorumfence.coordinator.store.AuditLog;
 import io.quorumfence.coordinator.view.Audit;
 import io.vertx.core.json.DecodeException;
@@ -48,7 +48,7 @@ final class AuditTrail {
                 request,
                 limit -> log.calls(role == null ? null : Role.of(role).word(), limit)
                         .map(rows -> new Audit(rows.stream()
-                                .map(row -> ApiJson.read(row, Audit.Call.class))
+                                .map(row -> ApiReader.read(row, Audit.Call.class))
                                 .toList())));
     }
 

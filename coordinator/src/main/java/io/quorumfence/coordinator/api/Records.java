@@ -5,7 +5,7 @@ import io.quorumfence.coordinator.core.Verdict.Pending;
 import io.quorumfence.coordinator.core.VmUuid;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
-import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.ApiReader;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
@@ -74,7 +74,7 @@ final class Records {
 
     static <T extends Record> List<T> rows(List<JsonObject> rows, Class<T> type, VmNames names) {
         return rows.stream()
-                .map(row -> ApiJson.read(withVmName(row, names), type))
+                .map(row -> ApiReader.read(withVmName(row, names), type))
                 .toList();
     }
 

@@ -6,7 +6,7 @@ import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.live.VmStories;
-import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.ApiReader;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.store.EventLog;
 import io.quorumfence.coordinator.view.Event;
@@ -151,7 +151,7 @@ public final class StatusApi {
         return Future.all(reads)
                 .map(all -> reads.stream()
                         .flatMap(read -> read.result().stream())
-                        .map(row -> ApiJson.read(row, Event.class))
+                        .map(row -> ApiReader.read(row, Event.class))
                         .toList());
     }
 

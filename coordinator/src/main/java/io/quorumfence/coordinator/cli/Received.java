@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.ApiReader;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -10,7 +11,7 @@ record Received<T extends Record>(T value, JsonObject json) {
 
     static <T extends Record> Received<T> of(JsonObject json, Class<T> type) {
         try {
-            return new Received<>(ApiJson.read(json, type), json);
+            return new Received<>(ApiReader.read(json, type), json);
         } catch (IllegalArgumentException e) {
             throw new CliFault(
                     Exit.SOFTWARE, "the coordinator's answer cannot be read; use the qf of the coordinator's release");

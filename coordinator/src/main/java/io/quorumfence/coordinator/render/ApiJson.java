@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.render;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorumfence.coordinator.view.Audit;
@@ -34,10 +33,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Binds the records of the public API to JSON. Any thread. */
+/** Writes the records of the public API as JSON; {@link ApiReader} reads them. Any thread. */
 public final class ApiJson {
     private static final JsonMapper MAPPER = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+
             // Only components are fields, not a record's other methods.
             .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
             .build();
@@ -70,7 +69,6 @@ public final class ApiJson {
                 .flatMap(type -> Stream.of(type.getNestMembers()))
                 .filter(Class::isRecord)
                 .forEach(MAPPER::writerFor);
-        Stream.of(Event.class, Audit.Call.class, Decisions.class).forEach(MAPPER::readerFor);
     }
 
     /** The names of a record's JSON fields. */
@@ -92,15 +90,6 @@ public final class ApiJson {
 
     public static JsonObject object(Record view) {
         return new JsonObject(MAPPER.convertValue(view, FIELDS));
-    }
-
-    /**
-     * Ignores the fields that this release does not know.
-     *
-     * @throws IllegalArgumentException if a field has another type
-     */
-    public static <T extends Record> T read(JsonObject json, Class<T> type) {
-        return MAPPER.convertValue(plain(json), type);
     }
 
     /** Vert.x's objects and arrays as maps and lists. */
