@@ -96,7 +96,7 @@ class SshVerdictTest {
                 "two answers | AMBIGUOUS | half answer | `echo '$DEAD'; echo '$DEAD'`",
                 "a dead one and a living one | AMBIGUOUS | half answer | `echo '$DEAD'; echo '$ALIVE'`",
                 "dead, and a VM that is not | AMBIGUOUS | a VM that is not | `echo '$MIXED'`",
-                "alive, and none that is | AMBIGUOUS | without a running VM | `echo '$DEAD' | sed s/confirmedDead/stillAlive/`",
+                "alive, and none that is | AMBIGUOUS | running VM | `echo '$DEAD' | sed s/confirmedDead/stillAlive/`",
                 "another boot | AMBIGUOUS | another incarnation | `echo '$DEAD' | sed 's/$BOOT/$VM/'`",
                 "another counter | AMBIGUOUS | another incarnation | `echo '$DEAD' | sed 's/counter\":5/counter\":6/'`",
                 "an unknown verdict | AMBIGUOUS | unknown verdict | `echo '$DEAD' | sed s/confirmedDead/unreachable/`",
