@@ -55,9 +55,8 @@ public final class ApiReader {
 
     private static @Nullable Object value(@Nullable Object json, Type type) throws ReflectiveOperationException {
         if (json == null) {
-            return type == boolean.class
-                    ? Boolean.FALSE
-                    : type == int.class || type == long.class ? value(0, type) : null;
+            boolean isPrimitive = type instanceof Class<?> plain && plain.isPrimitive();
+            return isPrimitive ? value(type == boolean.class ? (Object) false : (Object) 0, type) : null;
         }
         if (type instanceof ParameterizedType generic) {
             return collection(json, generic);
