@@ -5,6 +5,7 @@ settings:
   selfFence: {scope: lost-storage, lostAfter: 8s}
 vms: [{name: v1, on: h1}, {name: v2, on: h1}]
 steps:
+  - qf: vm policy v1 --hosts h1,h2
   - fail: {host: all, storage: vm, path: /v1.raw, error: EIO}
   - await: {alert: {host: h1, code: vms-without-storage}, within: 20s}
   - hold: {process: {vm: v1, on: h1}, for: 8s}
@@ -14,12 +15,11 @@ steps:
   - await: {writing: {vm: v1, on: h1}, within: 10s}
   - hold: {writing: {vm: v1, on: h1}, for: 8s}
   - fail: {host: h1, storage: vm, path: /v1.raw, error: EIO}
-  - await-recovery: {vm: v1, is: running, on: [h2, h3]}
-  - hold: {writing: {vm: v2, on: h1}, for: 3s}
+  - await: {writing: {vm: v1, on: h2}, within: 60s}
 expect:
   fenced: none
   self-fenced: none
   resets: none
-  new-writers: {vm: v1, of: fail-2, count: 1}
-  writers: {v2: [h1]}
+  writers: {v1: [h1, h2], v2: [h1]}
+  writing: {v1: h2, v2: h1}
   invariants: {I1: ok, I2: ok}
