@@ -279,8 +279,8 @@ class RegisterTest {
         assertThat(stranger.known()).isEmpty();
         assertThat(stranger.takeOutcomes()).isEmpty();
         assertThat(stranger.obstacle())
-                .contains("record version 1 has storages [s1, s2, s3] and members [a, b]; a is configured with storages"
-                        + " [s1] and members [a, b]");
+                .contains("The cell record (version 1) has storages [s1, s2, s3] and members [a, b], but a is"
+                        + " configured with storages [s1] and members [a, b]");
     }
 
     @Test

@@ -120,9 +120,11 @@ class FormatPageTest {
         DatagramCodec codec = new DatagramCodec(Samples.KEY, Samples.CELL);
         byte[] bytes = value instanceof Ack ack ? codec.encode(ack) : codec.encode((AckRequest) value);
         byte[] payload = Arrays.copyOfRange(bytes, 20, bytes.length - MacKey.TAG_BYTES);
+        Map<?, ?> expected = (Map<?, ?>) Plain.of(value);
+        assertThat(bytes[7] == 1).as("the header's flag").isEqualTo(Boolean.TRUE.equals(expected.remove("stand in")));
         assertThat(new PageReader(page, payload).read(structure))
                 .as("seed %d", seed)
-                .isEqualTo(Plain.of(value));
+                .isEqualTo(expected);
     }
 
     /** With exemptions, retired members or both. */

@@ -40,6 +40,7 @@ class PlacementTest {
         Map<CellId, CellState> cells = cells("x1", REMOVED.value());
         assertThat(Placement.cellOf(question(null), cells)).isEmpty();
         assertThat(Placement.cellOf(question(GateBench.CELL), cells)).isEmpty();
-        assertThat(Placement.refusal(question(GateBench.CELL), cells).text()).contains("h9 is of another cell");
+        assertThat(Placement.refusal(question(GateBench.CELL), cells).text())
+                .contains("h9 belongs to a cell other than lab1");
     }
 }

@@ -80,7 +80,8 @@ class QuarantineTest {
     /** Until a watched storage answers, a restarted agent lists each barred VM: its writes may be under way. */
     @Test
     void aRestartedAgentDoesNotListItsQuarantineAsAVm() {
-        StorageCare watched = new StorageCare(Optional.empty(), Optional.of(StorageCare.LOST_AFTER), false, List.of());
+        StorageCare watched =
+                new StorageCare(Optional.empty(), Optional.of(StorageCare.LOST_AFTER), false, List.of("/dev/vg"));
         StorageSpec silent = new StorageSpec(new StorageId("s1"), "/vms/quorum", Optional.of("/vms"), watched);
         state = new AgentState(config(Rejoin.OPERATOR).on(List.of(silent)), restartedWith(Set.of(Quarantine.ANY, VM)));
 

@@ -58,6 +58,7 @@ public final class SimGuestDisks {
     public void set(Path now) {
         host.note("its path to the VMs' storage: " + now);
         path = now;
+        host.cell.disks.oracle.look(); // a state may be over before the next regular look
         if (!holds(now)) {
             List.copyOf(held).forEach(request -> host.cell.time.after(0, request));
             held.clear();
