@@ -64,6 +64,6 @@ steps:
   - power-on: h1
   - await-recovery: {vm: [db, mail], is: running, on: h1, within: 60s}
   - qf: {say: explain vm mail, mentions: ["It runs again, on h1."], within: 10s}
-  - qf: {say: status, mentions: [All 3 hosts are up. 4 VMs are running.], lacks: ["mail (on h1)"], within: 20s}
+  - qf: {say: status, ends: 1, mentions: [All 3 hosts are up. 4 VMs are running., "db (on h1)"], lacks: ["mail (on h1)"], within: 20s}
 expect:
   fenced: [h1]

@@ -69,7 +69,9 @@ record Voters(int fit, int absent, List<HostId> stuck, int unprovable, List<Host
         if (fit > 1 && !exposed.isEmpty()) {
             return exposed.get(0) + " could not be fenced after a power loss";
         }
-        String votes = fit + " of " + (fit + absent) + " hosts can vote, and fencing needs half of them";
+        int left = survivesInTurn() == 0 ? Math.max(0, fit - 1) : fit;
+        String votes = left + " of " + (fit + absent) + " hosts " + (left == fit ? "can" : "could then")
+                + " vote, and fencing needs half of them";
         return unprovable == 0 || survivesInTurn() >= fit - 1
                 ? votes
                 : votes + "; a failed idle host counts until it is confirmed dead";
