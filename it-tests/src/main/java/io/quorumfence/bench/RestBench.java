@@ -2,6 +2,7 @@ package io.quorumfence.bench;
 
 import io.quorumfence.config.Profile;
 import io.quorumfence.lab.cell.LiveCell;
+import io.quorumfence.lab.ground.Box;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.LabPlan;
 import io.quorumfence.lab.ground.Labs;
@@ -22,8 +23,9 @@ import picocli.CommandLine.Option;
                 "CPU share, memory and I/O of each agent's programs, three hosts at rest, beside a bare cluster node.",
         mixinStandardHelpOptions = true)
 final class RestBench implements Callable<Integer> {
+    private static final String STAND_IN = "qf-stand-in";
     private static final List<String> PROGRAMS =
-            List.of("java", "qf-lane", "qf-keeper", "qf-stand-in", BaselineNode.PROGRAM);
+            List.of("java", "qf-lane", "qf-keeper", STAND_IN, BaselineNode.PROGRAM);
 
     /** The just-in-time compiler is still at work in an agent's first minute. */
     @Option(names = "--settle", defaultValue = "60", description = "Seconds before; default ${DEFAULT-VALUE}")
@@ -69,8 +71,32 @@ final class RestBench implements Callable<Integer> {
             figures.put("cpuOverBaseline", Figures.round((double) agentTicks / baselineTicks));
             figures.put("loadAverage", Figures.load());
             Figures.print(figures);
+            withoutAgents(cell);
         }
         return 0;
+    }
+
+    /** The stand-ins at work: they renew each other's leases. */
+    private void withoutAgents(LiveCell cell) {
+        for (Box box : cell.lab().boxes()) {
+            box.keepAgentDown(true);
+            box.signalAgent("KILL");
+        }
+        List<Spent> before = look(cell);
+        long fromNs = System.nanoTime();
+        pause(seconds);
+        List<Spent> after = look(cell);
+        double took = (System.nanoTime() - fromNs) / 1e9;
+        for (int i = 0; i < after.size(); i++) {
+            Spent now = after.get(i);
+            if (now.program().equals(STAND_IN)) {
+                print(
+                        now.host(),
+                        STAND_IN + " without agents",
+                        now.procs().since(before.get(i).procs()),
+                        took);
+            }
+        }
     }
 
     /** One program of one host, at one look. */
