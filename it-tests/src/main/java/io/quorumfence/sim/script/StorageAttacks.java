@@ -34,6 +34,7 @@ final class StorageAttacks {
                 new Attack("LOSTALL", "every host loses the storage", StorageAttacks::everybody),
                 new Attack("LOSTMAINT", "it is in maintenance", StorageAttacks::maintenance),
                 new Attack("LOSTHANGS", "it hangs, and answers again a minute later", StorageAttacks::hangs),
+                new Attack("LOSTPAUSE", "the agent is paused twice while it stutters", StorageAttacks::paused),
                 new Attack("LOSTHELD", "the kernel holds the last write of a VM", StorageAttacks::held),
                 new Attack("LOSTHEIR", "the same, and the agent that ended the VM is gone", StorageAttacks::heir),
                 new Attack("LOSTFLAPS", "it answers once more while the VM is being killed", StorageAttacks::flaps),
@@ -81,6 +82,19 @@ final class StorageAttacks {
 
     static boolean isAbsent(Stage stage) {
         return said(stage) == Absence.ABSENT;
+    }
+
+    /** The host wakes under a claim, with little left of its lease. */
+    private static String paused() {
+        Stage stage = stage(3, false, false);
+        stage.h(1).agent.pause(5_000 * SimCell.MILLI, 0);
+        stage.cell.faults.fail(0, 0, 1);
+        stage.run(6_000);
+        stage.h(1).agent.pause(4_000 * SimCell.MILLI, 0);
+        stage.run(6_500);
+        stage.cell.faults.fail(0, 0, -1);
+        stage.run(20_000);
+        return untouched(stage, "a VM was ended for a silence that its paused host did not watch");
     }
 
     private static String untouched(Stage stage, String why) {

@@ -198,8 +198,9 @@ public class SimCellTest {
     }
 
     @Test
-    void theWatchdogEndsAHostWhoseAgentStaysDown() {
+    void theWatchdogEndsAHostWithoutAgentAndStandIn() {
         startCell(3, 1);
+        cell.host(H1).standIn.briefed(Optional.empty());
         cell.host(H1).agent.stop();
         cell.run(14_900);
         assertThat(cell.resets).isEqualTo(1);
@@ -211,6 +212,7 @@ public class SimCellTest {
     @Test
     void timeNeverProvesAHostThatPromisedNoWatchdog() {
         startCell(3, 1, WatchdogKind.NONE, SelfFenceAction.STOP_VMS);
+        cell.host(H1).standIn.briefed(Optional.empty());
         cell.host(H1).agent.stop();
         cell.run(60_000);
         assertThat(claimOnH1().orElseThrow().isOpen()).isTrue();

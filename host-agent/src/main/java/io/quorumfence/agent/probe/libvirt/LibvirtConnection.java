@@ -43,13 +43,11 @@ public final class LibvirtConnection extends Connect {
         LibvirtRuntime.get().retain(this);
     }
 
+    /** If this fails, libvirt may still call the listener, so the connection stays in memory for good. */
     @Override
     public void removeLifecycleListener(LifecycleListener listener) throws LibvirtException {
-        try {
-            super.removeLifecycleListener(listener);
-        } finally {
-            LibvirtRuntime.get().release(this);
-        }
+        super.removeLifecycleListener(listener);
+        LibvirtRuntime.get().release(this);
     }
 
     ConnectionPointer pointer() {

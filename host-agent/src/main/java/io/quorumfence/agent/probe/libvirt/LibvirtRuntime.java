@@ -1,7 +1,8 @@
 package io.quorumfence.agent.probe.libvirt;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.libvirt.Connect;
 import org.libvirt.Library;
 import org.libvirt.LibvirtException;
@@ -25,7 +26,8 @@ final class LibvirtRuntime {
      * Connections with a registered listener. JNA frees a callback when its connection is collected, and libvirt's next
      * event would then crash the process.
      */
-    private final Set<Connect> listening = ConcurrentHashMap.newKeySet();
+    private final Set<Connect> listening =
+            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
     private final DomainCalls calls;
 
