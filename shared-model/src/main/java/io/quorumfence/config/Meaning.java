@@ -32,9 +32,9 @@ public final class Meaning {
                         + "; if a VM survives, the watchdog resets the host";
             case REBOOT -> "when the lease expires, the host is reset";
             case GRACEFUL_REBOOT ->
-                "when the lease expires, the host shuts down, and is reset if that takes longer " + "than " + act;
+                "when the lease expires, the host shuts down, and is reset if that takes longer than " + act;
             case RESTART_AGENT ->
-                "when the lease expires, the agent and libvirtd are restarted and the VMs keep " + "running";
+                "when the lease expires, the agent and libvirtd are restarted and the VMs keep running";
             case LOG_ONLY -> "when the lease expires, an alert is raised and the VMs keep running";
             case SHADOW -> "the agent reports what it would do, and does nothing";
             case DISARMED -> "self-fencing is switched off, so the VMs keep running when the lease expires";

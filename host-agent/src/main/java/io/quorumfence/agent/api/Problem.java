@@ -29,8 +29,7 @@ record Problem(int status, String code, String title, String detail, boolean ret
     }
 
     static Problem refused(String code, String detail, boolean retryable) {
-        String title = RefusalCode.of(code).map(RefusalCode::sentence).orElse("The request was refused.");
-        return new Problem(retryable ? 503 : 409, code, title, detail, retryable);
+        return new Problem(retryable ? 503 : 409, code, "Not carried out; nothing was changed", detail, retryable);
     }
 
     static Problem versionMismatch(long theirs) {

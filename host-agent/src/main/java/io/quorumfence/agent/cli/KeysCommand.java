@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "Creates the keys and certificates of a cell. For each NAME, a folder below DIR holds the "
                     + "files for that machine's /etc/quorumfence. Existing files are kept, so run it again for a "
                     + "new host.",
-            "DIR/_cell holds the certificate authority. Keep it where only you can read it, and on no " + "host."
+            "DIR/_cell holds the certificate authority. Keep it where only you can read it, and on no host."
         })
 public final class KeysCommand implements Callable<Integer> {
     private static final int DAYS_MAX = 36_500;

@@ -40,8 +40,7 @@ public final class AgentMeters {
 
     public static void bindWatchdog(MeterRegistry meters, AgentLoop loop, KeeperPort keeper) {
         Gauge.builder("quorumfence.watchdog.open", loop, l -> AgentFacts.isWatchdogOpen(l.state()) ? 1 : 0)
-                .description(
-                        "1 while the keeper runs and its watchdog is open; at 0 this host cannot fence " + "itself")
+                .description("1 while the keeper runs and its watchdog is open; at 0 this host cannot fence itself")
                 .register(meters);
         Gauge.builder(
                         "quorumfence.watchdog.timeout.seconds",

@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
         name = "repair",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = RecordCommand.USAGE,
-        description = "Rebuilds a replaced or damaged storage from the others. The cell's agents must be " + "stopped.")
+        description = "Rebuilds a replaced or damaged storage from the others. The cell's agents must be stopped.")
 final class RecordRepair implements Callable<Integer> {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -66,7 +66,7 @@ final class RecordRepair implements Callable<Integer> {
 
     @Option(
             names = "--force-erase",
-            description = "even if it holds a storage of another name or cell, or data that is not " + "Quorumfence's")
+            description = "even if it holds a storage of another name or cell, or data that is not Quorumfence's")
     private boolean forceErase;
 
     @Spec

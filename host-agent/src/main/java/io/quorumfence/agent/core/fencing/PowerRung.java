@@ -152,7 +152,7 @@ final class PowerRung {
     static void leaveToOthers(FencingState s, FenceWork work, long nowNs, Out out) {
         PowerWork p = work.power;
         p.detail = p.offSeenNs > Timing.NEVER
-                ? "power fencing: the fence device reports off, but never reported on while the host was " + "running"
+                ? "power fencing: the fence device reports off, but never reported on while the host was running"
                 : UNWITNESSED;
         if (!hasWitnessed(s, work) && !Ladder.hasSsh(s, work.suspect)) {
             leave(s, work, UNWITNESSED, nowNs, out);

@@ -51,8 +51,7 @@ final class MoveDesk {
                         && !permit.destination().equals(s.self()))
                 .toList();
         if (held.isEmpty()) {
-            String detail =
-                    "no host owns this VM yet; the host that runs it records its ownership as soon as it " + "can";
+            String detail = "no host owns this VM yet; the host that runs it records its ownership as soon as it can";
             HookDesk.refuse(s, wait, StartRefusal.NO_SOURCE.code(), detail, out);
             return;
         }

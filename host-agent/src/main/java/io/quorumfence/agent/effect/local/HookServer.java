@@ -157,7 +157,7 @@ public final class HookServer implements AutoCloseable {
             server.ifPresent(HookServer::shut);
             if (!troubled) {
                 LOG.error(
-                        "hook: {}; an enforcing host starts no VM until this is fixed; retrying every " + "second",
+                        "hook: {}; an enforcing host starts no VM until this is fixed; retrying every second",
                         Causes.of(e));
             }
             troubled = true;

@@ -78,7 +78,7 @@ public final class VmStopper implements AutoCloseable {
 
     private void tellOverdue(AtomicBoolean answered) {
         if (answered.compareAndSet(false, true)) {
-            LOG.error("self-fence: the VMs were not verified stopped by the deadline; the fence helper " + "continues");
+            LOG.error("self-fence: the VMs were not verified stopped by the deadline; the fence helper continues");
             sink.accept(NOT_VERIFIED);
         }
     }

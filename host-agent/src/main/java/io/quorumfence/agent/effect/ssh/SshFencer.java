@@ -73,7 +73,7 @@ public final class SshFencer implements AutoCloseable {
                                 SshWarmUp.run(access.get());
                             } catch (IOException e) {
                                 LOG.error(
-                                        "{}; SSH fencing from this host does not work until this is " + "fixed",
+                                        "{}; SSH fencing from this host does not work until this is fixed",
                                         e.getMessage());
                             }
                         },

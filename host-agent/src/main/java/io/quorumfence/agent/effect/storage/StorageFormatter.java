@@ -151,8 +151,7 @@ public final class StorageFormatter {
             write(site, content, numbers);
         }
         if (inUse && !lives) {
-            report.accept(
-                    "a new cell begins and knows no VM of the old one: reboot each host before you " + "start a VM");
+            report.accept("a new cell begins and knows no VM of the old one: reboot each host before you start a VM");
         }
     }
 

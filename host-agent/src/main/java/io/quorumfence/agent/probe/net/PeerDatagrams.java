@@ -176,7 +176,7 @@ public final class PeerDatagrams implements Deployable {
                 .increment();
         quiet.mayWrite(cause.name() + source, nowNs.getAsLong())
                 .ifPresent(kept -> LOG.warn(
-                        "dropped a datagram from {} on plane {}: {} ({} more of this kind since the last " + "line)",
+                        "dropped a datagram from {} on plane {}: {} ({} more of this kind since the last line)",
                         source,
                         plane,
                         cause.text(),
