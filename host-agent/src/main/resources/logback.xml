@@ -23,6 +23,7 @@
   <logger name="com.hazelcast.spi.impl.operationservice" level="ERROR"/>
   <logger name="com.hazelcast.spi.impl.operationexecutor.slowoperationdetector" level="ERROR"/>
   <logger name="com.hazelcast.internal.cluster.impl.ClusterHeartbeatManager" level="ERROR"/>
+  <logger name="com.hazelcast.internal.partition" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="net.schmizz" level="ERROR"/>
   <root level="INFO">
