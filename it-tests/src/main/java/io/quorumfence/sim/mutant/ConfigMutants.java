@@ -37,9 +37,9 @@ final class ConfigMutants {
                 Mutant.of("cleared-is-doubted-again", "latch")
                         .core(
                                 "Permits.java",
-                                "s.clearedCounter = s.local.requireLife().counter();\n"
-                                        + "        out.command(new LocalCommand.StoreCleared(s.clearedCounter));",
-                                "out.command(new LocalCommand.StoreCleared(s.local.requireLife().counter()));")
+                                "permits.clearedCounter = agent.local.requireLife().counter();\n"
+                                        + "        out.command(new LocalCommand.StoreCleared(permits.clearedCounter));",
+                                "out.command(new LocalCommand.StoreCleared(agent.local.requireLife().counter()));")
                         .shownBy("CLEAREDLATER"),
                 Mutant.of("shadow-keeps-its-claims", "8")
                         .core(

@@ -131,16 +131,16 @@ final class DiskMutants {
                 watch("offers-without-memory", "Offers.java", "need.memoryMiB() <= leftMiB", "true", "disk-no-memory"),
                 watch("offers-while-unfit", "Offers.java", "if (isFit && ", "if (", "disk-peer-unfit"),
                 Mutant.of("redeems-a-permit-given-up", "20")
-                        .core("PermitDesk.java", " || s.givenUp.containsKey(asked.permit())", "")
+                        .core("Redemptions.java", " || permits.isLeftToPeers(asked.permit())", "")
                         .shownBy("report-late"),
                 Mutant.of("an-heir-forgets-what-was-reported", "20")
-                        .core("Permits.java", "Reports.resume(s);", "")
+                        .core("Permits.java", "started.reports.resume();", "")
                         .shownBy("report-late"),
                 Mutant.of("an-old-report-overrules-a-beat", "20")
                         .core("Reports.java", "report.sequence() >= beat.sequence()", "true")
                         .shownBy("report-old"),
                 Mutant.of("no-report-overrules-a-beat", "20")
-                        .core("GrantRules.java", "Reports.overrules(s, beat.get(), vm)", "false")
+                        .core("GrantRules.java", "reports.overrules(beat.get(), vm)", "false")
                         .shownBy("report-moves"),
                 Mutant.of("a-report-ends-any-permit", "20")
                         .core("Reports.java", "permit.isHeldBy(report.host(), report.life())", "true")

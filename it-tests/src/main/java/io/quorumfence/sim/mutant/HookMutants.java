@@ -21,16 +21,19 @@ final class HookMutants {
                 anEndIsToldOnce(),
                 anOldWordEndsAClaim(),
                 Mutant.of("a-hung-libvirt-bars-the-cell", "0201")
-                        .core("Permits.java", " || (listed.scanned() && s.context.asksForEachStart())", "")
+                        .core("Permits.java", " || (listed.scanned() && agent.context.asksForEachStart())", "")
                         .shownBy("HUNGLIST"),
                 Mutant.of("a-process-table-is-a-whole-list", "0201")
-                        .core("Permits.java", "listed.scanned() && s.context.asksForEachStart()", "listed.scanned()")
+                        .core(
+                                "Permits.java",
+                                "listed.scanned() && agent.context.asksForEachStart()",
+                                "listed.scanned()")
                         .shownBy("HUNGLIST-OFF"));
     }
 
     private static Mutant aLateClaimStays() {
         return Mutant.of("a-late-claim-stays", "11")
-                .core("HookDesk.java", "} else if (late.isClaim()) {", "} else if (late.id() < 0) {")
+                .core("HookStarts.java", "} else if (late.isClaim()) {", "} else if (late.id() < 0) {")
                 .shownBy("LATECLAIM");
     }
 
@@ -51,9 +54,9 @@ final class HookMutants {
 
     private static Mutant startClaimEndsUnseen() {
         return Mutant.of("start-claim-ends-unseen", "11")
-                .core("VmEnds.java", "if (s.sightsFrom.containsKey(permit.id()) ||", "if (")
+                .core("VmEnds.java", "if (permits.awaitsList(permit.id()) ||", "if (")
                 .coveredBecause("what seems to have ended is looked for again behind its start barrier")
-                .core("VmEnds.java", "&& isBarred(s, permit.vm(), listed, out)", "")
+                .core("VmEnds.java", "&& isBarred(permit.vm(), listed, out)", "")
                 .shownBy("OLDSIGHT");
     }
 
@@ -68,13 +71,13 @@ final class HookMutants {
 
     private static Mutant permitUsedTwice() {
         return Mutant.of("permit-used-twice", "11")
-                .core("HookDesk.java", CLAIMS, ADMITS_AT_ONCE)
+                .core("HookStarts.java", CLAIMS, ADMITS_AT_ONCE)
                 .shownBy("REUSED");
     }
 
     private static Mutant permitUsedAgainAfterItsStart() {
         return Mutant.of("permit-used-again-after-its-start", "11")
-                .core("HookDesk.java", CLAIMS, ADMITS_AT_ONCE)
+                .core("HookStarts.java", CLAIMS, ADMITS_AT_ONCE)
                 .shownBy("REPEATED");
     }
 
@@ -82,10 +85,10 @@ final class HookMutants {
     private static Mutant permitIsAClaim() {
         return Mutant.of("permit-is-a-claim", "11")
                 .core(
-                        "HookDesk.java",
-                        "if (wait != null && !wanted.claim().equals(claimOf(s, wait))) {",
+                        "HookStarts.java",
+                        "if (wait != null && !wanted.claim().equals(wait.claim(agent.local.requireLife()))) {",
                         "if (wait == null && wanted.first()) {")
-                .core("HookDesk.java", CLAIMS, ADMITS_AT_ONCE)
+                .core("HookStarts.java", CLAIMS, ADMITS_AT_ONCE)
                 .shownBy("BELATED");
     }
 
@@ -114,10 +117,10 @@ final class HookMutants {
     }
 
     private static final String CLAIMS =
-            "        s.starts.put(wait.reply(), wait.asDeciding());\n" + "        if (granted.isPresent()) {";
+            "        starts.put(wait.reply(), wait.asDeciding());\n" + "        if (granted.isPresent()) {";
     private static final String ADMITS_AT_ONCE =
-            "        if (own.stream().anyMatch(permit -> permit.isHeldBy(s.self(), s.local.requireLife()))) {\n"
-                    + "            admit(s, wait, own.get(0), record.nextNumber(), out);\n"
+            "        if (own.stream().anyMatch(permit -> permit.isHeldBy(agent.self(), agent.local.life()))) {\n"
+                    + "            admit(wait, own.get(0), record.nextNumber(), out);\n"
                     + "            return;\n"
                     + "        }\n" + CLAIMS;
 }

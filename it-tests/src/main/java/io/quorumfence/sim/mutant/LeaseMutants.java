@@ -62,7 +62,10 @@ final class LeaseMutants {
 
     private static Mutant clearedNotKept() {
         return Mutant.of("cleared-not-kept", "latch")
-                .core("UnseenStarts.java", "if (s.clearedCounter == life.counter()) {", "if (s.local.isJoined()) {")
+                .core(
+                        "UnseenStarts.java",
+                        "if (permits.clearedCounter == life.counter()) {",
+                        "if (agent.local.isJoined()) {")
                 .coveredBecause("a host whose watchdog owes it no reset waits for no start that it has not seen")
                 .core(
                         "Latch.java",
@@ -152,8 +155,8 @@ final class LeaseMutants {
     private static Mutant startsUnarmed() {
         return Mutant.of("starts-unarmed", "12")
                 .core(
-                        "PermitDesk.java",
-                        "!wait.deciding() && (s.lease.isArmed() || !s.policy.canArm())",
+                        "Redemptions.java",
+                        "!wait.deciding() && (agent.lease.isArmed() || !agent.policy.canArm())",
                         "!wait.deciding()")
                 .core(
                         "ArmingRules.java",

@@ -48,7 +48,7 @@ final class MemberMutants {
                         .core("Membership.java", "|| waits || !hasNoVm()) {", "|| waits) {")
                         .shownBy("LEAVEIGNORED"),
                 Mutant.of("keeps-its-claims-as-it-leaves", "0120")
-                        .core("UnseenStarts.java", "if (!mayStart(s, held))", "if (held.id() < 0)")
+                        .core("UnseenStarts.java", "if (!mayStart(held))", "if (held.id() < 0)")
                         .shownBy("LEAVECLAIM"),
                 Mutant.of("leaves-as-a-life-that-never-was", "0120")
                         .core("Membership.java", "reborn ? next : entry.incarnation();", "next;")
@@ -87,9 +87,9 @@ final class MemberMutants {
     private static Mutant startsAsItGoesDown() {
         return Mutant.of("starts-as-it-goes-down", "0202")
                 .core(
-                        "HookDesk.java",
-                        "if (s.local.phase() == HostPhase.LATCHED || s.local.goesDown()) {",
-                        "if (s.local.phase() == HostPhase.LATCHED) {")
+                        "HookStarts.java",
+                        "if (agent.local.phase() == HostPhase.LATCHED || agent.local.goesDown()) {",
+                        "if (agent.local.phase() == HostPhase.LATCHED) {")
                 .shownBy("DOWNVM");
     }
 
@@ -101,13 +101,13 @@ final class MemberMutants {
 
     private static Mutant endsAStartThatHangs() {
         return Mutant.of("ends-a-start-that-hangs", "0202")
-                .core("UnseenStarts.java", "!mayStart(s, held)", "true")
+                .core("UnseenStarts.java", "!mayStart(held)", "true")
                 .shownBy("DOWNHUNG");
     }
 
     private static Mutant redeemsAsItGoesDown() {
         return Mutant.of("redeems-as-it-goes-down", "0202")
-                .core("PermitDesk.java", "s.local.goesDown() && !wait.deciding()", "s.local.life() == null")
+                .core("Redemptions.java", "agent.local.goesDown() && !wait.deciding()", "agent.local.life() == null")
                 .shownBy("DOWNPERMIT");
     }
 

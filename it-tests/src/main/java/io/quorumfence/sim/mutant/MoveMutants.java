@@ -50,7 +50,7 @@ final class MoveMutants {
 
     private static Mutant anyStartIsAnArrival() {
         return Mutant.of("any-start-is-an-arrival", "13")
-                .core("MoveDesk.java", "permit.id() == wait.way().reservation()", "permit.id() > 0")
+                .core("Migrations.java", "permit.id() == wait.way().reservation()", "permit.id() > 0")
                 .shownBy("MOVEIMPOSTOR");
     }
 
@@ -62,13 +62,13 @@ final class MoveMutants {
 
     private static Mutant eitherOfTwoIsTheSource() {
         return Mutant.of("either-of-two-is-the-source", "13")
-                .core("PermitState.java", "known.openPermits(vm).size() == 1", "known.openPermits(vm).size() >= 0")
+                .core("StartWait.java", "known.openPermits(vm).size() == 1", "known.openPermits(vm).size() >= 0")
                 .shownBy("MOVESECOND");
     }
 
     private static Mutant anySourceWillDo() {
         return Mutant.of("any-source-will-do", "13")
-                .core("MoveDesk.java", "held.get(0).id() >= wait.way().knownBelow()", "nowNs < 0")
+                .core("Migrations.java", "held.get(0).id() >= wait.way().knownBelow()", "nowNs < 0")
                 .shownBy("MOVELATE");
     }
 
@@ -80,7 +80,7 @@ final class MoveMutants {
 
     private static Mutant reservationStays() {
         return Mutant.of("reservation-stays", "13")
-                .core("MoveDesk.java", "&& nowNs - sinceNs > RESERVED_NS;", "&& nowNs < sinceNs;")
+                .core("Migrations.java", "&& nowNs - sinceNs > RESERVED_NS;", "&& nowNs < sinceNs;")
                 .shownBy("MOVELOST");
     }
 

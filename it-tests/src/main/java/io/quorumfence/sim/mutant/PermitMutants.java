@@ -6,7 +6,7 @@ import java.util.List;
 final class PermitMutants {
     private static final String JUDGED_AGAIN = "if (!permit.isOpen()) {";
     private static final String JUDGED_ONCE = "if (permit.stage() != PermitStage.GRANTED) {";
-    private static final String USED_UP = "if (s.seenRunning.contains(asked.permit())) {";
+    private static final String USED_UP = "if (permits.isSpent(asked.permit())) {";
 
     private PermitMutants() {}
 
@@ -38,42 +38,42 @@ final class PermitMutants {
 
     private static Mutant byHandIgnored() {
         return Mutant.of("started-by-hand-ignored", "11")
-                .core("PermitDesk.java", "if (unfounded && s.lease.lives(nowNs)", "if (unfounded && nowNs < 0")
+                .core("PermitExpiry.java", "if (unfounded && agent.lease.lives(nowNs)", "if (unfounded && nowNs < 0")
                 .shownBy("BYHAND");
     }
 
     private static Mutant endsWithoutABarrier() {
         return Mutant.of("ends-without-a-barrier", "10")
-                .core("VmEnds.java", "&& isBarred(s, permit.vm(), listed, out)", "")
+                .core("VmEnds.java", "&& isBarred(permit.vm(), listed, out)", "")
                 .shownBy("UNBARRED");
     }
 
     private static Mutant endsUnderARestart() {
         return Mutant.of("ends-under-a-restart", "11")
-                .core("VmEnds.java", "|| isRedeemedAgain(s, permit)", "")
+                .core("VmEnds.java", "|| redeemedAgain.test(permit)", "")
                 .shownBy("RESTARTED")
                 .coveredBecause("a permit is redeemed no more once its VM was seen running")
-                .core("PermitDesk.java", USED_UP, "if (nowNs < 0) {");
+                .core("Redemptions.java", USED_UP, "if (nowNs < 0) {");
     }
 
     private static Mutant endsWithACancel() {
         return Mutant.of("ends-with-a-cancel", "11")
-                .core("PermitDesk.java", "boolean idle = asked.idle() ||", "boolean idle = !asked.idle() ||")
+                .core("Redemptions.java", "boolean idle = asked.idle() ||", "boolean idle = !asked.idle() ||")
                 .shownBy("CANCELLED");
     }
 
     private static Mutant sightOfAnEarlierRun() {
         return Mutant.of("sight-of-an-earlier-run", "11")
-                .core("PermitDesk.java", "s.sightsFrom.put(permit.id(), question);", "")
+                .core("LocalPermit.java", "firstList = OptionalLong.of(question);", "")
                 .shownBy("OLDSIGHT-OFF")
                 .coveredBecause("a permit is redeemed no more once its VM was seen running")
-                .core("PermitDesk.java", USED_UP, "if (nowNs < 0) {")
+                .core("Redemptions.java", USED_UP, "if (nowNs < 0) {")
                 .core("GrantRules.java", JUDGED_AGAIN, JUDGED_ONCE);
     }
 
     private static Mutant permitForASecondStart() {
         return Mutant.of("permit-for-a-second-start", "10")
-                .core("PermitDesk.java", USED_UP, "if (nowNs < 0) {")
+                .core("Redemptions.java", USED_UP, "if (nowNs < 0) {")
                 .shownBy("OLDBEAT-OFF")
                 .coveredBecause("one that is redeemed again is judged by what the others list")
                 .core("GrantRules.java", JUDGED_AGAIN, JUDGED_ONCE);
@@ -81,19 +81,19 @@ final class PermitMutants {
 
     private static Mutant unlistedIsGone() {
         return Mutant.of("unlisted-is-gone", "11")
-                .core("GrantRules.java", "told ? heldHere(s, permit.vm()) : Optional.empty()", "Optional.empty()")
+                .core("GrantRules.java", "told ? heldHere(permit.vm()) : Optional.empty()", "Optional.empty()")
                 .shownBy("UNLISTED-OFF");
     }
 
     private static Mutant givenUpStays() {
         return Mutant.of("given-up-stays", "I7")
-                .core("PermitExpiry.java", ": PermitDesk.isUntold(s, permit)", ": permit.id() < 0")
+                .core("PermitExpiry.java", ": permits.isUntold(permit)", ": permit.id() < 0")
                 .shownBy("GIVENUP");
     }
 
     private static Mutant earlierAgentsSaidYes() {
         return Mutant.of("earlier-agents-said-yes", "I7")
-                .core("Permits.java", "if (!s.replica.wasResumed()) {", "if (s.replica.isRead()) {")
+                .core("Permits.java", "if (!agent.replica.wasResumed()) {", "if (agent.replica.isRead()) {")
                 .shownBy("HALFREDEEMED");
     }
 
@@ -107,7 +107,7 @@ final class PermitMutants {
         return Mutant.of("cleared-life-keeps-its-permits", "11")
                 .core(
                         "VmEnds.java",
-                        "return permit.destinationIncarnation().counter() <= s.clearedCounter;",
+                        "return permit.destinationIncarnation().counter() <= permits.clearedCounter;",
                         "return false;")
                 .shownBy("CLEARED");
     }
@@ -162,7 +162,7 @@ final class PermitMutants {
                         "record/PermitRules.java",
                         "record.openPermits(wish.vm()).forEach(old -> draft.replace(old.at(PermitStage.ENDED)));",
                         "")
-                .core("PermitDesk.java", "if (unfounded && s.lease.lives(nowNs)", "if (unfounded && nowNs < 0")
+                .core("PermitExpiry.java", "if (unfounded && agent.lease.lives(nowNs)", "if (unfounded && nowNs < 0")
                 .shownBy("TWICE");
     }
 
@@ -201,8 +201,8 @@ final class PermitMutants {
     private static Mutant answersBeforeItIsStored() {
         return Mutant.of("answers-before-it-is-stored", "11")
                 .core(
-                        "PermitDesk.java",
-                        "if (wait.storing() > 0 && wait.storing() <= s.replica.storedVersion()) {",
+                        "Redemptions.java",
+                        "if (wait.storing() > 0 && wait.storing() <= agent.replica.storedVersion()) {",
                         "if (wait.storing() > 0) {")
                 .shownBy("UNSTORED");
     }

@@ -26,7 +26,7 @@ final class RecoveryMutants {
                         .shared("record/JoinRules.java", "|| isProvenAbsent(permit, record)", "")
                         .shownBy("fenced-host-rejoins-first"),
                 Mutant.of("void-permit-stays", "I7")
-                        .core("PermitExpiry.java", "s.end(wanted.permit(), false, nowNs);", "")
+                        .core("PermitExpiry.java", "permits.end(wanted.permit(), false, nowNs);", "")
                         .shownBy("void-permit"),
                 Mutant.of("void-permit-of-the-hook-stays", "I7")
                         .core("PermitExpiry.java", "permit.requestId().equals(wanted.claim())", "false")

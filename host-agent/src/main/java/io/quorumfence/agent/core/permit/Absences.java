@@ -3,8 +3,9 @@ package io.quorumfence.agent.core.permit;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.host.Quarantine;
-import io.quorumfence.agent.core.permit.PermitState.AbsenceWait;
 import io.quorumfence.model.Permit;
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.command.ReplyCommand.Absence;
@@ -13,7 +14,9 @@ import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.EffectObservation.BarrierStored;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
 import io.quorumfence.model.observation.RequestObservation.AbsenceAsked;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Answers whether a VM is absent from this host: the start barrier first, then a fresh list. */
@@ -26,37 +29,68 @@ final class Absences {
     /** In the place of the number of the list that a question waits for: it waits for a storage. */
     private static final long FOR_STORAGE = -1;
 
-    private Absences() {}
+    /** A host-says question: barrier first, then a fresh list. */
+    private record AbsenceWait(ReplyId reply, VmId vm, long sinceNs, long question) {
+        AbsenceWait asking(long other) {
+            return new AbsenceWait(reply, vm, sinceNs, other);
+        }
+    }
+
+    private final PermitContext agent;
+    private final LocalPermits permits;
+    private final VmEnds ends;
+    private final HookStarts hook;
+
+    private final Map<ReplyId, AbsenceWait> absences = new LinkedHashMap<>();
+
+    Absences(PermitContext agent, LocalPermits permits, VmEnds ends, HookStarts hook) {
+        this.agent = agent;
+        this.permits = permits;
+        this.ends = ends;
+        this.hook = hook;
+    }
+
+    void copyFrom(Absences other) {
+        absences.putAll(other.absences);
+    }
+
+    boolean isWaiting() {
+        return !absences.isEmpty();
+    }
 
     /** Rule 10: the barrier first, then the list; what starts after the barrier needs a new permit. */
-    static void absenceAsked(PermitState s, AbsenceAsked asked, long nowNs, Out out) {
-        if (!s.local.isJoined() || !s.replica.isRead()) {
-            PermitDesk.refuse(
-                    asked.reply(), HostRefusal.AGENT_UNFIT.code(), "host " + s.self() + " has not joined", true, out);
+    void absenceAsked(AbsenceAsked asked, long nowNs, Out out) {
+        if (!agent.local.isJoined() || !agent.replica.isRead()) {
+            Replies.refuse(
+                    asked.reply(),
+                    HostRefusal.AGENT_UNFIT.code(),
+                    "host " + agent.self() + " has not joined",
+                    true,
+                    out);
             return;
         }
-        s.absences.put(asked.reply(), new AbsenceWait(asked.reply(), asked.vm(), nowNs, 0));
+        absences.put(asked.reply(), new AbsenceWait(asked.reply(), asked.vm(), nowNs, 0));
         out.command(new LocalCommand.StoreBarrier(asked.vm()));
     }
 
-    static void barrierStored(PermitState s, BarrierStored stored, long nowNs, Out out) {
+    void barrierStored(BarrierStored stored, long nowNs, Out out) {
         if (stored.ok()) {
             if (!stored.vm().equals(Quarantine.ANY)) { // that one stands since it was asked for, or was released since
-                s.barriers.add(stored.vm());
+                agent.barriers.add(stored.vm());
             }
-            VmEnds.barred(s, stored.vm(), out);
+            ends.barred(stored.vm(), out);
         }
-        for (AbsenceWait wait : List.copyOf(s.absences.values())) {
+        for (AbsenceWait wait : List.copyOf(absences.values())) {
             if (!wait.vm().equals(stored.vm()) || wait.question() != 0) {
                 continue;
             }
             if (stored.ok()) {
-                long question = s.nextId();
-                s.absences.put(wait.reply(), new AbsenceWait(wait.reply(), wait.vm(), nowNs, question));
+                long question = agent.nextId();
+                absences.put(wait.reply(), new AbsenceWait(wait.reply(), wait.vm(), nowNs, question));
                 out.command(new LocalCommand.ListVms(question));
             } else {
-                s.absences.remove(wait.reply());
-                PermitDesk.refuse(
+                absences.remove(wait.reply());
+                Replies.refuse(
                         wait.reply(),
                         HostRefusal.BARRIER_FAILED.code(),
                         "the start barrier could not be stored",
@@ -66,20 +100,20 @@ final class Absences {
         }
     }
 
-    static void listed(PermitState s, VmsListed listed, long nowNs, Out out) {
-        for (AbsenceWait wait : List.copyOf(s.absences.values())) {
+    void listed(VmsListed listed, long nowNs, Out out) {
+        for (AbsenceWait wait : List.copyOf(absences.values())) {
             boolean asked = wait.question() != 0 && wait.question() == listed.question();
-            if (asked && !putsOff(s, wait, nowNs)) {
-                s.absences.remove(wait.reply());
-                say(s, wait, listed, out);
+            if (asked && !putsOff(wait, nowNs)) {
+                absences.remove(wait.reply());
+                say(wait, listed, out);
             }
         }
     }
 
-    private static void say(PermitState s, AbsenceWait wait, VmsListed listed, Out out) {
-        boolean present = s.inventory.lists(wait.vm());
-        Optional<Permit> redeemed = s.replica.ownRedeemed().stream()
-                .filter(permit -> permit.vm().equals(wait.vm()) && !Reports.isGivenUp(s, permit))
+    private void say(AbsenceWait wait, VmsListed listed, Out out) {
+        boolean present = agent.inventory.lists(wait.vm());
+        Optional<Permit> redeemed = agent.replica.ownRedeemed().stream()
+                .filter(permit -> permit.vm().equals(wait.vm()) && !permits.isGivenUp(permit))
                 .findFirst();
         Absence answer;
         String detail;
@@ -92,13 +126,13 @@ final class Absences {
         } else if (listed.unnamed()) {
             answer = Absence.UNKNOWN;
             detail = "libvirt is starting a VM that it has not named yet";
-        } else if (s.starts.values().stream().anyMatch(start -> start.vm().equals(wait.vm()))) {
+        } else if (hook.isStarting(wait.vm())) {
             answer = Absence.UNKNOWN;
             detail = "a start of it is pending here";
-        } else if (s.disks.mayStillWrite(wait.vm()).isPresent()) {
+        } else if (agent.disks.mayStillWrite(wait.vm()).isPresent()) {
             answer = Absence.UNKNOWN;
             detail = "its last writes may still be on their way to storage "
-                    + s.disks.mayStillWrite(wait.vm()).get();
+                    + agent.disks.mayStillWrite(wait.vm()).get();
         } else if (redeemed.isPresent()) {
             answer = Absence.UNKNOWN;
             detail = "permit " + redeemed.get().id() + " was redeemed here and has not ended yet";
@@ -108,43 +142,45 @@ final class Absences {
         }
         out.event(new JournalEvent.HostSaid(wait.vm(), answer.name(), detail));
         out.command(new ReplyCommand.ReplyAbsence(
-                wait.reply(), wait.vm(), s.self(), s.local.requireLife(), answer, detail));
+                wait.reply(), wait.vm(), agent.self(), agent.local.requireLife(), answer, detail));
     }
 
     /** Whether the answer to a question after the VM is put off: a storage that does not hang answers in a moment. */
-    private static boolean putsOff(PermitState s, AbsenceWait wait, long nowNs) {
-        boolean waits = isAwaited(s, wait, nowNs);
+    private boolean putsOff(AbsenceWait wait, long nowNs) {
+        boolean waits = isAwaited(wait, nowNs);
         if (waits) {
-            s.absences.put(wait.reply(), wait.asking(FOR_STORAGE));
+            absences.put(wait.reply(), wait.asking(FOR_STORAGE));
         }
         return waits;
     }
 
-    private static boolean isAwaited(PermitState s, AbsenceWait wait, long nowNs) {
-        return nowNs - wait.sinceNs() < WAIT_NS && !s.inventory.lists(wait.vm()) && s.disks.awaitsStorage(wait.vm());
+    private boolean isAwaited(AbsenceWait wait, long nowNs) {
+        return nowNs - wait.sinceNs() < WAIT_NS
+                && !agent.inventory.lists(wait.vm())
+                && agent.disks.awaitsStorage(wait.vm());
     }
 
     /** With the last writes of a VM landed, a new list answers who asked, ends its permit and tells siblings. */
-    static void tell(PermitState s, long nowNs, Out out) {
-        boolean landed = s.disks.takeLanded(nowNs);
-        List<AbsenceWait> due = s.absences.isEmpty()
+    void tell(long nowNs, Out out) {
+        boolean landed = agent.disks.takeLanded(nowNs);
+        List<AbsenceWait> due = absences.isEmpty()
                 ? List.of()
-                : s.absences.values().stream()
-                        .filter(wait -> wait.question() == FOR_STORAGE && !isAwaited(s, wait, nowNs))
+                : absences.values().stream()
+                        .filter(wait -> wait.question() == FOR_STORAGE && !isAwaited(wait, nowNs))
                         .toList();
         if (landed || !due.isEmpty()) {
-            long question = s.nextId();
-            due.forEach(wait -> s.absences.put(wait.reply(), wait.asking(question)));
+            long question = agent.nextId();
+            due.forEach(wait -> absences.put(wait.reply(), wait.asking(question)));
             out.command(new LocalCommand.ListVms(question));
         }
     }
 
-    static void progress(PermitState s, long nowNs, Out out) {
-        tell(s, nowNs, out);
-        for (AbsenceWait wait : List.copyOf(s.absences.values())) {
+    void progress(long nowNs, Out out) {
+        tell(nowNs, out);
+        for (AbsenceWait wait : List.copyOf(absences.values())) {
             if (nowNs - wait.sinceNs() > ABSENCE_WAIT_NS) {
-                s.absences.remove(wait.reply());
-                PermitDesk.refuse(
+                absences.remove(wait.reply());
+                Replies.refuse(
                         wait.reply(),
                         HostRefusal.NO_ANSWER_IN_TIME.code(),
                         "the host could not list its VMs in time",

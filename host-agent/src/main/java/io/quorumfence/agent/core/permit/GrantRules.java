@@ -25,10 +25,18 @@ import java.util.Optional;
  * VM, by the last list in every host's beat (safety.md, the start gate).
  */
 final class GrantRules {
-    private GrantRules() {}
+    private final PermitContext agent;
+    private final LocalPermits permits;
+    private final Reports reports;
 
-    static void asked(PermitState s, GrantAsked asked, long nowNs, Out out) {
-        Optional<Refusal> no = refuse(s, asked, nowNs);
+    GrantRules(PermitContext agent, LocalPermits permits, Reports reports) {
+        this.agent = agent;
+        this.permits = permits;
+        this.reports = reports;
+    }
+
+    void asked(GrantAsked asked, long nowNs, Out out) {
+        Optional<Refusal> no = refuse(asked, nowNs);
         if (no.isPresent()) {
             String code = no.get().code();
             String detail = no.get().detail();
@@ -36,7 +44,7 @@ final class GrantRules {
             out.command(new ReplyCommand.ReplyRefused(asked.reply(), code, detail, true));
             return;
         }
-        s.replica.submit(
+        agent.replica.submit(
                 new RecordChange.GrantPermit(
                         asked.requestId(),
                         asked.vm(),
@@ -48,23 +56,31 @@ final class GrantRules {
                 nowNs);
     }
 
-    private static Optional<Refusal> refuse(PermitState s, GrantAsked asked, long nowNs) {
-        if (!s.lease.lives(nowNs) || !s.replica.isRead() || s.record().isEmpty()) {
-            return Optional.of(new Refusal(HostRefusal.AGENT_UNFIT, "host " + s.self() + " has no lease"));
-        }
-        if (asked.destination().equals(s.self()) && s.local.goesDown()) {
-            return Optional.of(new Refusal(HostRefusal.AGENT_UNFIT, "host " + s.self() + " is being shut down"));
-        }
-        if (asked.destination().equals(s.self()) && s.quarantine.holds().isPresent()) {
-            return Optional.of(
-                    new Refusal(HostRefusal.QUARANTINE, "host " + s.self() + " waits for an operator's release"));
-        }
-        Optional<Refusal> elsewhere = s.record().get().members().stream()
-                .filter(host -> !host.equals(asked.lastHost()))
-                .flatMap(host ->
-                        (host.equals(s.self()) ? heldHere(s, asked.vm()) : heldAt(s, asked.vm(), host)).stream())
+    void granted(PermitRequest.GrantWanted wanted, CellRecord record, Out out) {
+        Optional<Permit> permit = record.permits().stream()
+                .filter(p -> p.requestId().equals(wanted.requestId()) && p.vm().equals(wanted.vm()) && p.isOpen())
                 .findFirst();
-        return elsewhere.or(() -> rebornHoldsIt(s, asked, nowNs));
+        Replies.answer(wanted.reply(), permit, out);
+    }
+
+    private Optional<Refusal> refuse(GrantAsked asked, long nowNs) {
+        if (!agent.lease.lives(nowNs)
+                || !agent.replica.isRead()
+                || agent.record().isEmpty()) {
+            return Optional.of(new Refusal(HostRefusal.AGENT_UNFIT, "host " + agent.self() + " has no lease"));
+        }
+        if (asked.destination().equals(agent.self()) && agent.local.goesDown()) {
+            return Optional.of(new Refusal(HostRefusal.AGENT_UNFIT, "host " + agent.self() + " is being shut down"));
+        }
+        if (asked.destination().equals(agent.self()) && agent.quarantine.holds().isPresent()) {
+            return Optional.of(
+                    new Refusal(HostRefusal.QUARANTINE, "host " + agent.self() + " waits for an operator's release"));
+        }
+        Optional<Refusal> elsewhere = agent.record().get().members().stream()
+                .filter(host -> !host.equals(asked.lastHost()))
+                .flatMap(host -> (host.equals(agent.self()) ? heldHere(asked.vm()) : heldAt(asked.vm(), host)).stream())
+                .findFirst();
+        return elsewhere.or(() -> rebornHoldsIt(asked, nowNs));
     }
 
     /**
@@ -73,38 +89,38 @@ final class GrantRules {
      * that is redeemed again is judged alike: its VM may have left while no agent looked, and no hook told of it. Nor
      * may it still be here, where it could be started once more as soon as it has moved on.
      */
-    static Optional<Refusal> heldSince(PermitState s, Permit permit, long nowNs) {
+    Optional<Refusal> heldSince(Permit permit, long nowNs) {
         if (!permit.isOpen()) {
             return Optional.empty();
         }
-        long sinceNs = s.grantedNs.getOrDefault(permit.id(), nowNs);
-        boolean told = permit.stage() == PermitStage.REDEEMED && !PermitDesk.isUntold(s, permit);
+        long sinceNs = permits.of(permit.id()).unusedSinceNs.orElse(nowNs);
+        boolean told = permit.stage() == PermitStage.REDEEMED && !permits.isUntold(permit);
         boolean old = permit.stage() == PermitStage.GRANTED
-                ? nowNs - sinceNs > 2 * s.detector.suspectNs(permit.lastHost())
-                : told && !s.sightsFrom.containsKey(permit.id());
-        return s.disks
+                ? nowNs - sinceNs > 2 * agent.detector.suspectNs(permit.lastHost())
+                : told && !permits.awaitsList(permit.id());
+        return agent.disks
                 .barred(permit.vm())
-                .or(() -> told ? heldHere(s, permit.vm()) : Optional.empty())
-                .or(() -> s.record().orElseThrow().members().stream()
-                        .filter(host -> !host.equals(s.self()) && (old || !host.equals(permit.lastHost())))
-                        .flatMap(host -> heldAt(s, permit.vm(), host).stream())
+                .or(() -> told ? heldHere(permit.vm()) : Optional.empty())
+                .or(() -> agent.record().orElseThrow().members().stream()
+                        .filter(host -> !host.equals(agent.self()) && (old || !host.equals(permit.lastHost())))
+                        .flatMap(host -> heldAt(permit.vm(), host).stream())
                         .findFirst());
     }
 
     /** A boot ends a VM, and a beat of the new life that is seen NOW has to say that it did not come back. */
-    private static Optional<Refusal> rebornHoldsIt(PermitState s, GrantAsked asked, long nowNs) {
+    private Optional<Refusal> rebornHoldsIt(GrantAsked asked, long nowNs) {
         if (!(asked.basis() instanceof PermitBasis.HostSays says) || says.rung() != Rung.REBORN) {
             return Optional.empty();
         }
         HostId host = asked.lastHost();
-        if (host.equals(s.self())) {
-            return heldHere(s, asked.vm());
+        if (host.equals(agent.self())) {
+            return heldHere(asked.vm());
         }
-        Optional<Beat> beat = s.lanes
+        Optional<Beat> beat = agent.lanes
                 .newestBeat(host)
                 .filter(seen ->
                         seen.phase() == HostPhase.JOINED && seen.incarnation().equals(says.life()));
-        boolean fresh = s.detector.storageAge(host, says.life(), nowNs) < s.detector.suspectNs(host);
+        boolean fresh = agent.detector.storageAge(host, says.life(), nowNs) < agent.detector.suspectNs(host);
         if (beat.isEmpty() || !fresh) {
             return Optional.of(new Refusal(
                     StartRefusal.SILENT_HOST_MAY_HAVE_IT,
@@ -114,12 +130,12 @@ final class GrantRules {
     }
 
     /** The same for a start that a host claims for itself: nobody but this host may have it, {@code ground} apart. */
-    static Optional<Refusal> heldElsewhere(PermitState s, VmId vm, Optional<HostId> ground) {
-        return s.disks
+    Optional<Refusal> heldElsewhere(VmId vm, Optional<HostId> ground) {
+        return agent.disks
                 .barred(vm)
-                .or(() -> s.record().orElseThrow().members().stream()
-                        .filter(host -> !host.equals(s.self()) && !ground.equals(Optional.of(host)))
-                        .flatMap(host -> heldAt(s, vm, host).stream())
+                .or(() -> agent.record().orElseThrow().members().stream()
+                        .filter(host -> !host.equals(agent.self()) && !ground.equals(Optional.of(host)))
+                        .flatMap(host -> heldAt(vm, host).stream())
                         .findFirst());
     }
 
@@ -127,18 +143,18 @@ final class GrantRules {
      * Whether the host that shall hand over a VM is one that does: seen advancing now, and with the VM in its list. A
      * record that names it may be older than that.
      */
-    static Optional<Refusal> notRunningAt(PermitState s, Permit held, long nowNs) {
+    Optional<Refusal> notRunningAt(Permit held, long nowNs) {
         HostId host = held.destination();
-        if (s.detector.isSuspected(host)) {
+        if (agent.detector.isSuspected(host)) {
             return Optional.of(new Refusal(
                     StartRefusal.SOURCE_UNFIT, "host " + host + " sends no heartbeat on any storage or network"));
         }
-        Optional<Beat> beat = s.lanes
+        Optional<Beat> beat = agent.lanes
                 .newestBeat(host)
                 .filter(seen ->
                         seen.phase() == HostPhase.JOINED && seen.incarnation().equals(held.destinationIncarnation()));
-        boolean fresh = s.detector.storageAge(host, held.destinationIncarnation(), nowNs)
-                < s.detector.suspectNs(host) + s.lanes.sightingDelayNs();
+        boolean fresh = agent.detector.storageAge(host, held.destinationIncarnation(), nowNs)
+                < agent.detector.suspectNs(host) + agent.lanes.sightingDelayNs();
         if (beat.isEmpty() || !fresh) {
             return Optional.of(
                     new Refusal(StartRefusal.SOURCE_UNFIT, "this host sees no new heartbeat of host " + host));
@@ -149,10 +165,10 @@ final class GrantRules {
                         StartRefusal.SOURCE_UNSEEN, "the latest heartbeat of host " + host + " does not list the VM"));
     }
 
-    private static Optional<Refusal> heldAt(PermitState s, VmId vm, HostId host) {
-        CellRecord record = s.record().orElseThrow();
+    private Optional<Refusal> heldAt(VmId vm, HostId host) {
+        CellRecord record = agent.record().orElseThrow();
         HostEntry entry = record.hosts().get(host);
-        Optional<Beat> beat = s.lanes.newestBeat(host);
+        Optional<Beat> beat = agent.lanes.newestBeat(host);
         if (entry == null) {
             return Optional.empty(); // it never joined: nothing was ever let start there
         }
@@ -167,7 +183,7 @@ final class GrantRules {
                         .filter(claim -> claim.isProven() && record.speaksOf(claim, vm))
                         .isPresent()
                 || entry.incarnation().isRebornFrom(beat.get().incarnation());
-        return over || Reports.overrules(s, beat.get(), vm) ? Optional.empty() : listed(vm, host, beat.get());
+        return over || reports.overrules(beat.get(), vm) ? Optional.empty() : listed(vm, host, beat.get());
     }
 
     private static Optional<Refusal> listed(VmId vm, HostId host, Beat beat) {
@@ -182,13 +198,13 @@ final class GrantRules {
                         "host " + host + " could not list all its VMs, so it may have this one"));
     }
 
-    private static Optional<Refusal> heldHere(PermitState s, VmId vm) {
-        if (s.inventory.lists(vm)) {
-            return Optional.of(new Refusal(StartRefusal.VM_SEEN_ELSEWHERE, "host " + s.self() + " lists the VM"));
+    private Optional<Refusal> heldHere(VmId vm) {
+        if (agent.inventory.lists(vm)) {
+            return Optional.of(new Refusal(StartRefusal.VM_SEEN_ELSEWHERE, "host " + agent.self() + " lists the VM"));
         }
-        return s.inventory.isComplete()
+        return agent.inventory.isComplete()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        StartRefusal.SILENT_HOST_MAY_HAVE_IT, "host " + s.self() + " could not list its VMs"));
+                        StartRefusal.SILENT_HOST_MAY_HAVE_IT, "host " + agent.self() + " could not list its VMs"));
     }
 }

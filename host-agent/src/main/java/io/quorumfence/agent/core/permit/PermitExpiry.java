@@ -7,6 +7,9 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.command.LocalCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A permit that nobody came to use ends on its destination's clock, or on that of whoever suspects the destination; a
@@ -14,25 +17,58 @@ import java.util.List;
  * he may not come back.
  */
 final class PermitExpiry {
-    private PermitExpiry() {}
+    private final PermitContext agent;
+    private final LocalPermits permits;
+    private final Redemptions redemptions;
 
-    static void progress(PermitState s, long nowNs, Out out) {
-        List<Permit> unused = unused(s);
-        if (unused.isEmpty()) {
-            s.grantedNs.clear();
-            return;
+    PermitExpiry(PermitContext agent, LocalPermits permits, Redemptions redemptions) {
+        this.agent = agent;
+        this.permits = permits;
+        this.redemptions = redemptions;
+    }
+
+    void progress(long nowNs, Out out) {
+        List<Permit> unused = unused();
+        Set<Long> ids =
+                unused.isEmpty() ? Set.of() : unused.stream().map(Permit::id).collect(Collectors.toSet());
+        for (LocalPermit local : permits.all()) {
+            if (local.unusedSinceNs.isPresent() && !ids.contains(local.id)) {
+                local.unusedSinceNs = OptionalLong.empty();
+            }
         }
-        s.grantedNs.keySet().retainAll(unused.stream().map(Permit::id).toList());
         for (Permit permit : unused) {
-            long since = s.grantedNs.computeIfAbsent(permit.id(), id -> nowNs);
-            boolean over =
-                    nowNs - since > permit.ttlMs() * Timing.MILLI + s.lanes.decisionDelayNs() && s.lease.lives(nowNs);
+            LocalPermit local = permits.of(permit.id());
+            long since = local.unusedSinceNs.orElse(nowNs);
+            local.unusedSinceNs = OptionalLong.of(since);
+            boolean over = nowNs - since > permit.ttlMs() * Timing.MILLI + agent.lanes.decisionDelayNs()
+                    && agent.lease.lives(nowNs);
             if (over && permit.stage() == PermitStage.REDEEMED) {
-                if (s.seenRunning.add(permit.id())) {
-                    out.command(new LocalCommand.ListVms(s.nextId()));
+                if (!local.isSpent()) {
+                    local.spend();
+                    out.command(new LocalCommand.ListVms(agent.nextId()));
                 }
             } else if (over) {
-                s.end(permit.id(), false, nowNs);
+                permits.end(permit.id(), false, nowNs);
+            }
+        }
+    }
+
+    /**
+     * Somebody started a VM here by hand after this host had said that it is not here: whoever has not used that word
+     * yet shall not. A redemption meanwhile wins in the record.
+     */
+    void endUnfounded(long nowNs) {
+        if (agent.inventory.vms().isEmpty()) {
+            return;
+        }
+        for (Permit permit : agent.replica.permits()) {
+            boolean unfounded = permit.stage() == PermitStage.GRANTED
+                    && !permit.isMove()
+                    && permit.lastHost().equals(agent.self())
+                    && !permit.destination().equals(agent.self())
+                    && agent.inventory.runs(permit.vm());
+            if (unfounded && agent.lease.lives(nowNs)) {
+                permits.end(permit.id(), false, nowNs);
             }
         }
     }
@@ -41,21 +77,22 @@ final class PermitExpiry {
      * Ends the permit whose redemption was refused because its last host has rejoined. It can never be redeemed, and
      * would block its VM until it expires. It does not end earlier, so that the caller learns the cause.
      */
-    static void endVoid(PermitState s, PermitRequest refused, long nowNs) {
+    void endVoid(PermitRequest refused, long nowNs) {
         if (refused instanceof PermitRequest.RedeemWanted wanted) {
-            s.end(wanted.permit(), false, nowNs);
+            permits.end(wanted.permit(), false, nowNs);
         } else if (refused instanceof PermitRequest.StartWanted wanted) {
-            s.replica.ownPermits().stream()
+            agent.replica.ownPermits().stream()
                     .filter(permit -> permit.vm().equals(wanted.vm())
                             && permit.requestId().equals(wanted.claim()))
-                    .forEach(permit -> s.end(permit.id(), false, nowNs));
+                    .forEach(permit -> permits.end(permit.id(), false, nowNs));
         }
     }
 
-    private static List<Permit> unused(PermitState s) {
+    private List<Permit> unused() {
         List<Permit> found = List.of();
-        for (Permit permit : s.detector.suspects().isEmpty() ? s.replica.ownPermits() : s.replica.permits()) {
-            if (isUnused(s, permit)) {
+        for (Permit permit :
+                agent.detector.suspects().isEmpty() ? agent.replica.ownPermits() : agent.replica.permits()) {
+            if (isUnused(permit)) {
                 found = found.isEmpty() ? new ArrayList<>() : found;
                 found.add(permit);
             }
@@ -63,9 +100,9 @@ final class PermitExpiry {
         return found;
     }
 
-    private static boolean isUnused(PermitState s, Permit permit) {
+    private boolean isUnused(Permit permit) {
         return permit.stage() == PermitStage.GRANTED
-                ? permit.destination().equals(s.self()) || s.detector.isSuspected(permit.destination())
-                : PermitDesk.isUntold(s, permit) && !VmEnds.isRedeemedAgain(s, permit);
+                ? permit.destination().equals(agent.self()) || agent.detector.isSuspected(permit.destination())
+                : permits.isUntold(permit) && !redemptions.isRedeemedAgain(permit);
     }
 }

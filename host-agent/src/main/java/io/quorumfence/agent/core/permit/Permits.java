@@ -11,10 +11,10 @@ import io.quorumfence.agent.core.host.Quarantine;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.core.host.VmInventory;
 import io.quorumfence.agent.core.lease.LeaseView;
-import io.quorumfence.agent.core.permit.PermitState.StartWait;
 import io.quorumfence.agent.core.reaction.PolicyView;
 import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.agent.core.storage.StorageView;
+import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmList;
 import io.quorumfence.model.VmSeen;
@@ -32,10 +32,30 @@ import java.util.Optional;
 
 /** Decides which VM may start on this host, and ends its permit when the VM is gone. */
 public final class Permits implements PermitsView {
-    final PermitState s;
+    private final PermitContext agent;
+    private final LocalPermits permits;
+    private final Reports reports;
+    private final GrantRules rules;
+    private final VmEnds ends;
+    private final Redemptions redemptions;
+    private final HookStarts hook;
+    private final Absences absences;
+    private final RunningClaims running;
+    private final PermitExpiry expiry;
+    private final UnseenStarts unseen;
 
-    private Permits(PermitState s) {
-        this.s = s;
+    private Permits(PermitContext agent) {
+        this.agent = agent;
+        permits = new LocalPermits(agent);
+        reports = new Reports(agent, permits);
+        rules = new GrantRules(agent, permits, reports);
+        ends = new VmEnds(agent, permits, reports);
+        redemptions = new Redemptions(agent, permits, rules, ends);
+        hook = new HookStarts(agent, permits, rules, ends, new Migrations(agent, permits, rules));
+        absences = new Absences(agent, permits, ends, hook);
+        running = new RunningClaims(agent, permits, hook);
+        expiry = new PermitExpiry(agent, permits, redemptions);
+        unseen = new UnseenStarts(agent, permits);
     }
 
     public static Permits start(
@@ -51,7 +71,7 @@ public final class Permits implements PermitsView {
             DetectorView detector,
             FencingView fencing,
             VmDisks disks) {
-        PermitState s = new PermitState(
+        Permits started = new Permits(new PermitContext(
                 context,
                 lanes,
                 replica,
@@ -63,11 +83,11 @@ public final class Permits implements PermitsView {
                 lease,
                 detector,
                 fencing,
-                disks);
-        s.clearedCounter = context.facts().clearedCounter();
-        replica.known().ifPresent(record -> PermitDesk.toldBefore(s, record));
-        Reports.resume(s);
-        return new Permits(s);
+                disks));
+        started.permits.clearedCounter = context.facts().clearedCounter();
+        replica.known().ifPresent(started.permits::toldBefore);
+        started.reports.resume();
+        return started;
     }
 
     public Permits copy(
@@ -83,7 +103,7 @@ public final class Permits implements PermitsView {
             DetectorView detector,
             FencingView fencing,
             VmDisks disks) {
-        return new Permits(s.copyTo(new PermitState(
+        Permits twin = new Permits(new PermitContext(
                 context,
                 lanes,
                 replica,
@@ -95,29 +115,45 @@ public final class Permits implements PermitsView {
                 lease,
                 detector,
                 fencing,
-                disks)));
+                disks));
+        twin.permits.copyFrom(permits);
+        twin.reports.copyFrom(reports);
+        twin.ends.copyFrom(ends);
+        twin.redemptions.copyFrom(redemptions);
+        twin.hook.copyFrom(hook);
+        twin.absences.copyFrom(absences);
+        twin.running.copyFrom(running);
+        return twin;
     }
 
     public void progress(long nowNs, Out out) {
-        PermitDesk.progress(s, nowNs, out);
-        HookDesk.progress(s, nowNs, out);
-        Reports.progress(s, out);
+        expiry.progress(nowNs, out);
+        expiry.endUnfounded(nowNs);
+        if (isGateWaiting()) {
+            absences.progress(nowNs, out);
+            redemptions.progress(nowNs, out);
+        }
+        hook.progress(nowNs, out);
+        if (agent.config.hook().isAsked()) {
+            running.claimRunning(nowNs);
+        }
+        reports.progress(out);
     }
 
     /** Answers a request of the gate or of libvirt's hook. */
     public void take(RequestObservation observation, long nowNs, Out out) {
         if (observation instanceof RequestObservation.AbsenceAsked asked) {
-            Absences.absenceAsked(s, asked, nowNs, out);
+            absences.absenceAsked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.GrantAsked asked) {
-            GrantRules.asked(s, asked, nowNs, out);
+            rules.asked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.RedeemAsked asked) {
-            PermitDesk.redeemAsked(s, asked, nowNs, out);
+            redemptions.redeemAsked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.StartAsked asked) {
-            HookDesk.asked(s, asked, out);
+            hook.asked(asked, out);
         } else if (observation instanceof RequestObservation.ArrivalAsked asked) {
-            HookDesk.arrivalAsked(s, asked, out);
+            hook.arrivalAsked(asked, out);
         } else if (observation instanceof RequestObservation.EndAsked asked) {
-            PermitDesk.endAsked(s, asked, nowNs, out);
+            redemptions.endAsked(asked, nowNs, out);
         }
     }
 
@@ -133,53 +169,67 @@ public final class Permits implements PermitsView {
 
     private void decided(PermitRequest why, CellRecord record, long nowNs, Out out) {
         if (why instanceof PermitRequest.StartWanted wanted) {
-            HookDesk.decided(s, wanted, record, nowNs);
+            hook.decided(wanted, record, nowNs);
         } else if (why instanceof PermitRequest.RunWanted wanted) {
-            RunningClaims.runningClaimed(s, wanted, record, out);
-        } else {
-            PermitDesk.decided(s, why, record, out);
+            running.runningClaimed(wanted, record, out);
+        } else if (why instanceof PermitRequest.GrantWanted wanted) {
+            rules.granted(wanted, record, out);
+        } else if (why instanceof PermitRequest.RedeemWanted wanted) {
+            redemptions.decided(wanted, record, out);
+        } else if (why instanceof PermitRequest.EndWanted wanted) {
+            Replies.answer(wanted.reply(), record.permit(wanted.permit()), out);
+        } else if (why instanceof PermitRequest.OwnEndWanted wanted) {
+            permits.of(wanted.permit()).ended();
         }
     }
 
     private void refused(PermitRequest why, RegisterOutcome.Refused refused, long nowNs, Out out) {
         if (StartRefusal.PROOF_VOID.is(refused.code())) {
-            PermitExpiry.endVoid(s, why, nowNs);
+            expiry.endVoid(why, nowNs);
         }
         if (why instanceof PermitRequest.StartWanted wanted) {
-            HookDesk.refused(s, wanted, refused, nowNs, out);
+            hook.refused(wanted, refused, nowNs, out);
         } else if (why instanceof PermitRequest.RunWanted wanted) {
-            RunningClaims.runningRefused(s, wanted, refused, nowNs);
-        } else {
-            PermitDesk.refused(s, why, refused, out);
+            running.runningRefused(wanted, refused, nowNs);
+        } else if (why instanceof PermitRequest.GrantWanted wanted) {
+            Replies.refuse(wanted.reply(), refused.code(), refused.detail(), false, out);
+        } else if (why instanceof PermitRequest.RedeemWanted wanted) {
+            redemptions.refused(wanted, refused, out);
+        } else if (why instanceof PermitRequest.EndWanted wanted) {
+            Replies.refuse(wanted.reply(), refused.code(), refused.detail(), false, out);
+        } else if (why instanceof PermitRequest.OwnEndWanted wanted) {
+            permits.of(wanted.permit()).ending = false;
         }
     }
 
     /** Without a record on tmpfs, any redemption in the cell's record may have been answered by an earlier process. */
     public void recordFirstRead() {
-        if (!s.replica.wasResumed()) {
-            PermitDesk.toldBefore(s, s.record().orElseThrow());
+        if (!agent.replica.wasResumed()) {
+            permits.toldBefore(agent.record().orElseThrow());
         }
     }
 
     public void recordStored(EffectObservation.RecordStored stored, Out out) {
-        PermitDesk.recordStored(s, stored, out);
+        hook.recordStored(stored);
+        redemptions.recordStored(stored, out);
     }
 
     // --- this host
 
     public void barrierStored(EffectObservation.BarrierStored stored, long nowNs, Out out) {
         if (StartBarriers.isPermitMarker(stored.vm())) {
-            Reports.markerStored(s, stored);
+            reports.markerStored(stored);
         } else {
-            Absences.barrierStored(s, stored, nowNs, out);
+            absences.barrierStored(stored, nowNs, out);
         }
     }
 
     public void vmsListed(LocalObservation.VmsListed listed, long nowNs, Out out) {
-        s.inventory.publish(toTell(listed));
-        HookDesk.listed(s, listed, out);
-        Absences.listed(s, listed, nowNs, out);
-        VmEnds.listed(s, listed, nowNs, out);
+        agent.inventory.publish(toTell(listed));
+        ends.countSights(listed, out);
+        absences.listed(listed, nowNs, out);
+        ends.listed(listed, redemptions::isRedeemedAgain, nowNs, out);
+        permits.prune();
     }
 
     /**
@@ -188,13 +238,13 @@ public final class Permits implements PermitsView {
      * 0201).
      */
     private VmList toTell(LocalObservation.VmsListed listed) {
-        List<VmId> here = new ArrayList<>(s.disks.stillWriting());
+        List<VmId> here = new ArrayList<>(agent.disks.stillWriting());
         for (VmSeen seen : listed.vms()) {
             if (seen.pid() > 0 || !mayBeStarting(seen.vm())) {
                 here.add(seen.vm());
             }
         }
-        return new VmList(here, listed.complete() || (listed.scanned() && s.context.asksForEachStart()));
+        return new VmList(here, listed.complete() || (listed.scanned() && agent.context.asksForEachStart()));
     }
 
     /**
@@ -202,82 +252,85 @@ public final class Permits implements PermitsView {
      * would tell a claimer that its process was seen, and a shell that finds none would prove this host (rule 10).
      */
     private boolean mayBeStarting(VmId vm) {
-        return s.local.life() != null && PermitDesk.holds(s, vm);
+        return agent.local.life() != null && holds(vm);
     }
 
-    public void vmReleased(LocalObservation.VmReleased released, Out out) {
-        VmEnds.released(s, released, out);
-    }
-
-    public void startForced(LocalObservation.GlassBroken broken, long nowNs, Out out) {
-        HookDesk.glassBroken(s, broken, nowNs, out);
-    }
-
-    /** Goes on with what waited for the last writes of a VM. */
-    public void storageAnswered(long nowNs, Out out) {
-        Absences.tell(s, nowNs, out);
-    }
-
-    // --- hosts without a storage majority
-
-    /** What this host has to tell its peers; {@code sequence} is that of its latest beat or round. */
-    public Optional<PeerObservation.VmsReported> report(long sequence, long nowNs) {
-        return Reports.own(s, sequence, nowNs);
-    }
-
-    public void vmsReported(PeerObservation.VmsReported report, long nowNs) {
-        Reports.heard(s, report, nowNs);
-    }
-
-    // --- the end of an incarnation
-
-    @Override
-    public boolean mayStartUnseen() {
-        return UnseenStarts.mayStartUnseen(s);
-    }
-
-    @Override
-    public boolean mayOlderStart() {
-        return UnseenStarts.mayOlderStart(s);
-    }
-
-    /** Notes on tmpfs that no start of this incarnation or of an earlier one is under way. */
-    public void markCleared(Out out) {
-        s.clearedCounter = s.local.requireLife().counter();
-        out.command(new LocalCommand.StoreCleared(s.clearedCounter));
-    }
-
-    /** Ends the permits of a host that leaves without a next incarnation. */
-    public void endAll(long nowNs) {
-        UnseenStarts.endPermits(s, nowNs);
-    }
-
-    // --- queries
-
-    /** Whether a redemption or the hook waits for an answer. */
-    public boolean isStartWaiting() {
-        return !s.starts.isEmpty() || !s.redeems.isEmpty();
-    }
-
-    /** Whether such a start waits for the watchdog to be armed. */
-    public boolean needsArming() {
-        if (!s.redeems.isEmpty()) {
-            return true;
-        }
-        for (StartWait start : s.starts.values()) {
-            if (!s.replica.spares(start.vm())) {
+    /** Whether this life holds a redeemed permit for the VM. */
+    private boolean holds(VmId vm) {
+        for (Permit permit : agent.replica.ownPermits()) {
+            if (permit.vm().equals(vm) && permit.isHeldBy(agent.self(), agent.local.requireLife())) {
                 return true;
             }
         }
         return false;
     }
 
+    public void vmReleased(LocalObservation.VmReleased released, Out out) {
+        ends.released(released, out);
+    }
+
+    public void startForced(LocalObservation.GlassBroken broken, long nowNs, Out out) {
+        hook.glassBroken(broken, nowNs, out);
+    }
+
+    /** Goes on with what waited for the last writes of a VM. */
+    public void storageAnswered(long nowNs, Out out) {
+        absences.tell(nowNs, out);
+    }
+
+    // --- hosts without a storage majority
+
+    /** What this host has to tell its peers; {@code sequence} is that of its latest beat or round. */
+    public Optional<PeerObservation.VmsReported> report(long sequence, long nowNs) {
+        return reports.own(sequence, nowNs);
+    }
+
+    public void vmsReported(PeerObservation.VmsReported report, long nowNs) {
+        reports.heard(report, nowNs);
+    }
+
+    // --- the end of an incarnation
+
+    @Override
+    public boolean mayStartUnseen() {
+        return unseen.mayStartUnseen();
+    }
+
+    @Override
+    public boolean mayOlderStart() {
+        return unseen.mayOlderStart();
+    }
+
+    /** Notes on tmpfs that no start of this incarnation or of an earlier one is under way. */
+    public void markCleared(Out out) {
+        permits.clearedCounter = agent.local.requireLife().counter();
+        out.command(new LocalCommand.StoreCleared(permits.clearedCounter));
+    }
+
+    /** Ends the permits of a host that leaves without a next incarnation. */
+    public void endAll(long nowNs) {
+        unseen.endPermits(nowNs);
+    }
+
+    // --- queries
+
+    /** Whether a redemption or the hook waits for an answer. */
+    public boolean isStartWaiting() {
+        return hook.isWaiting() || redemptions.isWaiting();
+    }
+
+    /** Whether such a start waits for the watchdog to be armed. */
+    public boolean needsArming() {
+        return redemptions.isWaiting() || hook.needsArming();
+    }
+
     /** Whether the gate waits for a redemption or for an answer about a VM's absence. */
     public boolean isGateWaiting() {
-        return !s.redeems.isEmpty() || !s.absences.isEmpty();
+        return redemptions.isWaiting() || absences.isWaiting();
     }
 
     public void addAlerts(List<StandingAlert> alerts) {
-        HookDesk.alerts(s, alerts);
+        hook.alerts(alerts);
+        running.alerts(alerts);
     }
 }

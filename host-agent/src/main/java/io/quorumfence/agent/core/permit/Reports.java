@@ -2,13 +2,17 @@ package io.quorumfence.agent.core.permit;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.host.StartBarriers;
+import io.quorumfence.agent.core.permit.LocalPermit.Handover;
 import io.quorumfence.model.Beat;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation.BarrierStored;
 import io.quorumfence.model.observation.PeerObservation.VmsReported;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -17,13 +21,26 @@ import java.util.UUID;
  * to its peers, which end the permit for it and prefer the report to its older beats.
  */
 final class Reports {
-    private Reports() {}
+    private final PermitContext agent;
+    private final LocalPermits permits;
+
+    /** The newest report of each host that has had no storage majority. */
+    private final Map<HostId, VmsReported> reports = new HashMap<>();
+
+    Reports(PermitContext agent, LocalPermits permits) {
+        this.agent = agent;
+        this.permits = permits;
+    }
+
+    void copyFrom(Reports other) {
+        reports.putAll(other.reports);
+    }
 
     /** Takes over what an earlier agent may have reported. */
-    static void resume(PermitState s) {
-        s.context.facts().barriers().stream()
+    void resume() {
+        agent.context.facts().barriers().stream()
                 .filter(StartBarriers::isPermitMarker)
-                .forEach(marker -> s.givenUp.put(marker.value().getLeastSignificantBits(), true));
+                .forEach(marker -> permits.of(marker.value().getLeastSignificantBits()).handover = Handover.MARKED);
     }
 
     private static VmId marker(long permit) {
@@ -34,73 +51,75 @@ final class Reports {
      * The permit's VM is verified gone. A report may arrive at any later time, so the marker comes first: no later
      * agent may start the VM under this permit once more.
      */
-    static void verifiedGone(PermitState s, Permit permit, long nowNs, Out out) {
-        if (!s.disks.hasStorageMajority(nowNs) && !isGivenUp(s, permit)) {
-            s.givenUp.put(permit.id(), false);
+    void verifiedGone(Permit permit, long nowNs, Out out) {
+        if (!agent.disks.hasStorageMajority(nowNs) && !permits.isGivenUp(permit)) {
+            permits.of(permit.id()).handover = Handover.MARKING;
             out.command(new LocalCommand.StoreBarrier(marker(permit.id())));
         }
     }
 
-    static void markerStored(PermitState s, BarrierStored stored) {
-        if (stored.ok()) {
-            s.givenUp.replace(stored.vm().value().getLeastSignificantBits(), true);
+    void markerStored(BarrierStored stored) {
+        long id = stored.vm().value().getLeastSignificantBits();
+        if (stored.ok() && permits.isLeftToPeers(id)) {
+            permits.of(id).handover = Handover.MARKED;
         }
-    }
-
-    /** Whether nothing starts under the permit any more, although this host's record may still show it open. */
-    static boolean isGivenUp(PermitState s, Permit permit) {
-        return s.givenUp.getOrDefault(permit.id(), false);
     }
 
     /** Removes the markers of permits that have ended. */
-    static void progress(PermitState s, Out out) {
-        if (s.givenUp.isEmpty() || !s.replica.isRead()) {
+    void progress(Out out) {
+        if (!agent.replica.isRead()) {
             return;
         }
-        for (long id : List.copyOf(s.givenUp.keySet())) {
-            if (s.record().orElseThrow().permit(id).filter(Permit::isOpen).isEmpty()) {
-                s.givenUp.remove(id);
-                out.command(new LocalCommand.LiftBarrier(marker(id)));
+        for (LocalPermit local : permits.all()) {
+            if (local.handover != Handover.NONE
+                    && agent.record()
+                            .orElseThrow()
+                            .permit(local.id)
+                            .filter(Permit::isOpen)
+                            .isEmpty()) {
+                local.handover = Handover.NONE;
+                out.command(new LocalCommand.LiftBarrier(marker(local.id)));
             }
         }
     }
 
     /** @param sequence no beat of this incarnation has a higher one yet */
-    static Optional<VmsReported> own(PermitState s, long sequence, long nowNs) {
-        if (!s.lease.lives(nowNs)
-                || s.disks.hasStorageMajority(nowNs)
-                || s.barriers.vms().isEmpty()) {
+    Optional<VmsReported> own(long sequence, long nowNs) {
+        if (!agent.lease.lives(nowNs)
+                || agent.disks.hasStorageMajority(nowNs)
+                || agent.barriers.vms().isEmpty()) {
             return Optional.empty();
         }
-        List<Long> ended = s.replica.ownRedeemed().stream()
-                .filter(permit -> isGivenUp(s, permit))
+        List<Long> ended = agent.replica.ownRedeemed().stream()
+                .filter(permit -> permits.isGivenUp(permit))
                 .map(Permit::id)
                 .toList();
-        return Optional.of(new VmsReported(s.self(), s.local.requireLife(), sequence, s.inventory.published(), ended));
+        return Optional.of(
+                new VmsReported(agent.self(), agent.local.requireLife(), sequence, agent.inventory.published(), ended));
     }
 
-    static void heard(PermitState s, VmsReported report, long nowNs) {
-        if (!s.lease.lives(nowNs)
-                || s.record()
+    void heard(VmsReported report, long nowNs) {
+        if (!agent.lease.lives(nowNs)
+                || agent.record()
                         .filter(record -> record.isJoined(report.host(), report.life()))
                         .isEmpty()) {
             return;
         }
-        s.reports.merge(
+        reports.merge(
                 report.host(),
                 report,
                 (old, now) -> old.life().equals(now.life()) && old.sequence() >= now.sequence() ? old : now);
         for (long id : report.endedPermits()) {
-            s.record()
+            agent.record()
                     .flatMap(record -> record.permit(id))
                     .filter(permit -> permit.isHeldBy(report.host(), report.life()))
-                    .ifPresent(permit -> s.end(permit.id(), true, nowNs));
+                    .ifPresent(permit -> permits.end(permit.id(), true, nowNs));
         }
     }
 
     /** Whether the host has reported the VM absent since it wrote this beat. */
-    static boolean overrules(PermitState s, Beat beat, VmId vm) {
-        VmsReported report = s.reports.get(beat.host());
+    boolean overrules(Beat beat, VmId vm) {
+        VmsReported report = reports.get(beat.host());
         return report != null
                 && report.life().equals(beat.incarnation())
                 && report.sequence() >= beat.sequence()

@@ -1,15 +1,22 @@
 package io.quorumfence.agent.core.permit;
 
 import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Takes a claim in the record for each VM that runs here without one. */
@@ -20,65 +27,87 @@ final class RunningClaims {
     /** So many running VMs are claimed at a time, or a host full of them would hold up what others decide. */
     private static final int CLAIMS_AT_ONCE = 16;
 
-    private RunningClaims() {}
+    private record ClaimRefused(long againNs, String code, String detail) {}
+
+    private final PermitContext agent;
+    private final LocalPermits permits;
+    private final HookStarts hook;
+
+    /** VMs that run here and whose claim is being decided. */
+    private final Set<VmId> claiming = new HashSet<>();
+    /** When a claim that was refused is asked for again, and why it was refused. */
+    private final Map<VmId, ClaimRefused> refusedClaims = new LinkedHashMap<>();
+
+    RunningClaims(PermitContext agent, LocalPermits permits, HookStarts hook) {
+        this.agent = agent;
+        this.permits = permits;
+        this.hook = hook;
+    }
+
+    void copyFrom(RunningClaims other) {
+        claiming.addAll(other.claiming);
+        refusedClaims.putAll(other.refusedClaims);
+    }
 
     /** What runs here already is nobody else's: it is claimed as soon as it can be, and left alone whatever comes. */
-    static void claimRunning(PermitState s, long nowNs) {
-        if (s.inventory.vms().isEmpty() || !s.lease.lives(nowNs) || !s.replica.isRead()) {
+    void claimRunning(long nowNs) {
+        if (agent.inventory.vms().isEmpty() || !agent.lease.lives(nowNs) || !agent.replica.isRead()) {
             return;
         }
         Set<VmId> held = new HashSet<>();
-        for (Permit permit : s.replica.ownPermits()) {
-            if (permit.isHeldBy(s.self(), s.local.requireLife())) {
+        for (Permit permit : agent.replica.ownPermits()) {
+            if (permit.isHeldBy(agent.self(), agent.local.requireLife())) {
                 held.add(permit.vm());
             }
         }
-        for (VmSeen seen : s.inventory.vms()) {
+        for (VmSeen seen : agent.inventory.vms()) {
             VmId vm = seen.vm();
             if (seen.pid() == 0) {
                 continue; // a start of which libvirt knows, or an end: it is no VM that was seen to run
             }
-            PermitState.ClaimRefused before = s.refusedClaims.get(vm);
+            ClaimRefused before = refusedClaims.get(vm);
             boolean due = before == null || nowNs >= before.againNs();
-            if (s.claiming.size() < CLAIMS_AT_ONCE
+            if (claiming.size() < CLAIMS_AT_ONCE
                     && due
                     && !held.contains(vm)
-                    && !isStarting(s, vm)
-                    && s.claiming.add(vm)) {
-                String claim = Permit.RUN_CLAIM + s.local.requireLife().counter() + "-" + nowNs;
-                s.replica.submit(
-                        new RecordChange.TakeClaim(claim, vm, s.self(), s.local.requireLife()),
+                    && !hook.isStarting(vm)
+                    && claiming.add(vm)) {
+                String claim = Permit.RUN_CLAIM + agent.local.requireLife().counter() + "-" + nowNs;
+                agent.replica.submit(
+                        new RecordChange.TakeClaim(claim, vm, agent.self(), agent.local.requireLife()),
                         new PermitRequest.RunWanted(vm, claim),
                         nowNs);
             }
         }
-        if (!s.refusedClaims.isEmpty()) {
-            s.refusedClaims.keySet().removeIf(vm -> !s.inventory.lists(vm));
+        if (!refusedClaims.isEmpty()) {
+            refusedClaims.keySet().removeIf(vm -> !agent.inventory.lists(vm));
         }
     }
 
-    private static boolean isStarting(PermitState s, VmId vm) {
-        return s.starts.values().stream().anyMatch(wait -> wait.vm().equals(vm));
-    }
-
-    static void runningClaimed(PermitState s, PermitRequest.RunWanted wanted, CellRecord record, Out out) {
-        s.claiming.remove(wanted.vm());
-        s.refusedClaims.remove(wanted.vm());
+    void runningClaimed(PermitRequest.RunWanted wanted, CellRecord record, Out out) {
+        claiming.remove(wanted.vm());
+        refusedClaims.remove(wanted.vm());
         record.permits().stream()
                 .filter(permit ->
                         permit.requestId().equals(wanted.claim()) && permit.vm().equals(wanted.vm()))
                 .findFirst()
                 .ifPresent(permit -> {
                     // It was seen before it was claimed: the first complete list without it ends the claim.
-                    s.seenRunning.add(permit.id());
+                    permits.of(permit.id()).spend();
                     out.event(new JournalEvent.RunningClaimed(wanted.vm(), permit.id()));
                 });
     }
 
-    static void runningRefused(
-            PermitState s, PermitRequest.RunWanted wanted, RegisterOutcome.Refused refused, long nowNs) {
-        s.claiming.remove(wanted.vm());
-        s.refusedClaims.put(
-                wanted.vm(), new PermitState.ClaimRefused(nowNs + CLAIM_AGAIN_NS, refused.code(), refused.detail()));
+    void runningRefused(PermitRequest.RunWanted wanted, RegisterOutcome.Refused refused, long nowNs) {
+        claiming.remove(wanted.vm());
+        refusedClaims.put(wanted.vm(), new ClaimRefused(nowNs + CLAIM_AGAIN_NS, refused.code(), refused.detail()));
+    }
+
+    void alerts(List<StandingAlert> alerts) {
+        refusedClaims.forEach((vm, no) -> alerts.add(new StandingAlert(
+                StartRefusal.PERMIT_EXISTS.is(no.code()) ? AlertCode.VM_CLAIMED_ELSEWHERE : AlertCode.VM_UNCLAIMED,
+                AlertSubject.of(agent.self(), List.of(vm)),
+                "VM " + vm + " runs on " + agent.self() + ", which cannot record that it owns the VM (" + no.code()
+                        + "): " + no.detail() + ".")));
     }
 }

@@ -6,6 +6,14 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.LocalObservation.VmReleased;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The end of a redeemed permit with its VM: seen running here, gone from a complete list, then behind the start
@@ -16,50 +24,117 @@ final class VmEnds {
     /** In the place of the number of a list: the barrier is not there yet. */
     private static final long NO_BARRIER = Long.MAX_VALUE;
 
-    private VmEnds() {}
+    private final PermitContext agent;
+    private final LocalPermits permits;
+    private final Reports reports;
 
-    static void listed(PermitState s, VmsListed listed, long nowNs, Out out) {
-        for (Permit permit : s.replica.ownRedeemed()) {
-            boolean here = s.inventory.lists(permit.vm());
-            if (s.sightsFrom.containsKey(permit.id()) || isRedeemedAgain(s, permit)) {
+    /** VMs that seem to have ended, and the list that was begun behind their start barrier. */
+    private final Map<VmId, Long> endsFrom = new HashMap<>();
+    /** When the hook asked for the last start of a VM that was allowed. */
+    private final Map<VmId, Long> admittedNs = new HashMap<>();
+    /** When libvirt last said that it was done with a VM. */
+    private final Map<VmId, Long> releasedNs = new HashMap<>();
+    /** Ends of which libvirt spoke before this agent knew its life and the record. */
+    private final Map<VmId, VmReleased> early = new LinkedHashMap<>();
+
+    VmEnds(PermitContext agent, LocalPermits permits, Reports reports) {
+        this.agent = agent;
+        this.permits = permits;
+        this.reports = reports;
+    }
+
+    void copyFrom(VmEnds other) {
+        endsFrom.putAll(other.endsFrom);
+        admittedNs.putAll(other.admittedNs);
+        releasedNs.putAll(other.releasedNs);
+        early.putAll(other.early);
+    }
+
+    /**
+     * A start may follow now. A list that was begun before shows the VM as it was under this permit earlier; gives the
+     * question of the first one that counts, for the caller to ask.
+     */
+    long allow(Permit permit, Out out) {
+        long question = agent.nextId();
+        permits.of(permit.id()).allow(question);
+        endsFrom.remove(permit.vm());
+        agent.barriers.lift(permit.vm(), out);
+        return question;
+    }
+
+    void admitted(VmId vm, long askedNs) {
+        admittedNs.put(vm, askedNs);
+    }
+
+    void progress(Out out) {
+        if (!early.isEmpty() && agent.local.life() != null && agent.record().isPresent()) {
+            List<VmReleased> due = List.copyOf(early.values());
+            early.clear();
+            due.forEach(released -> released(released, out));
+        }
+    }
+
+    /** Before the list is judged: whether a sight of a VM whose start was allowed counts from now on. */
+    void countSights(VmsListed listed, Out out) {
+        List<LocalPermit> waiting = permits.all().stream()
+                .filter(local -> local.firstList.isPresent())
+                .toList();
+        if (waiting.isEmpty()) {
+            return;
+        }
+        Set<Long> recorded = agent.replica.permits().stream().map(Permit::id).collect(Collectors.toSet());
+        for (LocalPermit local : waiting) {
+            if (!recorded.contains(local.id)
+                    || (listed.complete() && local.firstList.getAsLong() <= listed.question())) {
+                local.firstList = OptionalLong.empty();
+            }
+        }
+        if (listed.question() == 0) {
+            // The answer may have been an incomplete one.
+            waiting.stream()
+                    .flatMapToLong(local -> local.firstList.stream())
+                    .max()
+                    .ifPresent(question -> out.command(new LocalCommand.ListVms(question)));
+        }
+    }
+
+    void listed(VmsListed listed, Predicate<Permit> redeemedAgain, long nowNs, Out out) {
+        for (Permit permit : agent.replica.ownRedeemed()) {
+            boolean here = agent.inventory.lists(permit.vm());
+            if (permits.awaitsList(permit.id()) || redeemedAgain.test(permit)) {
                 continue;
             }
-            if (s.inventory.runs(permit.vm())) {
-                s.seenRunning.add(permit.id());
+            if (agent.inventory.runs(permit.vm())) {
+                permits.of(permit.id()).spend();
             } else if (!here
-                    && s.local.isJoined()
-                    && s.disks.mayStillWrite(permit.vm()).isEmpty()
-                    && isUsedUp(s, permit)
+                    && agent.local.isJoined()
+                    && agent.disks.mayStillWrite(permit.vm()).isEmpty()
+                    && isUsedUp(permit)
                     && listed.complete()
                     && !listed.unnamed()
-                    && isBarred(s, permit.vm(), listed, out)) {
-                s.end(permit.id(), true, nowNs);
-                Reports.verifiedGone(s, permit, nowNs, out);
+                    && isBarred(permit.vm(), listed, out)) {
+                permits.end(permit.id(), true, nowNs);
+                reports.verifiedGone(permit, nowNs, out);
             }
         }
     }
 
     /** Whether no start can be under way that the permit has allowed. */
-    private static boolean isUsedUp(PermitState s, Permit permit) {
-        return s.seenRunning.contains(permit.id())
-                || isOfClearedLife(s, permit)
-                || isReleased(s, permit)
-                || Reports.isGivenUp(s, permit);
-    }
-
-    /** Its caller starts the VM once more under it, and is told yes from a record that may not show the end. */
-    static boolean isRedeemedAgain(PermitState s, Permit permit) {
-        return !s.redeems.isEmpty() && s.redeems.values().stream().anyMatch(wait -> wait.permit() == permit.id());
+    private boolean isUsedUp(Permit permit) {
+        return permits.isSpent(permit.id())
+                || isOfClearedLife(permit)
+                || isReleased(permit)
+                || permits.isGivenUp(permit);
     }
 
     /** Found cleared, neither that life nor one before it has a start under way, whatever its next process has seen. */
-    private static boolean isOfClearedLife(PermitState s, Permit permit) {
-        return permit.destinationIncarnation().counter() <= s.clearedCounter;
+    private boolean isOfClearedLife(Permit permit) {
+        return permit.destinationIncarnation().counter() <= permits.clearedCounter;
     }
 
     /** What is missing is asked for, and again with each list that nobody asked for: an answer may have failed. */
-    private static boolean isBarred(PermitState s, VmId vm, VmsListed listed, Out out) {
-        Long from = s.endsFrom.putIfAbsent(vm, NO_BARRIER);
+    private boolean isBarred(VmId vm, VmsListed listed, Out out) {
+        Long from = endsFrom.putIfAbsent(vm, NO_BARRIER);
         if (from != null && listed.question() >= from) {
             return true;
         }
@@ -71,10 +146,10 @@ final class VmEnds {
         return false;
     }
 
-    static void barred(PermitState s, VmId vm, Out out) {
-        if (s.endsFrom.getOrDefault(vm, 0L) == NO_BARRIER) {
-            long question = s.nextId();
-            s.endsFrom.put(vm, question);
+    void barred(VmId vm, Out out) {
+        if (endsFrom.getOrDefault(vm, 0L) == NO_BARRIER) {
+            long question = agent.nextId();
+            endsFrom.put(vm, question);
             out.command(new LocalCommand.ListVms(question));
         }
     }
@@ -83,34 +158,34 @@ final class VmEnds {
      * Libvirt says that nothing of the VM is left here. A claim whose start was allowed before that counts as seen: the
      * next complete list without the VM ends it. One that was allowed since is another start's.
      */
-    static void released(PermitState s, VmReleased released, Out out) {
-        if (s.local.life() == null || s.record().isEmpty()) {
-            s.early.put(released.vm(), released); // an agent that has just begun; read again when it knows
+    void released(VmReleased released, Out out) {
+        if (agent.local.life() == null || agent.record().isEmpty()) {
+            early.put(released.vm(), released); // an agent that has just begun; read again when it knows
             return;
         }
-        s.releasedNs.merge(released.vm(), released.saidNs(), Math::max);
-        if (s.admittedNs.getOrDefault(released.vm(), Long.MIN_VALUE) >= released.saidNs()) {
+        releasedNs.merge(released.vm(), released.saidNs(), Math::max);
+        if (admittedNs.getOrDefault(released.vm(), Long.MIN_VALUE) >= released.saidNs()) {
             return;
         }
-        for (Permit permit : s.replica.ownRedeemed()) {
+        for (Permit permit : agent.replica.ownRedeemed()) {
             // A gate's permit was not the claim of any start that this hook allowed.
             boolean used = permit.vm().equals(released.vm())
-                    && permit.isHeldBy(s.self(), s.local.requireLife())
+                    && permit.isHeldBy(agent.self(), agent.local.requireLife())
                     && permit.isClaim()
                     && takenNs(permit) < released.saidNs();
             if (used) {
-                s.sightsFrom.remove(permit.id());
-                s.seenRunning.add(permit.id());
-                out.command(new LocalCommand.ListVms(s.nextId()));
+                permits.of(permit.id()).firstList = OptionalLong.empty();
+                permits.of(permit.id()).spend();
+                out.command(new LocalCommand.ListVms(agent.nextId()));
             }
         }
     }
 
     /** A claim that an earlier agent had begun may be decided only after libvirt was done with its start. */
-    private static boolean isReleased(PermitState s, Permit permit) {
+    private boolean isReleased(Permit permit) {
         return permit.isClaim()
-                && permit.isHeldBy(s.self(), s.local.requireLife())
-                && takenNs(permit) < s.releasedNs.getOrDefault(permit.vm(), Long.MIN_VALUE);
+                && permit.isHeldBy(agent.self(), agent.local.requireLife())
+                && takenNs(permit) < releasedNs.getOrDefault(permit.vm(), Long.MIN_VALUE);
     }
 
     /** When a claim was asked for, by its name: what an earlier agent allowed since is not ended by an older word. */

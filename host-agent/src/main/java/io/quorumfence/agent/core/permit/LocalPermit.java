@@ -1,0 +1,96 @@
+package io.quorumfence.agent.core.permit;
+
+import java.util.OptionalLong;
+
+/** What this agent knows of one permit beyond the cell record. */
+final class LocalPermit {
+    /** Whether a start may be under way. */
+    enum Stage {
+        /** No caller has been allowed to start the VM. */
+        PENDING,
+        /** A caller may have been allowed to start the VM, perhaps by an earlier agent. The VM was not seen yet. */
+        ALLOWED,
+        /** The VM was seen running, or the allowed start is known to be over. */
+        USED,
+        /** Like {@link #USED}, although this agent allowed no start. */
+        DROPPED
+    }
+
+    /** Whether the end of the permit is left to peers (rule 20). */
+    enum Handover {
+        NONE,
+        /** Its marker is being written to tmpfs. */
+        MARKING,
+        MARKED
+    }
+
+    final long id;
+    private Stage stage = Stage.PENDING;
+    Handover handover = Handover.NONE;
+    /** Its end is being decided in the record. */
+    boolean ending;
+    /** The first list in which a sight of the VM counts, until it is there: an older one may show an older process. */
+    OptionalLong firstList = OptionalLong.empty();
+    /** Since when this agent has known it as a permit that nobody has come to use. */
+    OptionalLong unusedSinceNs = OptionalLong.empty();
+    /** Since when this agent has known it as a reservation for a migration. */
+    OptionalLong reservedSinceNs = OptionalLong.empty();
+
+    LocalPermit(long id) {
+        this.id = id;
+    }
+
+    LocalPermit copy() {
+        LocalPermit twin = new LocalPermit(id);
+        twin.stage = stage;
+        twin.handover = handover;
+        twin.ending = ending;
+        twin.firstList = firstList;
+        twin.unusedSinceNs = unusedSinceNs;
+        twin.reservedSinceNs = reservedSinceNs;
+        return twin;
+    }
+
+    boolean wasAllowed() {
+        return stage == Stage.ALLOWED || stage == Stage.USED;
+    }
+
+    /** Whether the first complete list without the VM may end it. */
+    boolean isSpent() {
+        return stage == Stage.USED || stage == Stage.DROPPED;
+    }
+
+    /** A start may follow now. */
+    void allow(long question) {
+        stage = Stage.ALLOWED;
+        firstList = OptionalLong.of(question);
+    }
+
+    void allowedEarlier() {
+        stage = isSpent() ? Stage.USED : Stage.ALLOWED;
+    }
+
+    void spend() {
+        stage = wasAllowed() ? Stage.USED : Stage.DROPPED;
+    }
+
+    /** A VM that was seen under this permit before is no sign of the start that follows now. */
+    void redeemed() {
+        stage = wasAllowed() ? Stage.ALLOWED : Stage.PENDING;
+    }
+
+    void ended() {
+        stage = Stage.PENDING;
+        ending = false;
+    }
+
+    /** Whether it says no more than a new object would. */
+    boolean isBlank() {
+        return stage == Stage.PENDING
+                && handover == Handover.NONE
+                && !ending
+                && firstList.isEmpty()
+                && unusedSinceNs.isEmpty()
+                && reservedSinceNs.isEmpty();
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorumfence.agent.core.permit;
+
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.record.CellRecord;
+import java.util.Optional;
+
+/** A question of the hook: armed first, then decided, then kept on tmpfs. */
+record StartWait(ReplyId reply, VmId vm, long askedNs, Way way, boolean deciding, Optional<Decided> decided) {
+    /**
+     * How the VM comes.
+     *
+     * @param incoming a migration of it begins
+     * @param reservation of the migration whose process begins; 0 for any other start
+     * @param knownBelow of a migration: permits from this number on came after it had begun
+     */
+    record Way(boolean incoming, long reservation, long knownBelow) {
+        static final Way START = new Way(false, 0, 0);
+
+        /** Whoever held it alone as it began is the source; of two nobody can tell later which one was. */
+        static Way migration(Optional<CellRecord> record, VmId vm) {
+            return new Way(
+                    true,
+                    0,
+                    record.filter(known -> known.openPermits(vm).size() == 1)
+                            .map(CellRecord::nextNumber)
+                            .orElse(0L));
+        }
+    }
+
+    /**
+     * @param claim the permit under which it may start
+     * @param first whether this host held nothing of the VM before
+     * @param version the record that shows it; to be on tmpfs before the answer
+     * @param spentBelow tokens below it name no claim that stood on this life then
+     * @param lost it cannot be kept
+     */
+    record Decided(Permit claim, boolean first, long version, long spentBelow, boolean lost) {}
+
+    StartWait(ReplyId reply, VmId vm, long askedNs, Way way) {
+        this(reply, vm, askedNs, way, false, Optional.empty());
+    }
+
+    /** The name of the record entry that stands for this very question. */
+    String claim(Incarnation life) {
+        return (way.incoming() ? Permit.MOVE_CLAIM : Permit.START_CLAIM) + life.counter() + "-" + askedNs;
+    }
+
+    StartWait asDeciding() {
+        return new StartWait(reply, vm, askedNs, way, true, Optional.empty());
+    }
+
+    StartWait as(Decided what) {
+        return new StartWait(reply, vm, askedNs, way, true, Optional.of(what));
+    }
+}
