@@ -85,6 +85,7 @@ power_on() {
     if read_pid "$BOX/ctl/pid"; then die "$HOST is already on"; fi
     mkdir -p "$BOX/root" "$BOX/log"
     mkdir -p "$CGROUP/$HOST"
+    find "$CGROUP/$HOST" -mindepth 1 -type d -delete # those that a systemd of the last boot made
     echo 0 >"$CGROUP/$HOST/cgroup.freeze" # it may have been frozen when the plug was pulled
     rm -f "$BOX/ctl/"{pid,*.sock,agent.pid,fuse-connections,network-up,storage-up,libvirt-up,plugged} "$BOX/watchdog"
     cat /proc/sys/kernel/random/uuid >"$BOX/boot_id"
@@ -94,7 +95,7 @@ power_on() {
     # shellcheck disable=SC2086
     (join_cgroup "$HOST"; exec $FIRST setsid env --default-signal \
         unshare --net --pid --mount --uts --ipc --fork --kill-child=SIGKILL \
-        tini -g -- bash "$SCRIPTS/box-init.sh" "$LAB" "$HOST" </dev/null >>"$BOX/log/boot.log" 2>&1) &
+        tini -g -- bash "$SCRIPTS/${INIT:-box-init.sh}" "$LAB" "$HOST" </dev/null >>"$BOX/log/boot.log" 2>&1) &
     disown
     wait_for "$BOX/ctl/pid" 10
     read_pid "$BOX/ctl/pid" || die "$HOST died at boot; see $BOX/log/boot.log"
@@ -224,7 +225,7 @@ down() {
             unshare --mount bash -c 'mount -t fusectl none /sys/fs/fuse/connections
                 for c in $1; do echo 1 >"/sys/fs/fuse/connections/$c/abort"; done' _ "$connections" 2>/dev/null || true
         fi
-        rmdir "$CGROUP"/*/ "$CGROUP" 2>/dev/null || sleep 0.02
+        find "$CGROUP" -type d -delete 2>/dev/null || sleep 0.02
     done
     [ ! -d "$CGROUP" ] || die "these do not end: $(cat "$CGROUP"/*/cgroup.procs 2>/dev/null | tr '\n' ' ')"
     rmdir /sys/fs/cgroup/memory/qflab-"$ID"-* 2>/dev/null || true # strain.sh's

@@ -25,6 +25,15 @@ start_vm() { # NUMBER
     virsh -q -c qemu:///system create "/run/v$1.xml"
 }
 
+restart_libvirt() {
+    local pid
+    pid=$(cat /run/libvirtd.pid)
+    kill "$pid"
+    while [ -d "/proc/$pid" ]; do sleep 0.1; done
+    /usr/sbin/libvirtd -d --listen -f /etc/libvirt/libvirtd.conf
+    until virsh -q -c qemu:///system version >/dev/null 2>&1; do sleep 0.1; done
+}
+
 start() {
     mkdir -p /run/wdmd /run/sanlock
     with_devices daemon wdmd wdmd -D -w /run/qf-watchdog
@@ -34,7 +43,7 @@ start() {
     retry sanlock client status
     echo 'lock_manager = "sanlock"' >>/etc/libvirt/qemu.conf
     echo 'auto_disk_leases = 0' >/etc/libvirt/qemu-sanlock.conf
-    bash "$(dirname "$0")/systemctl.sh" restart libvirtd
+    restart_libvirt
     sanlock client add_lockspace -s "lab:$SELF:$LEASES:0" -o "$1"
     start_vm "$SELF"
     daemon standby bash "$0" standby

@@ -1,0 +1,31 @@
+#!/bin/bash
+# Prints the path of a Debian 12 root file system with systemd, libvirt and Java, and makes it unless an earlier run has.
+# The packages come from the Debian mirror that this machine's apt uses.
+set -euo pipefail
+packages=(systemd-sysv dbus ifupdown iproute2 openssh-server openssh-client libpam-systemd procps curl jq
+    default-jre-headless libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils)
+cache=/var/tmp/qf-systemd
+root=$cache/root-$(md5sum <<<"${packages[*]}" | cut -c1-8)
+
+make_root() {
+    local new=$root.new mirror
+    # shellcheck disable=SC2016 # apt's variable
+    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+    rm -rf --one-file-system "$new"
+    unshare --mount --pid --fork debootstrap --variant=minbase bookworm "$new" ${mirror:+"$mirror"}
+    printf '#!/bin/sh\nexit 101\n' >"$new/usr/sbin/policy-rc.d"
+    chmod 755 "$new/usr/sbin/policy-rc.d"
+    DEBIAN_FRONTEND=noninteractive unshare --mount --pid --fork --root="$new" --mount-proc \
+        apt-get install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "${packages[@]}"
+    # Without its lists apt looks for no recommended package on hosts that have no way out.
+    rm -rf "$new"/usr/sbin/policy-rc.d "$new"/var/lib/apt/lists/* "$new"/var/cache/apt/{*.bin,archives/*.deb}
+    rm -f "$new"/etc/ssh/ssh_host_* "$new"/etc/machine-id "$new"/var/lib/dbus/machine-id
+    : >"$new/etc/resolv.conf"
+    mv "$new" "$root"
+}
+
+mkdir -p "$cache"
+exec 9>"$cache/lock"
+flock 9
+[ -d "$root" ] || make_root >&2 </dev/null
+echo "$root"
