@@ -31,7 +31,8 @@ final class SystemdCell implements AutoCloseable {
     static final String CELL_FILE = "/root/cell.yaml";
 
     /** The cell file's lines for what differs from real hosts: they are slow, and their watchdog is a FIFO. */
-    static final String AGENT = "capacity: 8\nagent: {profile: patient, watchdog: {kind: fifo-lab, device: /dev/qf-watchdog}}\n";
+    static final String AGENT =
+            "capacity: 8\nagent: {profile: patient, watchdog: {kind: fifo-lab, device: /dev/qf-watchdog}}\n";
 
     private static final String RELEASE = "6c12e481";
     private static final Path HOME = Checkout.find().home();
@@ -136,9 +137,8 @@ final class SystemdCell implements AutoCloseable {
 
     /** Runs on kvm1 to kvm3 at once. */
     void onEach(Consumer<SystemdHost> work) {
-        LabBoot.together(hosts().stream()
-                .<Runnable>map(host -> () -> work.accept(host))
-                .toList());
+        LabBoot.together(
+                hosts().stream().<Runnable>map(host -> () -> work.accept(host)).toList());
     }
 
     /** The process id of each qemu on the hosts that are on, by {@code HOST/VM}. */

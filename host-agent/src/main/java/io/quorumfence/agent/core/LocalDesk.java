@@ -34,10 +34,13 @@ final class LocalDesk {
             s.watchdog.report(reported, out);
         } else if (observation instanceof LocalObservation.StandInChecked checked) {
             s.briefing.checked(checked.trouble());
+        } else if (observation instanceof LocalObservation.AgedClaimsLoaded loaded) {
+            s.replica.agedLoaded(loaded.claims());
         } else if (observation instanceof LocalObservation.GoingDown) {
             s.local.shutDown();
         } else if (observation instanceof LocalObservation.Ticked) {
             s.witness.progress(nowNs, out);
+            s.replica.storeAged(nowNs, out);
         }
     }
 }

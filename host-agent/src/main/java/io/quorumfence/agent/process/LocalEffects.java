@@ -6,6 +6,7 @@ import io.quorumfence.agent.cluster.CellCluster;
 import io.quorumfence.agent.cluster.ClusterReport;
 import io.quorumfence.agent.cluster.ClusterSettings;
 import io.quorumfence.agent.cluster.CourtesyLock;
+import io.quorumfence.agent.effect.local.AgedClaimsFile;
 import io.quorumfence.agent.effect.local.KeeperPort;
 import io.quorumfence.agent.effect.local.TmpfsState;
 import io.quorumfence.agent.effect.local.VmEnder;
@@ -46,6 +47,7 @@ public final class LocalEffects {
     private final TmpfsState tmpfs;
     private final Consumer<Observation> inbox;
     private final SelfFenceEffects selfFence;
+    private final AgedClaimsFile agedClaims;
     private final VmStopper stopper;
     private final VmEnder ender;
     private final DiskReader disks;
@@ -70,6 +72,7 @@ public final class LocalEffects {
         this.tmpfs = tmpfs;
         this.inbox = inbox;
         this.selfFence = selfFence;
+        agedClaims = new AgedClaimsFile(config.journal());
         AgentConfig.Vms vms = config.vms();
         boolean libvirt = vms.driver() == AgentConfig.Driver.LIBVIRT;
         VmStopperSpec helper = new VmStopperSpec(
@@ -127,6 +130,7 @@ public final class LocalEffects {
 
     /** Starts what a restart can wait for, in the background. */
     void start() {
+        agedClaims.load(inbox);
         cluster.start();
         fencer.ifPresent(SshFencer::warmUp);
         power.start();
@@ -151,6 +155,8 @@ public final class LocalEffects {
             if (keeper.storeLatch(c)) {
                 tmpfs.endGlass(); // once: what root says after that, he says of a latched host
             }
+        } else if (command instanceof LocalCommand.StoreAgedClaims c) {
+            agedClaims.store(c.claims());
         } else if (command instanceof LocalCommand.StoreCleared c) {
             tmpfs.storeCleared(c);
         } else if (command instanceof LocalCommand.StoreIncarnation c) {

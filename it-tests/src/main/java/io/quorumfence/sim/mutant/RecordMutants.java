@@ -18,6 +18,9 @@ final class RecordMutants {
                 noStormGuard(),
                 stormWindow("storm-window-ends-early", " / 2"),
                 stormWindow("storm-window-ends-late", " * 2"),
+                Mutant.of("storm-window-begins-anew", "15")
+                        .core("FirstSights.java", "aged.has(claim) || ", "")
+                        .shownBy("storm-after-reboot"),
                 secondClaim(),
                 claimedClaimers(),
                 proofOfAnotherEpoch(),

@@ -37,6 +37,7 @@ final class ProofAttacks {
                 new Attack("H16", "three hosts fail one after the other", ProofAttacks::h16),
                 new Attack("H17", "six hosts drop out 3 s apart", ProofAttacks::h17),
                 new Attack("STORMENDS", "a second dead host waits for the end of the window", ProofAttacks::stormEnds),
+                new Attack("storm-after-reboot", "an old claim does not count anew", ProofAttacks::stormAfterReboot),
                 new Attack("PILL", "one storage of three comes back to a fenced host", ProofAttacks::pill),
                 new Attack("PILL-D", "it comes back while a VM hangs in the kernel", ProofAttacks::pillWithSurvivor));
     }
@@ -274,6 +275,21 @@ final class ProofAttacks {
         stage.powerOff(2);
         stage.run(stage.h(1).config.stormWindow().toMillis());
         stage.must(stage.isProven(2), "I7", "the window is over, and h2 is not proven");
+        return stage.verdict();
+    }
+
+    private static String stormAfterReboot() {
+        Stage stage = new Stage(Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), STOP_VMS, 1, false), 42);
+        stage.h(2).adopt(new VmId(new UUID(8, 2)));
+        stage.vmOn(3).powerOff(3);
+        stage.must(stage.await(25_000, () -> stage.isProven(3)), "I7", "h3 is dead and not proven");
+        stage.run(stage.h(1).config.stormWindow().toMillis());
+        stage.powerOff(1);
+        stage.h(1).powerOn();
+        stage.must(stage.await(25_000, () -> stage.leaseLives(1)), "I7", "h1 does not join again");
+        stage.run(5_000);
+        stage.powerOff(2);
+        stage.must(stage.await(25_000, () -> stage.isProven(2)), "I7", "the window is over, and h2 is not proven");
         return stage.verdict();
     }
 }

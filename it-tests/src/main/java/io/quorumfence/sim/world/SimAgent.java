@@ -127,6 +127,9 @@ public final class SimAgent {
         host.cell.ceph.agentStarted(host);
         host.cell.disks.agentStarted(host);
         offerKeeper();
+        if (!host.agedClaims.isEmpty()) {
+            offer(new LocalObservation.AgedClaimsLoaded(host.agedClaims));
+        }
         left.released.forEach((vm, saidNs) -> offer(new LocalObservation.VmReleased(vm, saidNs)));
         offer(() -> host.vms.listed(0));
         host.disks.describe();

@@ -113,6 +113,8 @@ public final class SimEffects {
             cell.power.end(host, c);
         } else if (command instanceof LocalCommand.ActOnHost c) {
             act(host, c);
+        } else if (command instanceof LocalCommand.StoreAgedClaims c) {
+            host.agedClaims = cell.journal.isBroken(host) ? host.agedClaims : c.claims();
         } else if (command instanceof LocalCommand.StoreMemory c) {
             remember(host, c);
         } else {

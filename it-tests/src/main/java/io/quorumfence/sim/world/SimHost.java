@@ -4,6 +4,7 @@ import io.quorumfence.agent.core.BootFacts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Member;
+import io.quorumfence.model.AgedClaim;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.SelfFenceMemory;
 import io.quorumfence.model.StorageId;
@@ -59,6 +60,8 @@ public final class SimHost {
 
     /** When the last write of it ends, in true time. */
     long memoryKeptNs;
+
+    List<AgedClaim> agedClaims = List.of();
 
     /** An operator has switched its reaction off or on again. */
     public boolean handled;

@@ -1,5 +1,6 @@
 package io.quorumfence.model.command;
 
+import io.quorumfence.model.AgedClaim;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -44,6 +45,13 @@ public sealed interface LocalCommand extends Command {
      * saw run, its successor can only guess.
      */
     record StoreCleared(long counter) implements LocalCommand {}
+
+    /** Replaces the list on the local disk. It has no answer: a loss only makes the storm guard stricter. */
+    record StoreAgedClaims(List<AgedClaim> claims) implements LocalCommand {
+        public StoreAgedClaims {
+            claims = List.copyOf(claims);
+        }
+    }
 
     /**
      * Keep on tmpfs that every claim on this life with a token below this one is spent: a shell that comes late for one

@@ -1,5 +1,6 @@
 package io.quorumfence.model.observation;
 
+import io.quorumfence.model.AgedClaim;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
@@ -79,6 +80,13 @@ public sealed interface LocalObservation extends Observation {
      * @param trouble why none is, in one line; empty when one is
      */
     record StandInChecked(String trouble) implements LocalObservation {}
+
+    /** What an earlier process, of any boot, kept by {@code StoreAgedClaims}. */
+    record AgedClaimsLoaded(List<AgedClaim> claims) implements LocalObservation {
+        public AgedClaimsLoaded {
+            claims = List.copyOf(claims);
+        }
+    }
 
     /**
      * Root let a VM start past the hook's refusal.

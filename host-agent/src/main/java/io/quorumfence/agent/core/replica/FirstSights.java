@@ -9,8 +9,10 @@ import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.EndedLives;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** When this process first saw each claim and each incarnation in the record. */
 final class FirstSights {
@@ -26,8 +28,11 @@ final class FirstSights {
     /** The same of {@link EndedLives}. */
     final Map<HostId, FirstSeen> endedSeen = new HashMap<>();
 
+    AgedClaims aged = new AgedClaims();
+
     FirstSights copy() {
         FirstSights twin = new FirstSights();
+        twin.aged = aged.copy();
         twin.claimSeenNs.putAll(claimSeenNs);
         twin.bornNs.putAll(bornNs);
         twin.goneSeen.putAll(goneSeen);
@@ -60,6 +65,13 @@ final class FirstSights {
         endedSeen
                 .keySet()
                 .removeIf(host -> !ended.contains(host) && !record.gone().contains(host));
+    }
+
+    Set<FenceToken> aged(List<Claim> claims, long windowNs, long nowNs) {
+        return claims.stream()
+                .filter(claim -> aged.has(claim) || nowNs - claimSeenNs.getOrDefault(claim.token(), nowNs) > windowNs)
+                .map(Claim::token)
+                .collect(Collectors.toSet());
     }
 
     /** By life: a later one that joined and went between two versions this host saw may have acknowledged meanwhile. */

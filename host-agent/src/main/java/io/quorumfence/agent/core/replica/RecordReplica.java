@@ -8,6 +8,7 @@ import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.AgedClaim;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -254,10 +254,16 @@ public final class RecordReplica implements RecordClient {
 
     @Override
     public Set<FenceToken> aged(long nowNs) {
-        return sights.claimSeenNs.entrySet().stream()
-                .filter(entry -> nowNs - entry.getValue() > timing.stormWindowNs())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
+        return sights.aged(known().map(CellRecord::claims).orElse(List.of()), timing.stormWindowNs(), nowNs);
+    }
+
+    public void agedLoaded(List<AgedClaim> claims) {
+        sights.aged.loaded(claims);
+    }
+
+    public void storeAged(long nowNs, Out out) {
+        known().filter(record -> !record.claims().isEmpty())
+                .ifPresent(record -> sights.aged.store(record, aged(nowNs), out));
     }
 
     // --- requests
