@@ -31,21 +31,20 @@ run() { # HOST COMMAND...
     local pid
     # shellcheck disable=SC1091
     . "$LAB/lab.env"
-    for pid in $(find "$CGROUP/$1" -path '*/init.scope/cgroup.procs' -exec cat {} + 2>/dev/null); do
-        grep -qsP '^NSpid:.*\t1$' "/proc/$pid/status" || continue
-        exec setsid --wait nsenter --target "$pid" --mount --uts --ipc --net --pid --root --wd \
-            env -i HOME=/root USER=root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
-            PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"
-    done
-    echo "$1 is off" >&2
-    exit 255
+    pid=$(find "$CGROUP/$1" -path '*/init.scope/cgroup.procs' -exec sed 's:.*:/proc/&/status:' {} + 2>/dev/null |
+        xargs grep -hsP '^NSpid:.*\t1$' /dev/null | cut -f2) || true
+    [ -n "$pid" ] || { echo "$1 is off" >&2 && exit 255; }
+    exec setsid --wait nsenter --target "$pid" --mount --uts --ipc --net --pid --root --wd \
+        env -i HOME=/root USER=root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
+        PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"
 }
 
 packages() {
     local home=${SCRIPTS%/it-tests/*}
     local built=$home/it-tests/target/systemd-packages
     if [ ! -e "$built/begun" ] || [ -n "$(find "$home"/{packaging,conf,docs,integrations} \
-        "$home"/{host-agent,coordinator}/target/{*.jar,lib} "$home/host-agent/target/native" -newer "$built/begun")" ]; then
+        "$home"/{host-agent,coordinator}/target/{*.jar,lib} "$home/host-agent/target/native" \
+        -newer "$built/begun")" ]; then
         rm -rf "$built"
         mkdir -p "$built"
         touch "$built/beginning"
@@ -58,7 +57,7 @@ packages() {
 save() { # DIR
     # shellcheck disable=SC1091
     . "$LAB/lab.env"
-    mkdir -p -m 700 "$1.$ID"
+    mkdir -m 700 "$1.$ID"
     trap 'echo 0 >"$CGROUP/cgroup.freeze"' EXIT
     echo 1 >"$CGROUP/cgroup.freeze"
     (cd "$LAB" && tar --create --numeric-owner --xattrs --xattrs-include='*' --sparse --exclude=usr/share/quorumfence \
