@@ -4,6 +4,8 @@ import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.doctor.StorageChecks;
 import io.quorumfence.agent.process.StartConfig;
+import io.quorumfence.agent.setup.ApplyOptions;
+import io.quorumfence.agent.setup.CellApply;
 import io.quorumfence.agent.setup.CellEnforce;
 import io.quorumfence.agent.setup.CellFile;
 import io.quorumfence.agent.setup.CellInit;
@@ -11,10 +13,12 @@ import io.quorumfence.agent.setup.CellKeys;
 import io.quorumfence.agent.setup.ClientSetup;
 import io.quorumfence.agent.setup.HostRejoin;
 import io.quorumfence.agent.setup.LocalAgent;
+import io.quorumfence.agent.setup.LocalChange;
 import io.quorumfence.agent.setup.RemoteShell;
 import io.quorumfence.agent.setup.Steps;
 import io.quorumfence.config.HookMode;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code qf cell} commands that work over ssh, and the hidden commands that they run on the hosts. */
-@Command(name = "cell", mixinStandardHelpOptions = true, description = "Sets up a cell over SSH.")
+@Command(name = "cell", mixinStandardHelpOptions = true, description = "Sets up and changes a cell over SSH.")
 public final class CellSetupCommand {
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -67,6 +71,51 @@ public final class CellSetupCommand {
             CellFile cell = CellFile.read(target.file);
             new CellInit(cell, keys.of(target, cell), RemoteShell.overSsh(), steps(target)).run();
             return 0;
+        });
+    }
+
+    /** What qf cell apply may do beyond the cell file. */
+    static final class Wishes {
+        @Option(names = "--overwrite", description = "replace edits that were made on the hosts")
+        private boolean overwrite;
+
+        @Option(names = "--renew-certificates", description = "now, instead of 90 days before they expire")
+        private boolean renew;
+
+        @Option(names = "--rotate-mac-key", description = "replace the key that authenticates heartbeats")
+        private boolean rotate;
+
+        @Option(
+                names = "--off",
+                paramLabel = "HOST",
+                split = ",",
+                description = "confirms that this failed host, which the file removes, stays switched off")
+        private Set<String> off = new HashSet<>();
+
+        @Option(
+                names = "--ignore",
+                paramLabel = "CHECK",
+                split = ",",
+                description = "switch to mode enforce even if this check of qf doctor fails")
+        private Set<String> ignored = new HashSet<>();
+    }
+
+    @Command(
+            name = "apply",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Makes the running cell match its file: hosts, settings, mode, coordinators, certificates and tokens.",
+                "It shows the differences, changes one host at a time and can be repeated. VMs keep running."
+            },
+            footer = {"", "Exit codes: 0 it matches; 1 something is left to do; 69 a step failed; 78 refused."})
+    int apply(@Mixin Target target, @Mixin KeyDirectory keys, @Mixin Wishes wishes) {
+        return Operation.reported(spec, () -> {
+            CellFile cell = CellFile.read(target.file);
+            ApplyOptions options =
+                    new ApplyOptions(wishes.overwrite, wishes.renew, wishes.rotate, wishes.off, wishes.ignored);
+            return new CellApply(cell, keys.of(target, cell), RemoteShell.overSsh(), steps(target)).run(options)
+                    ? 0
+                    : 1;
         });
     }
 
@@ -146,6 +195,43 @@ public final class CellSetupCommand {
     int requireSilent(@Parameters(paramLabel = "HOST") String host) {
         return Operation.reported(spec, () -> {
             new LocalAgent().requireSilent(host);
+            return 0;
+        });
+    }
+
+    @Command(name = "report", hidden = true)
+    int report() {
+        return Operation.reported(spec, () -> print(new LocalChange().report()));
+    }
+
+    @Command(name = "restart", hidden = true)
+    int restart() {
+        return Operation.reported(spec, () -> print(new LocalChange().restart()));
+    }
+
+    @Command(name = "await-safety", hidden = true)
+    int awaitSafety(@Parameters(paramLabel = "HOST") String host) {
+        return Operation.reported(spec, () -> {
+            new LocalChange().awaitSafety(host);
+            return 0;
+        });
+    }
+
+    @Command(name = "await-catalog", hidden = true)
+    int awaitCatalog() {
+        return Operation.reported(spec, () -> {
+            new LocalChange().awaitCatalog();
+            return 0;
+        });
+    }
+
+    @Command(name = "member", hidden = true)
+    int member(
+            @Parameters(paramLabel = "HOST") String host,
+            @Option(names = "--remove") boolean remove,
+            @Option(names = "--off") boolean off) {
+        return Operation.reported(spec, () -> {
+            new LocalChange().changeMember(host, !remove && !off, off);
             return 0;
         });
     }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.doctor;
 
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
@@ -11,23 +12,38 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpResponseExpectation;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
+import io.vertx.core.net.TrustOptions;
 import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
 import io.vertx.ext.web.client.WebClientOptions;
+import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Reads the HTTP pages of a cell's agents with this host's certificate. */
 public final class AgentPages implements AutoCloseable {
     private static final int LIMIT_MS = 10_000;
+    private static final int CHANGE_LIMIT_MS = 120_000;
 
     private final Vertx vertx;
     private final AgentConfig config;
     private final WebClient client;
 
     public AgentPages(AgentConfig config) {
+        this(config, new PemTrustOptions().addCertPath(config.security().tlsCa().toString()));
+    }
+
+    /** Also accepts an agent whose certificate has expired, which must be asked before it restarts with a new one. */
+    public static AgentPages ignoringExpiry(AgentConfig config) throws IOException {
+        return new AgentPages(
+                config, TrustOptions.wrap(IssuedByCell.read(config.security().tlsCa())));
+    }
+
+    private AgentPages(AgentConfig config, TrustOptions trust) {
         // Every address is a literal: nothing here asks a name server.
         System.setProperty("vertx.disableDnsResolver", "true");
         vertx = Vertx.vertx(LoopOptions.small());
@@ -38,17 +54,20 @@ public final class AgentPages implements AutoCloseable {
                 vertx,
                 new WebClientOptions()
                         .setSsl(true)
-                        .setTrustOptions(tls.trust())
+                        .setTrustOptions(trust)
                         .setKeyCertOptions(tls.identity())
                         .setConnectTimeout(LIMIT_MS));
     }
 
     /** The status of this host's agent, if it answers on any plane. */
     public Optional<JsonObject> status() {
-        CellConfig cell = config.cell();
-        for (String address :
-                cell.members().get(cell.indexOf(cell.host())).addresses().values()) {
-            Optional<JsonObject> status = get(cell.host(), address, "/v1/status")
+        return status(config.cell().host());
+    }
+
+    /** The status of a member's agent, if it answers on any plane. */
+    public Optional<JsonObject> status(HostId host) {
+        for (String address : addresses(host)) {
+            Optional<JsonObject> status = get(host, address, "/v1/status")
                     .map(Optional::of)
                     .otherwise(Optional.empty())
                     .toCompletionStage()
@@ -59,6 +78,36 @@ public final class AgentPages implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    /** Asks this host's agent for a change, and throws a {@link StartException} with its reason if it refuses. */
+    public void post(String path, JsonObject body) {
+        HostId host = config.cell().host();
+        int port = config.ports().http();
+        SocketAddress address =
+                SocketAddress.inetSocketAddress(port, addresses(host).get(0));
+        Optional<String> refusal = client.request(HttpMethod.POST, address, port, host.value(), path)
+                .timeout(CHANGE_LIMIT_MS)
+                .sendJsonObject(body)
+                .map(answer -> answer.statusCode() == 200
+                        ? Optional.<String>empty()
+                        : Optional.of(answer.bodyAsJsonObject().getString("detail", answer.statusMessage())))
+                .otherwise(e -> Optional.of("the agent does not answer: " + e.getMessage()))
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+        if (refusal.isPresent()) {
+            throw StartException.unavailable(refusal.get());
+        }
+    }
+
+    private List<String> addresses(HostId host) {
+        CellConfig cell = config.cell();
+        return cell.members().stream()
+                .filter(member -> member.host().equals(host))
+                .flatMap(member -> cell.planes().stream().map(member.addresses()::get))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Why a host does not answer at this address with its own certificate; empty if it does. */

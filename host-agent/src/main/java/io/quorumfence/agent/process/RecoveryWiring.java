@@ -7,6 +7,7 @@ import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.recovery.CorePermits;
 import io.quorumfence.agent.recovery.RecoveryAgent;
+import io.quorumfence.agent.recovery.StoredCatalog;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.LibvirtHypervisor;
 import io.quorumfence.agent.recovery.host.ProcessHypervisor;
@@ -34,10 +35,7 @@ final class RecoveryWiring {
             LocalEffects local) {
         CellConfig cell = config.cell();
         AgentConfig.Vms vms = config.vms();
-        // Beside the journal and not in it: journals are passed around, and definitions may hold secrets.
-        Path catalog = config.journal()
-                .resolveSibling("vm-catalog")
-                .resolve(cell.cell().value());
+        Path catalog = StoredCatalog.directory(config);
         return new RecoveryAgent(
                 new RecoveryAgent.Spec(
                         cell.host(),
@@ -52,7 +50,7 @@ final class RecoveryWiring {
                                         () -> AgentFacts.hookEnforces(loop.get().state()),
                                         changed,
                                         catalog.resolve("backup"),
-                                        keys.derive("firmware state"))),
+                                        StoredCatalog.firmwareKeys(keys))),
                 new CorePermits(
                         cell.host(), inbox, () -> AgentFacts.known(loop.get().state())),
                 local::execute,

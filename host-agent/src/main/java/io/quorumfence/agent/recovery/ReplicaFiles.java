@@ -137,7 +137,7 @@ final class ReplicaFiles {
                         core.catalog().entries().latestChange(vm).stream().toList(), List.of(), List.of()));
     }
 
-    private static <T extends Record> Optional<T> load(Path file, Class<T> type) {
+    static <T extends Record> Optional<T> load(Path file, Class<T> type) {
         try {
             return Files.exists(file) ? Optional.of(read(Files.readAllBytes(file), type)) : Optional.empty();
         } catch (IOException e) {

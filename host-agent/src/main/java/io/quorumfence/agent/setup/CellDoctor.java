@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record CellDoctor(CellFile cell, RemoteShell shell) {
     /** One report for each host, and a last one for the cell. */
     public List<HostReport> examine() {
-        List<HostReport> reports = new ArrayList<>(Parallel.map(cell.hosts(), this::examineHost));
+        List<HostReport> reports = new ArrayList<>(examineHosts(cell.hosts()));
         List<Finding> findings = new ArrayList<>(SettingsDrift.between(reports));
         reports.stream()
                 .flatMap(CellDoctor::members)
@@ -27,9 +27,15 @@ public record CellDoctor(CellFile cell, RemoteShell shell) {
                         "cell-file",
                         "member " + member + " is not in the cell file, and was not checked",
                         "add it to hosts")));
-        cell.coordinators().forEach(host -> findings.addAll(CloudStackFindings.of(cell, host, shell)));
+        ClientSetup.withExistingCoordinators(cell, shell)
+                .coordinators()
+                .forEach(host -> findings.addAll(CloudStackFindings.of(cell, host, shell)));
         reports.add(new HostReport("cell " + cell.cell(), findings, Map.of()));
         return reports;
+    }
+
+    List<HostReport> examineHosts(List<CellFile.Host> hosts) {
+        return Parallel.map(hosts, this::examineHost);
     }
 
     private static Stream<String> members(HostReport report) {

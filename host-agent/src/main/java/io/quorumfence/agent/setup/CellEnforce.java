@@ -19,7 +19,10 @@ public record CellEnforce(CellFile cell, RemoteShell shell, Steps steps) {
      * @param ignored the checks whose failures the operator accepts
      */
     public void run(HookMode hook, Set<String> ignored) throws IOException {
-        requireHealth(ignored);
+        if (cell.options().mode().filter("shadow"::equals).isPresent()) {
+            throw new StartException("the cell file says mode: shadow; change that, and run qf cell apply");
+        }
+        requireHealth(new CellDoctor(cell, shell).examine(), ignored);
         String hookMode = hook.name().toLowerCase(Locale.ROOT);
         for (CellFile.Host host : cell.hosts()) {
             RemoteAgent agent = new RemoteAgent(shell, host);
@@ -30,9 +33,13 @@ public record CellEnforce(CellFile cell, RemoteShell shell, Steps steps) {
                 if (!after.equals(before)) {
                     agent.rewrite(after);
                 }
+                agent.file().editRecord(copy -> copy.with("mode", "enforce").with("hook.mode", hookMode));
                 agent.apply();
                 steps.say(agent.await());
             });
+        }
+        if (!steps.dryRun()) {
+            CoordinatorSetup.awaitQuiet(ClientSetup.withExistingCoordinators(cell, shell), shell, steps);
         }
         steps.finish("Every host of " + cell.cell() + " is in mode enforce. qf status shows the cell.");
     }
@@ -45,9 +52,9 @@ public record CellEnforce(CellFile cell, RemoteShell shell, Steps steps) {
         }
     }
 
-    private void requireHealth(Set<String> ignored) {
+    void requireHealth(List<HostReport> reports, Set<String> ignored) {
         Set<String> failed = new TreeSet<>();
-        for (HostReport report : new CellDoctor(cell, shell).examine()) {
+        for (HostReport report : reports) {
             if (report.exitCode() > 0) {
                 steps.say(report.host());
             }

@@ -15,11 +15,15 @@ import io.quorumfence.yaml.YamlValue.Mapping;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param port of the coordinators
  * @param recovery the cell's section of that name in coordinator.yaml
  * @param agent further keys of agent.yaml
+ * @param coordinators as the file names them, or else its first two hosts; see {@link #coordinatorsAmong}
  */
 public record CellFile(
         CellId cell,
@@ -39,7 +44,8 @@ public record CellFile(
         List<Host> coordinators,
         int port,
         Map<String, ?> recovery,
-        Map<String, ?> agent) {
+        Map<String, ?> agent,
+        Options options) {
     private static final Dialect DIALECT = new Dialect(
             Map.of(
                     "members",
@@ -56,6 +62,46 @@ public record CellFile(
     private static final List<String> GENERATED =
             List.of("cell", "host", "mode", "planes", "members", "storages", "security");
     private static final int SPARE_PLACES = 8;
+
+    /** Each coordinator polls every agent, and a cell rarely loses more than four hosts before one is back. */
+    private static final int COORDINATORS_MAX = 5;
+
+    /** A cell file without the keys of {@link Options}. */
+    public CellFile(
+            CellId cell,
+            List<Host> hosts,
+            List<Map<String, ?>> storages,
+            int capacity,
+            List<Host> coordinators,
+            int port,
+            Map<String, ?> recovery,
+            Map<String, ?> agent) {
+        this(
+                cell,
+                hosts,
+                storages,
+                capacity,
+                coordinators,
+                port,
+                recovery,
+                agent,
+                new Options(Optional.empty(), true, Map.of(), Map.of(), Map.of()));
+    }
+
+    /**
+     * The keys that a running cell needs.
+     *
+     * @param mode shadow or enforce; empty to leave each host as it is
+     * @param agents further keys of single hosts' agent.yaml
+     * @param removed the login of each host that is marked as removed
+     * @param coordinator further keys of coordinator.yaml
+     */
+    public record Options(
+            Optional<String> mode,
+            boolean namesCoordinators,
+            Map<HostId, Map<String, ?>> agents,
+            Map<HostId, String> removed,
+            Map<String, ?> coordinator) {}
 
     /**
      * One host.
@@ -77,7 +123,9 @@ public record CellFile(
     static CellFile parse(String name, String text) {
         try {
             CellFile file = YamlSection.read(name, text, DIALECT, CellFile::all);
-            StartConfig.checkMembers(new GeneratedFiles(file).agentConfig());
+            file.hosts.stream()
+                    .filter(host -> host.equals(file.hosts.get(0)) || file.options.agents.containsKey(host.id))
+                    .forEach(host -> StartConfig.checkMembers(new GeneratedFiles(file).agentConfig(host)));
             return file;
         } catch (IllegalArgumentException | StartException e) {
             throw new StartException(name + ": " + e.getMessage(), e);
@@ -86,6 +134,36 @@ public record CellFile(
 
     public Host host(String name) {
         return named(hosts, name);
+    }
+
+    /** The further keys of one host's agent.yaml. */
+    Settings agentOf(Host host) {
+        return Settings.of(agent).under(options.agents.getOrDefault(host.id, Map.of()));
+    }
+
+    /**
+     * The hosts that should run a coordinator. Unless the file names them, they are those that have one and further
+     * ones that have the package, up to five and at least two.
+     */
+    List<Host> coordinatorsAmong(Predicate<Host> hasOne, Predicate<Host> hasPackage) {
+        if (options.namesCoordinators) {
+            return coordinators;
+        }
+        long existing = hosts.stream().filter(hasOne).count();
+        List<Host> able = Stream.concat(
+                        hosts.stream().filter(hasOne), hosts.stream().filter(hasPackage))
+                .distinct()
+                .limit(Math.max(existing, COORDINATORS_MAX))
+                .toList();
+        List<Host> chosen = Stream.concat(able.stream(), coordinators.stream())
+                .distinct()
+                .limit(Math.max(able.size(), existing > 0 ? 0 : coordinators.size()))
+                .toList();
+        return hosts.stream().filter(chosen::contains).toList();
+    }
+
+    CellFile withCoordinators(List<Host> chosen) {
+        return new CellFile(cell, hosts, storages, capacity, chosen, port, recovery, agent, options);
     }
 
     /** Where the coordinators reach a host, and callers a coordinator: on the first plane. */
@@ -106,7 +184,11 @@ public record CellFile(
 
     private static CellFile all(YamlSection top) {
         CellId cell = top.need("cell", CellId::new);
-        List<Host> hosts = top.list("hosts", CellFile::readHost);
+        Map<HostId, Map<String, ?>> agents = new HashMap<>();
+        Map<HostId, String> removed = new HashMap<>();
+        List<Host> hosts = top.list("hosts", s -> readHost(s, agents, removed)).stream()
+                .flatMap(Optional::stream)
+                .toList();
         List<Host> coordinators = top.has("coordinators")
                 ? top.texts("coordinators", name -> named(hosts, name))
                 : hosts.stream().limit(2).toList();
@@ -129,18 +211,36 @@ public record CellFile(
                 coordinators.stream().distinct().toList(),
                 top.number("coordinatorPort", 8080, 1024, 65_535),
                 top.in("recovery", CellFile::readRecovery),
-                top.in("agent", CellFile::readAgent));
+                top.in("agent", CellFile::readAgent),
+                new Options(
+                        top.choice("mode", new TreeMap<>(Map.of("enforce", "enforce", "shadow", "shadow"))),
+                        top.has("coordinators"),
+                        agents,
+                        removed,
+                        top.in("coordinator", CellFile::readCoordinator)));
     }
 
-    private static Host readHost(YamlSection s) {
+    /** Empty for a removed host. */
+    private static Optional<Host> readHost(
+            YamlSection s, Map<HostId, Map<String, ?>> agents, Map<HostId, String> removed) {
         HostId id = s.need("host", HostId::new);
         if (id.value().startsWith("coordinator")) {
             throw s.wrong("host", "must not begin with 'coordinator', which marks a coordinator's certificate");
         }
+        String login = s.text("login", "root@" + id);
+        if (s.flag("removed", false)) {
+            s.unread();
+            removed.put(id, login);
+            return Optional.empty();
+        }
+        Map<String, ?> agent = s.in("agent", CellFile::readAgent);
+        if (!agent.isEmpty()) {
+            agents.put(id, agent);
+        }
         Map<String, String> addresses = s.text("address")
                 .map(address -> Map.of("management", address))
                 .orElseGet(() -> s.map("addresses", plane -> plane));
-        return new Host(id, s.text("login", "root@" + id), addresses);
+        return Optional.of(new Host(id, login, addresses));
     }
 
     /** A mount point or a device stands for a whole entry. */
@@ -170,12 +270,27 @@ public record CellFile(
         Mapping agent = s.unread();
         for (String key : GENERATED) {
             if (agent.entries().containsKey(key)) {
-                throw s.wrong(key, "qf cell init sets this itself; leave it out");
+                throw s.wrong(
+                        key,
+                        key.equals("mode")
+                                ? "belongs at the top of the cell file"
+                                : "qf cell init sets this itself; leave it out");
             }
         }
-        if (s.section("hook").filter(hook -> hook.has("mode")).isPresent()) {
-            throw s.wrong("hook.mode", "qf cell enforce sets this; leave it out");
-        }
         return agent.plain();
+    }
+
+    /** The coordinator on each host checks these keys before they are put in force. */
+    private static Map<String, ?> readCoordinator(YamlSection s) {
+        Mapping coordinator = s.unread();
+        for (String key : List.of("cells", "cell", "agents")) {
+            if (coordinator.entries().containsKey(key)) {
+                throw s.wrong(key, "follows from cell and hosts; leave it out");
+            }
+        }
+        if (Settings.of(coordinator.plain()).get("listen.port").isPresent()) {
+            throw s.wrong("listen.port", "is coordinatorPort at the top of the cell file");
+        }
+        return coordinator.plain();
     }
 }

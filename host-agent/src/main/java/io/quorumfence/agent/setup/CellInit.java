@@ -13,13 +13,17 @@ import java.util.stream.Collectors;
 public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
     public void run() throws IOException {
         List<HostSurvey> surveys = HostSurvey.ofAll(cell, shell);
+        new CellInit(cell.withCoordinators(HostSurvey.coordinators(cell, surveys)), keys, shell, steps).run(surveys);
+    }
+
+    private void run(List<HostSurvey> surveys) throws IOException {
         Preflight preflight = new Preflight(cell, keys, surveys);
         Steps.refuseIfAny(preflight.problems());
         Steps.refuseIfAny(preflight.latecomers());
         List<RemoteAgent> agents =
                 cell.hosts().stream().map(host -> new RemoteAgent(shell, host)).toList();
         if (preflight.cellExists()) {
-            steps.say("The cell exists. Its files stay as they are, even if the cell file has changed.");
+            steps.say("The cell exists. Its files stay as they are; qf cell apply changes them.");
         } else {
             prepare(agents, surveys);
         }

@@ -1,17 +1,21 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.wire.CellCertificate;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
@@ -72,9 +76,7 @@ public final class CellKeyFiles {
     }
 
     private void shared() throws IOException, GeneralSecurityException, OperatorCreationException {
-        byte[] mac = new byte[32];
-        random.nextBytes(mac);
-        secret(cell.resolve("mac.key"), HexFormat.of().formatHex(mac) + "\n");
+        makeMacKey("mac.key");
         Ed25519PrivateKeyParameters ssh = new Ed25519PrivateKeyParameters(random);
         secret(
                 cell.resolve("ssh.key"),
@@ -84,7 +86,35 @@ public final class CellKeyFiles {
         KeyPair authority = keyPair();
         secret(cell.resolve("ca.key"), pem(authority.getPrivate()));
         Files.writeString(
-                cell.resolve("ca.pem"), pem(certificate(ISSUER, "", List.of(), authority, authority.getPrivate())));
+                cell.resolve("ca.pem"),
+                pem(certificate(ISSUER, "", List.of(), authority.getPublic(), authority.getPrivate(), Instant.now())));
+    }
+
+    void makeMacKey(String name) throws IOException {
+        byte[] mac = new byte[32];
+        random.nextBytes(mac);
+        replace(cell.resolve(name), HexFormat.of().formatHex(mac) + "\n", "rw-------");
+    }
+
+    /** With the same name and key, so that it stays the issuer of all certificates. Further authorities stay. */
+    void renewAuthority() throws IOException, GeneralSecurityException, OperatorCreationException {
+        Path file = cell.resolve("ca.pem");
+        List<X509Certificate> old = CellCertificate.read(Files.readAllBytes(file));
+        X509Certificate own = old.get(0);
+        PrivateKey key = authorityKey();
+        X509Certificate next = certificate(ISSUER, "", List.of(), own.getPublicKey(), key, Instant.now());
+        next.verify(own.getPublicKey());
+        if (!next.getNotAfter().after(own.getNotAfter())) {
+            // The hosts follow the certificate that ends last.
+            Instant from =
+                    own.getNotAfter().toInstant().minus(Duration.ofDays(days)).plusSeconds(1);
+            next = certificate(ISSUER, "", List.of(), own.getPublicKey(), key, from);
+        }
+        StringBuilder text = new StringBuilder(pem(next));
+        for (X509Certificate further : old.subList(1, old.size())) {
+            text.append(pem(further));
+        }
+        replace(file, text.toString(), "rw-r--r--");
     }
 
     /** The folder of one machine, whole or not at all. Its certificate also names the given IP addresses. */
@@ -98,7 +128,13 @@ public final class CellKeyFiles {
         secret(tls.resolve(file + ".key"), pem(own.getPrivate()));
         open(
                 tls.resolve(file + ".pem"),
-                pem(certificate(new X500Principal("CN=" + name), name, addresses, own, authorityKey())));
+                pem(certificate(
+                        new X500Principal("CN=" + name),
+                        name,
+                        addresses,
+                        own.getPublic(),
+                        authorityKey(),
+                        Instant.now())));
         open(tls.resolve("ca.pem"), Files.readString(cell.resolve("ca.pem")));
         if (host) {
             secret(fresh.resolve("mac.key"), Files.readString(cell.resolve("mac.key")));
@@ -124,18 +160,17 @@ public final class CellKeyFiles {
                 .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(text)));
     }
 
-    /** For a machine with its name, or for the authority itself without one. */
+    /** For a machine with its name, or for the authority itself without one. Its days count from {@code from}. */
     private X509Certificate certificate(
-            X500Principal subject, String name, List<String> addresses, KeyPair own, PrivateKey signer)
+            X500Principal subject, String name, List<String> addresses, PublicKey own, PrivateKey signer, Instant from)
             throws IOException, GeneralSecurityException, OperatorCreationException {
-        Instant now = Instant.now();
         JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 ISSUER,
                 new BigInteger(63, random).add(BigInteger.ONE),
-                Date.from(now.minus(BEHIND)),
-                Date.from(now.plus(Duration.ofDays(days))),
+                Date.from(Instant.now().minus(BEHIND)),
+                Date.from(from.plus(Duration.ofDays(days))),
                 subject,
-                own.getPublic());
+                own);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(name.isEmpty()));
         if (!name.isEmpty()) {
             GeneralNames names = new GeneralNames(Stream.concat(
@@ -169,6 +204,17 @@ public final class CellKeyFiles {
     private static void open(Path file, String text) throws IOException {
         Files.writeString(file, text);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    /** Whole or not at all, and on the disk before any host gets it. */
+    static void replace(Path file, String text, String mode) throws IOException {
+        Path part = Files.createTempFile(file.toAbsolutePath().getParent(), ".key", null);
+        Files.writeString(part, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        Files.setPosixFilePermissions(part, PosixFilePermissions.fromString(mode));
+        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+            directory.force(true);
+        }
     }
 
     static void secret(Path file, String text) throws IOException {

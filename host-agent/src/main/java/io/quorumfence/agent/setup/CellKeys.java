@@ -2,10 +2,13 @@ package io.quorumfence.agent.setup;
 
 import io.quorumfence.cause.Causes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,7 +16,12 @@ import org.bouncycastle.operator.OperatorCreationException;
 
 /** The operator's directory with the keys of one cell, laid out as {@code qf-agent keys} does. */
 public record CellKeys(Path directory) {
+    /** The MAC key's successor while a rotation lasts, here and on the hosts. */
+    static final String NEXT_MAC_KEY = "mac.key.next";
+
     private static final int DAYS = 3650;
+
+    private static final String OWN_KEY = "chown quorumfence " + GeneratedFiles.ETC + "tls/coordinator.key\n";
 
     boolean exist() {
         return Files.exists(shared("mac.key"));
@@ -31,7 +39,8 @@ public record CellKeys(Path directory) {
     /** Whether a host has keys or a configuration that were not made from this directory. */
     boolean isForeign(HostSurvey survey) throws IOException {
         if (!survey.values("mac.key").isEmpty()) {
-            return !exist() || !survey.has("mac.key", digest(shared("mac.key")));
+            KeyState keys = KeyState.of(this);
+            return !survey.has("mac.key", keys.macKey()) && !survey.has("mac.key", keys.nextMacKey());
         }
         return survey.isConfigured()
                 || survey.has("file", GeneratedFiles.COORDINATOR)
@@ -45,21 +54,89 @@ public record CellKeys(Path directory) {
 
     /** The same for a coordinator. Its certificate names addresses only: with the host's name it would be the agent. */
     String forCoordinator(CellFile.Host host) throws IOException {
-        List<String> addresses = Stream.concat(host.addresses().values().stream(), Stream.of("127.0.0.1"))
+        return install("coordinator-" + host.id(), addresses(host)) + OWN_KEY;
+    }
+
+    private static List<String> addresses(CellFile.Host host) {
+        return Stream.concat(host.addresses().values().stream(), Stream.of("127.0.0.1"))
                 .toList();
-        return install("coordinator-" + host.id(), addresses) + "chown quorumfence " + GeneratedFiles.ETC
-                + "tls/coordinator.key\n";
+    }
+
+    /** Gives the authority a new certificate for its old key. Each machine's folder follows when it is next used. */
+    void renewAuthority() throws IOException {
+        change("renew the authority", CellKeyFiles::renewAuthority);
+    }
+
+    /** A script that replaces a host's certificates and their keys. The authority's comes last. */
+    String renewal(CellFile.Host host, boolean isCoordinator) throws IOException {
+        Path own = folder(host.id().value(), List.of());
+        String script = replacing(own, "tls/host.key") + replacing(own, "tls/host.pem");
+        if (isCoordinator) {
+            Path other = folder("coordinator-" + host.id(), addresses(host));
+            script += replacing(other, "tls/coordinator.key") + OWN_KEY + replacing(other, "tls/coordinator.pem");
+        }
+        String saved = "~/.config/quorumfence/ca.pem";
+        return script + "if cmp -s " + saved + " " + GeneratedFiles.CA + "; then\n"
+                + Scripts.replace(saved, "644", Files.readString(shared("ca.pem"))) + "fi\n"
+                + replacing(own, "tls/ca.pem");
+    }
+
+    private static String replacing(Path folder, String file) throws IOException {
+        return Scripts.replace(
+                GeneratedFiles.ETC + file,
+                file.endsWith(".key") ? "600" : "644",
+                Files.readString(folder.resolve(file)));
+    }
+
+    void makeNextMacKey() throws IOException {
+        change("make a MAC key", files -> files.makeMacKey(NEXT_MAC_KEY));
+    }
+
+    /** Ends a rotation: the next key replaces the old one in every folder, and last in the cell's. */
+    void adoptNextMacKey() throws IOException {
+        String key = Files.readString(shared(NEXT_MAC_KEY));
+        try (Stream<Path> folders = Files.list(directory)) {
+            for (Path copy : folders.map(folder -> folder.resolve("mac.key")).toList()) {
+                if (Files.exists(copy) && !copy.equals(shared("mac.key"))) {
+                    CellKeyFiles.replace(copy, key, "rw-------");
+                }
+            }
+        }
+        Files.move(shared(NEXT_MAC_KEY), shared("mac.key"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private interface Change {
+        void make(CellKeyFiles files) throws IOException, GeneralSecurityException, OperatorCreationException;
+    }
+
+    private void change(String what, Change change) throws IOException {
+        try {
+            change.make(CellKeyFiles.in(directory, DAYS));
+        } catch (GeneralSecurityException | OperatorCreationException e) {
+            throw new IOException("cannot " + what + " in " + directory + ": " + Causes.of(e), e);
+        }
+    }
+
+    /** A machine's folder, made anew if it is missing or from before the authority's renewal. */
+    private Path folder(String name, List<String> addresses) throws IOException {
+        Path folder = directory.resolve(name);
+        Path authority = folder.resolve("tls/ca.pem");
+        if (Files.exists(folder) && (!Files.exists(authority) || Files.mismatch(authority, shared("ca.pem")) >= 0)) {
+            Files.deleteIfExists(authority);
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+        if (!Files.exists(folder)) {
+            change("create the keys of " + name, files -> files.make(name, addresses));
+        }
+        return folder;
     }
 
     private String install(String name, List<String> addresses) throws IOException {
-        Path folder = directory.resolve(name);
-        try {
-            if (!Files.exists(folder)) {
-                CellKeyFiles.in(directory, DAYS).make(name, addresses);
-            }
-        } catch (GeneralSecurityException | OperatorCreationException e) {
-            throw new IOException("cannot create the keys of " + name + " in " + directory + ": " + Causes.of(e), e);
-        }
+        Path folder = folder(name, addresses);
         StringBuilder script = new StringBuilder();
         try (Stream<Path> files = Files.walk(folder)) {
             // Sorted, so that mac.key, by which a repeated run knows its hosts, is there before the certificates.
@@ -74,8 +151,13 @@ public record CellKeys(Path directory) {
     }
 
     static String digest(Path file) throws IOException {
+        return digest(Files.readString(file));
+    }
+
+    static String digest(String text) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file)));
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }

@@ -1,6 +1,8 @@
 package io.quorumfence.agent.setup;
 
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.doctor.Parallel;
+import io.quorumfence.config.TokenLists;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +13,7 @@ import java.util.stream.Collectors;
  * that can only read. Needs none of the cell's keys, and can be repeated.
  */
 public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
-    private static final String LIST = GeneratedFiles.ETC + "coordinators";
+    static final String LIST = GeneratedFiles.ETC + "coordinators";
     private static final String TOKEN = "~/.config/quorumfence/token";
     private static final int TOKEN_NAME_MAX = 32;
 
@@ -40,8 +42,35 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
             sync "$tokens"
             """;
 
+    /** A saved address of the host's own coordinator follows a change of the port. */
+    private static final String FOLLOW_PORT = """
+            saved=~/.config/quorumfence/coordinator url=%s
+            case $(cat $saved 2>/dev/null) in "$url") ;; "${url%%:*}":*) echo "$url" >$saved ;; esac
+            """;
+
     /** Sets all hosts of an existing cell up, if its coordinators answer as {@code qf cell init} starts them. */
     public void connect() throws IOException {
+        new ClientSetup(withExistingCoordinators(cell, shell), shell, steps).connectAll();
+    }
+
+    /** With the coordinators that the hosts have, unless the cell file names them. */
+    static CellFile withExistingCoordinators(CellFile cell, RemoteShell shell) {
+        if (cell.options().namesCoordinators()) {
+            return cell;
+        }
+        List<Boolean> found = Parallel.map(cell.hosts(), host -> {
+            try {
+                return shell.run(host, "[ ! -e " + GeneratedFiles.COORDINATOR + " ] || echo yes")
+                        .startsWith("yes");
+            } catch (StartException unreachable) {
+                return cell.coordinators().contains(host);
+            }
+        });
+        return cell.withCoordinators(
+                cell.coordinatorsAmong(host -> found.get(cell.hosts().indexOf(host)), host -> false));
+    }
+
+    private void connectAll() throws IOException {
         Steps.refuseIfAny(cell.coordinators().stream()
                 .filter(host -> !answers(host))
                 .map(host -> host.id() + ": no coordinator with tokens and the cell's certificate answers at "
@@ -54,13 +83,21 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
 
     void run(List<CellFile.Host> hosts) throws IOException {
         for (CellFile.Host host : hosts) {
-            steps.step("give qf on " + host.id() + " the coordinators, and a read-only token if it has none", () -> {
-                String script = "[ ! -e " + TOKEN + " ] || echo yes\n" + Scripts.replace(LIST, "644", list(host));
-                if (shell.run(host, script).isBlank()) {
-                    // Last, so that a repeated run makes another token unless every coordinator has this one.
-                    shell.run(host, Scripts.create(TOKEN, "600", issue(tokenName(host)) + "\n"));
-                }
-            });
+            steps.step(
+                    "give qf on " + host.id() + " the coordinators, and a read-only token if it has none",
+                    () -> connect(host, cell.coordinators()));
+        }
+    }
+
+    /** @param up the coordinators that can be reached; the others get a new token with the next qf cell apply */
+    void connect(CellFile.Host host, List<CellFile.Host> up) {
+        String script = "[ ! -e " + TOKEN + " ] || echo yes\n" + Scripts.replace(LIST, "644", list(cell, host));
+        if (cell.coordinators().contains(host)) {
+            script += FOLLOW_PORT.formatted(Scripts.quoted(url(host)));
+        }
+        if (shell.run(host, script).isBlank()) {
+            // Last, so that a repeated run makes another token unless every coordinator has this one.
+            shell.run(host, Scripts.create(TOKEN, "600", issue(tokenName(host), up) + "\n"));
         }
     }
 
@@ -69,11 +106,11 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
         return !shell.run(host, probe).isBlank();
     }
 
-    /** A host's own coordinator comes first. */
-    private String list(CellFile.Host host) {
+    /** A host's own coordinator comes first. {@code qf token} reads the logins. */
+    static String list(CellFile cell, CellFile.Host host) {
         return cell.coordinators().stream()
                 .sorted(Comparator.comparing(other -> !other.equals(host)))
-                .map(other -> url(other) + "\n")
+                .map(other -> new GeneratedFiles(cell).url(other, cell.port()) + " # ssh " + other.login() + "\n")
                 .collect(Collectors.joining(
                         "", "# The cell's coordinators, in the order in which qf tries them.\n", ""));
     }
@@ -83,15 +120,19 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
     }
 
     /** Makes a token that all coordinators accept, and returns its secret. */
-    private String issue(String name) {
+    private String issue(String name, List<CellFile.Host> up) {
         String revoke = REVOKE.formatted(Scripts.quoted(name), GeneratedFiles.TOKENS);
-        CellFile.Host first = cell.coordinators().get(0);
+        CellFile.Host first = up.get(0);
         List<String> secretAndLine = shell.run(first, revoke + CREATE).lines().toList();
         if (secretAndLine.size() != 2 || !secretAndLine.get(1).startsWith(name + " read ")) {
             throw StartException.unavailable(first.id() + ": qf token create did not make the token " + name);
         }
         String append = revoke + APPEND.formatted(Scripts.quoted(secretAndLine.get(1)));
-        cell.coordinators().stream().skip(1).forEach(other -> shell.run(other, append));
+        up.stream().skip(1).forEach(other -> shell.run(other, append));
+        cell.coordinators().stream()
+                .filter(other -> !up.contains(other))
+                .map(other -> Scripts.quoted(TokenLists.unsent(secretAndLine.get(1), url(other))))
+                .forEach(note -> shell.run(first, "tokens=" + GeneratedFiles.TOKENS + "\n" + APPEND.formatted(note)));
         return secretAndLine.get(0);
     }
 

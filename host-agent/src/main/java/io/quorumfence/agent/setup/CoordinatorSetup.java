@@ -1,17 +1,20 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.doctor.Parallel;
+import io.quorumfence.config.TokenLists;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
-/** Starts coordinators with TLS and tokens. A new one takes the configuration and the tokens of an existing one. */
+/** Starts and stops coordinators with TLS and tokens. A new one takes the tokens that all existing ones accept. */
 record CoordinatorSetup(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
     private static final String CLIENT = "~/.config/quorumfence/";
 
     /** Any answer will do, a refusal too: an operator may have revoked the first token since. */
-    private static final String START = """
-            systemctl enable --now quorumfence-coordinator
+    private static final String AWAIT = """
             for attempt in $(seq 40); do
                 sleep 2
                 said=$(qf status --coordinator %s --coordinator-ca %s 2>&1) && exit
@@ -21,37 +24,116 @@ record CoordinatorSetup(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
             exit 1
             """;
 
+    /** A coordinator's view lags behind the agents by a poll, and theirs of each other by a beat. */
+    private static final String QUIET = """
+            for attempt in $(seq 8); do
+                said=$(qf status 2>/dev/null) && exit
+                case $? in 1 | 2) sleep 1 ;; *) exit 0 ;; esac
+            done
+            echo "$said"
+            """;
+
+    /** Root's token on a host that becomes a coordinator, if it is the one that can only read. */
+    private static final String DROP_READ_TOKEN = """
+            token=~/.config/quorumfence/token
+            if [ -e $token ] && grep -qF "%s read sha256:$(tr -d '\\n' <$token | sha256sum | cut -d' ' -f1)" %s; then
+                rm $token
+            fi
+            """;
+
+    /** The configuration goes last, for it marks the host as a coordinator. */
+    static final String REMOVE = """
+            if [ -e %1$scoordinator.yaml ]; then
+                systemctl disable --now quorumfence-coordinator
+                rm -f %1$stokens %1$stls/coordinator.* %1$s.applied/coordinator.yaml ~/.config/quorumfence/coordinator
+                mv %1$scoordinator.yaml %1$scoordinator.yaml.removed
+            fi
+            """.formatted(GeneratedFiles.ETC);
+
+    /** Sets up those that are missing, with the configuration of an existing one. */
     void run(List<CellFile.Host> hosts) throws IOException {
-        GeneratedFiles files = new GeneratedFiles(cell);
         for (CellFile.Host host : hosts) {
-            String url = files.url(host, cell.port());
-            steps.step("start the coordinator on " + host.id() + ", where root can then use qf: " + url, () -> {
+            steps.step("start the coordinator on " + host.id() + ", where root can then use qf: " + url(host), () -> {
                 if (shell.read(host, GeneratedFiles.COORDINATOR).isEmpty()) {
-                    install(host, url, existing(GeneratedFiles.COORDINATOR).orElseGet(files::coordinator));
+                    String config = cell.coordinators().stream()
+                            .map(other -> shell.read(other, GeneratedFiles.COORDINATOR))
+                            .filter(text -> !text.isEmpty())
+                            .findFirst()
+                            .orElseGet(new GeneratedFiles(cell)::coordinator);
+                    install(host, config, cell.coordinators());
                 }
-                shell.run(host, START.formatted(Scripts.quoted(url), GeneratedFiles.CA));
+                shell.run(host, "systemctl enable --now quorumfence-coordinator\n" + awaiting(host));
             });
         }
     }
 
-    /** The configuration comes last, for it marks the host as done. */
-    private void install(CellFile.Host host, String url, String config) throws IOException {
-        Optional<String> tokens = existing(GeneratedFiles.TOKENS);
-        String script = keys.forCoordinator(host)
-                + Scripts.create(GeneratedFiles.TOKENS, "644", tokens.isPresent() ? tokens.get() : firstToken(host))
-                + Scripts.create(CLIENT + "ca.pem", "644", Files.readString(keys.shared("ca.pem")))
-                + Scripts.create(CLIENT + "coordinator", "644", url + "\n");
-        if (Files.exists(keys.adminToken())) {
-            script += Scripts.create(CLIENT + "token", "600", Files.readString(keys.adminToken()));
+    /**
+     * The configuration comes last, for it marks the host as done.
+     *
+     * @param sources the hosts whose token files count
+     */
+    void install(CellFile.Host host, String config, List<CellFile.Host> sources) throws IOException {
+        Map<String, String> tokens = new LinkedHashMap<>();
+        for (CellFile.Host source : sources) {
+            String text = shell.read(source, GeneratedFiles.TOKENS);
+            if (!text.isEmpty()) {
+                tokens.put(source.addresses().isEmpty() ? source.id().value() : url(source), text);
+            }
         }
-        shell.run(host, script + Scripts.create(GeneratedFiles.COORDINATOR, "644", config));
+        String file = tokens.isEmpty() ? firstToken(host) : new TokenLists(tokens).common();
+        String script = keys.forCoordinator(host)
+                + Scripts.replace(GeneratedFiles.TOKENS, "644", file)
+                + Scripts.create(CLIENT + "ca.pem", "644", Files.readString(keys.shared("ca.pem")))
+                + Scripts.create(CLIENT + "coordinator", "644", url(host) + "\n");
+        String admin = Files.exists(keys.adminToken()) ? Files.readString(keys.adminToken()) : "";
+        if (tokens.isEmpty()) {
+            script += Scripts.replace(CLIENT + "token", "600", admin);
+        } else if (file.contains(" operate sha256:" + CellKeys.digest(admin.strip()))) {
+            script += DROP_READ_TOKEN.formatted(ClientSetup.tokenName(host), GeneratedFiles.TOKENS)
+                    + Scripts.create(CLIENT + "token", "600", admin);
+        }
+        shell.run(
+                host,
+                script
+                        + new ConfigFile(shell, host, "coordinator").recording(config)
+                        + Scripts.create(GeneratedFiles.COORDINATOR, "644", config));
     }
 
-    private Optional<String> existing(String path) {
-        return cell.coordinators().stream()
-                .map(host -> shell.read(host, path))
-                .filter(text -> !text.isEmpty())
-                .findFirst();
+    /** Also starts one that does not run. Returns when it answers. */
+    void restart(CellFile.Host host) {
+        shell.run(
+                host,
+                "systemctl enable quorumfence-coordinator\nsystemctl restart quorumfence-coordinator\n"
+                        + ConfigFile.restartDone("coordinator")
+                        + awaiting(host));
+    }
+
+    void remove(CellFile.Host host) {
+        shell.run(host, REMOVE);
+    }
+
+    /** Waits some seconds until no coordinator shows a passing alert, and shows the status if one remains. */
+    static void awaitQuiet(CellFile cell, RemoteShell shell, Steps steps) {
+        Parallel.map(cell.coordinators(), host -> {
+                    try {
+                        return shell.run(host, QUIET);
+                    } catch (StartException down) {
+                        return "";
+                    }
+                })
+                .stream()
+                .filter(status -> !status.isBlank())
+                .findFirst()
+                .ifPresent(status ->
+                        steps.say("qf status says:\n" + status.strip().indent(2).stripTrailing()));
+    }
+
+    private String awaiting(CellFile.Host host) {
+        return AWAIT.formatted(Scripts.quoted(url(host)), GeneratedFiles.CA);
+    }
+
+    private String url(CellFile.Host host) {
+        return new GeneratedFiles(cell).url(host, cell.port());
     }
 
     /** Returns a token file. Its secret is saved before any coordinator has the file, so that it cannot get lost. */

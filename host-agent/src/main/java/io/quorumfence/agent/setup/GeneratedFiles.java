@@ -27,9 +27,21 @@ record GeneratedFiles(CellFile cell) {
     static final String TOKENS = ETC + "tokens";
     static final String CA = ETC + "tls/ca.pem";
 
-    /** As the first host's agent will read it, but for SSH fencing and agent.properties, which the hosts provide. */
+    /** Marks the first line of a generated file. */
+    static final String EXAMPLES = "All keys: /usr/share/doc/quorumfence-";
+
+    /** Keys under {@code coordinator} that belong to the cell's entry in coordinator.yaml. */
+    private static final List<String> OF_CELL = List.of("siblings", "recovery", "cloudstack");
+
     AgentConfig agentConfig() {
-        return parse("as agent.yaml", agent(cell.hosts().get(0), List.of()));
+        return agentConfig(cell.hosts().get(0));
+    }
+
+    /** As a host's agent will read it, but for SSH fencing and agent.properties, which the hosts provide. */
+    AgentConfig agentConfig(CellFile.Host host) {
+        return parse(
+                "as agent.yaml",
+                dump("agent", agentSettings(host, List.of(), true).tree()));
     }
 
     static AgentConfig parse(String name, String text) {
@@ -37,22 +49,31 @@ record GeneratedFiles(CellFile cell) {
                 .config();
     }
 
+    /** For a new cell, which begins with the hook off whatever its file says. */
     String agent(CellFile.Host self, List<HostSurvey> surveys) {
-        return agent(self, surveys, mayMoveVms());
+        return dump(
+                "agent",
+                agentSettings(self, surveys, true).with("hook.mode", "off").tree());
     }
 
-    /** A new cell moves VMs off lost disks, unless its own settings conflict with that, or agent.properties may. */
-    private boolean mayMoveVms() {
-        boolean namesAction = cell.agent().get("selfFence") instanceof Map<?, ?> own && own.containsKey("action");
+    /** @param movesVms whether VMs should move off lost disks where the cell file's own settings allow it */
+    Settings agentSettings(CellFile.Host self, List<HostSurvey> surveys, boolean movesVms) {
+        return settings(self, surveys, movesVms && mayMoveVms(self));
+    }
+
+    /** Not if the cell's own settings conflict with it, or agent.properties may. */
+    private boolean mayMoveVms(CellFile.Host self) {
+        Settings given = cell.agentOf(self);
         try {
-            parse("as agent.yaml", agent(cell.hosts().get(0), List.of(), true));
-            return namesAction || !cell.agent().containsKey("agentProperties");
+            parse("as agent.yaml", dump("agent", settings(self, List.of(), true).tree()));
+            return given.get("selfFence.action").isPresent()
+                    || given.get("agentProperties").isEmpty();
         } catch (StartException e) {
             return false;
         }
     }
 
-    private String agent(CellFile.Host self, List<HostSurvey> surveys, boolean movesVms) {
+    private Settings settings(CellFile.Host self, List<HostSurvey> surveys, boolean movesVms) {
         Map<String, Object> yaml = new LinkedHashMap<>();
         yaml.put("cell", cell.cell().value());
         yaml.put("host", self.id().value());
@@ -69,24 +90,10 @@ record GeneratedFiles(CellFile cell) {
         yaml.put("storages", cell.storages());
         yaml.put("security", new TreeMap<>(Map.of("macKeyFile", ETC + "mac.key", "tls", tls("host"))));
         yaml.put("ssh", Map.of("keyFile", ETC + "ssh.key"));
-        cell.agent().forEach((key, value) -> {
-            if (value != null) {
-                yaml.merge(key, value, GeneratedFiles::overlay);
-            }
-        });
-        return dump("agent", yaml);
+        return new Settings(yaml).under(cell.agentOf(self).tree());
     }
 
-    private static Object overlay(Object generated, Object given) {
-        if (generated instanceof Map<?, ?> defaults && given instanceof Map<?, ?> own) {
-            Map<Object, Object> both = new LinkedHashMap<>(defaults);
-            both.putAll(own);
-            return both;
-        }
-        return given;
-    }
-
-    private static Map<String, Object> member(CellFile.Host host, List<HostSurvey> surveys) {
+    static Map<String, Object> member(CellFile.Host host, List<HostSurvey> surveys) {
         Map<String, Object> member =
                 new LinkedHashMap<>(Map.of("host", host.id().value()));
         member.put("addresses", host.addresses());
@@ -107,6 +114,10 @@ record GeneratedFiles(CellFile cell) {
     }
 
     String coordinator() {
+        return dump("coordinator", coordinatorSettings().tree());
+    }
+
+    Settings coordinatorSettings() {
         int agentPort = agentConfig().ports().http();
         Map<String, Object> entry =
                 new LinkedHashMap<>(Map.of("cell", cell.cell().value()));
@@ -116,15 +127,21 @@ record GeneratedFiles(CellFile cell) {
         if (!cell.recovery().isEmpty()) {
             entry.put("recovery", cell.recovery());
         }
+        Settings given = Settings.of(cell.options().coordinator());
+        Settings own = new Settings(entry);
+        for (String key : OF_CELL) {
+            own = own.under(Settings.NONE.taking(key, given).tree());
+            given = given.with(key, null);
+        }
         Map<String, String> identity = tls("coordinator");
         identity.remove("ca");
         String any = cell.address(cell.coordinators().get(0)).contains(":") ? "::" : "0.0.0.0";
         Map<String, Object> yaml = new LinkedHashMap<>();
         yaml.put("listen", new TreeMap<>(Map.of("address", any, "port", cell.port())));
         yaml.put("access", new TreeMap<>(Map.of("tls", identity, "tokens", TOKENS)));
-        yaml.put("cells", List.of(entry));
+        yaml.put("cells", List.of(own.tree()));
         yaml.put("security", Map.of("tls", tls("coordinator")));
-        return dump("coordinator", yaml);
+        return new Settings(yaml).under(given.tree());
     }
 
     private Map<String, Object> agentEntry(CellFile.Host host, int port) {
@@ -142,20 +159,24 @@ record GeneratedFiles(CellFile cell) {
         return "https://" + NetUtil.toSocketAddressString(cell.address(host), port);
     }
 
-    /** The packaged unit knows only the default device and timeout. */
-    static String keeperUnit(AgentConfig config) {
+    static List<String> keeperCommand(AgentConfig config) {
         KeeperSpec keeper = new KeeperSpec(
                 Path.of("/usr/libexec/quorumfence/qf-keeper"),
                 config.run().resolve("keeper"),
                 config.cell().watchdog(),
                 config.watchdogPath().orElse(Path.of("/dev/null")),
                 config.cell().deadlines().watchdog());
-        String command = keeper.command().stream()
+        return keeper.command().stream()
                 .filter(word -> !word.equals("--daemon"))
-                .map(GeneratedFiles::unitWord)
-                .collect(Collectors.joining(" "));
+                .toList();
+    }
+
+    /** The packaged unit knows only the default device and timeout. */
+    static String keeperUnit(AgentConfig config) {
+        String command =
+                keeperCommand(config).stream().map(GeneratedFiles::unitWord).collect(Collectors.joining(" "));
         return """
-                # Keep this in step with watchdog and deadlines.watchdog in agent.yaml.
+                # qf cell apply keeps this in step with watchdog and deadlines.watchdog in agent.yaml.
                 [Service]
                 ExecStartPre=/bin/mkdir -p -m 0700 %s
                 ExecStart=
@@ -170,17 +191,17 @@ record GeneratedFiles(CellFile cell) {
         return word;
     }
 
-    private static Map<String, String> tls(String name) {
+    static Map<String, String> tls(String name) {
         return new TreeMap<>(
                 Map.of("ca", CA, "certificate", ETC + "tls/" + name + ".pem", "key", ETC + "tls/" + name + ".key"));
     }
 
-    private static String dump(String program, Map<String, Object> yaml) {
+    static String dump(String program, Map<String, Object> yaml) {
         DumperOptions options = new DumperOptions();
         options.setSplitLines(false);
         options.setIndicatorIndent(2);
         options.setIndentWithIndicator(true);
-        return "# Yours to edit. All keys: /usr/share/doc/quorumfence-" + program + "/examples/" + program + ".yaml\n"
-                + new Yaml(options).dump(yaml);
+        return "# Written from the cell file; see qf cell apply. " + EXAMPLES + program + "/examples/" + program
+                + ".yaml\n" + new Yaml(options).dump(yaml);
     }
 }

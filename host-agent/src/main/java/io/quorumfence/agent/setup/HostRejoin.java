@@ -13,6 +13,24 @@ import java.util.Set;
 public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
     public void run(CellFile.Host host) throws IOException {
         List<HostSurvey> surveys = HostSurvey.ofAll(cell, shell);
+        // A host that the others list as a coordinator becomes one again.
+        String list = surveys.stream()
+                .filter(survey ->
+                        survey.has("file", ClientSetup.LIST) && !survey.host().equals(host))
+                .findFirst()
+                .map(survey -> shell.read(survey.host(), ClientSetup.LIST))
+                .orElse("");
+        boolean hadOne = list.isEmpty()
+                ? cell.coordinators().contains(host)
+                : list.contains(new GeneratedFiles(cell).url(host, cell.port()));
+        List<CellFile.Host> coordinators = cell.coordinatorsAmong(
+                other -> (hadOne && other.equals(host))
+                        || surveys.get(cell.hosts().indexOf(other)).has("file", GeneratedFiles.COORDINATOR),
+                other -> false);
+        new HostRejoin(cell.withCoordinators(coordinators), keys, shell, steps).run(host, surveys);
+    }
+
+    private void run(CellFile.Host host, List<HostSurvey> surveys) throws IOException {
         Steps.refuseIfAny(new Preflight(cell, keys, surveys).problems());
         HostSurvey own = surveys.get(cell.hosts().indexOf(host));
         List<RemoteAgent> siblings = surveys.stream()
@@ -53,15 +71,27 @@ public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps 
         String config = YamlEdit.set(withHostKey(sibling.config(), own), List.of("host"), "'" + name + "'");
         // A new boot under this name is proof that the old one has ended, so the old one must not be beating.
         shell.run(sibling.host(), "qf-agent cell require-silent " + Scripts.quoted(name));
-        steps.step("copy its keys and the agent.yaml of " + sibling.host().id() + " to " + name, () -> {
-            agent.draft(keys, config);
-            try {
-                agent.requireStorages();
-                agent.adoptDraft();
-            } finally {
-                shell.run(agent.host(), "rm -f " + GeneratedFiles.DRAFT); // qf cell init would adopt it unchecked
+        steps.step(
+                "copy its keys and the agent.yaml of " + sibling.host().id() + " to " + name,
+                () -> install(agent, config, sibling));
+    }
+
+    /** Gives a blank host its keys and this agent.yaml, unless it does not see the cell's storages. */
+    void install(RemoteAgent agent, String config, RemoteAgent sibling) throws IOException {
+        agent.draft(keys, config);
+        try {
+            // During a rotation, only a member knows which MAC keys belong to its agent.yaml.
+            for (String file : List.of("mac.key", CellKeys.NEXT_MAC_KEY)) {
+                String key = shell.read(sibling.host(), GeneratedFiles.ETC + file);
+                if (!key.isEmpty()) {
+                    shell.run(agent.host(), Scripts.replace(GeneratedFiles.ETC + file, "600", key));
+                }
             }
-        });
+            agent.requireStorages();
+            agent.adoptDraft();
+        } finally {
+            shell.run(agent.host(), "rm -f " + GeneratedFiles.DRAFT); // qf cell init would adopt it unchecked
+        }
     }
 
     static String withHostKey(String config, HostSurvey survey) {
@@ -71,7 +101,7 @@ public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps 
         Member member = members.stream()
                 .filter(one -> one.host().equals(id) && !one.removed())
                 .findFirst()
-                .orElseThrow(() -> new StartException(id + " is not a member; see docs/operations/members.md"));
+                .orElseThrow(() -> new StartException(id + " is not a member; add it with qf cell apply"));
         if (!Set.copyOf(member.addresses().values())
                 .equals(Set.copyOf(survey.host().addresses().values()))) {
             throw new StartException(

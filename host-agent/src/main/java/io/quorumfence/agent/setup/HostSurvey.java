@@ -39,7 +39,13 @@ record HostSurvey(CellFile.Host host, List<String> facts) {
     }
 
     static List<HostSurvey> ofAll(CellFile cell, RemoteShell shell) {
-        AgentConfig config = new GeneratedFiles(cell).agentConfig();
+        return Parallel.map(cell.hosts(), host -> of(host, cell, shell, ""));
+    }
+
+    /** @param more a script that prints further facts */
+    static HostSurvey of(CellFile.Host host, CellFile cell, RemoteShell shell, String more) {
+        GeneratedFiles files = new GeneratedFiles(cell);
+        AgentConfig config = cell.hosts().contains(host) ? files.agentConfig(host) : files.agentConfig();
         List<String> script = new ArrayList<>(List.of(SCRIPT));
         config.watchdogPath().ifPresent(path -> script.add("exists " + Scripts.quoted(path.toString())));
         for (StorageSpec storage : withPaths(config)) {
@@ -47,10 +53,16 @@ record HostSurvey(CellFile.Host host, List<String> facts) {
             script.add("exists " + Scripts.quoted(storage.path()));
             script.add("used " + Scripts.quoted(storage.path()));
         }
-        return Parallel.map(
-                cell.hosts(),
-                host -> new HostSurvey(
-                        host, shell.run(host, String.join("\n", script)).lines().toList()));
+        script.add(more);
+        return new HostSurvey(
+                host, shell.run(host, String.join("\n", script)).lines().toList());
+    }
+
+    /** The hosts that should run a coordinator. */
+    static List<CellFile.Host> coordinators(CellFile cell, List<HostSurvey> surveys) {
+        return cell.coordinatorsAmong(
+                host -> surveys.get(cell.hosts().indexOf(host)).has("file", GeneratedFiles.COORDINATOR),
+                host -> surveys.get(cell.hosts().indexOf(host)).has("package", "coordinator"));
     }
 
     /** The storages that a shell can look at. */

@@ -9,6 +9,7 @@ import io.quorumfence.agent.doctor.AgentPages;
 import io.quorumfence.agent.doctor.HostDoctor;
 import io.quorumfence.agent.effect.local.RunDirectory;
 import io.quorumfence.config.DurationText;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.quorum.Quorum;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -44,7 +45,7 @@ public final class LocalAgent {
     /** Returns what is in force once the agent has joined under the present agent.yaml. */
     public String await() throws IOException, InterruptedException {
         long startNs = System.nanoTime();
-        try (AgentPages pages = new AgentPages(config)) {
+        try (AgentPages pages = AgentPages.ignoringExpiry(config)) {
             while (true) {
                 // The copy first: once it is new, the old process has ended and cannot be the one that answers.
                 Optional<JsonObject> status = isLoaded() ? pages.status() : Optional.empty();
@@ -82,7 +83,7 @@ public final class LocalAgent {
         }
     }
 
-    private Optional<String> obstacle(JsonObject status) {
+    private Optional<String> obstacle(JsonObject status) throws IOException {
         long answering = AgentPages.objects(status, "storages").stream()
                 .filter(storage -> storage.getValue("lastOkAgeMs") != null)
                 .count();
@@ -96,6 +97,14 @@ public final class LocalAgent {
         if (!status.getBoolean("vmsComplete")) {
             return Optional.of("libvirt does not list the VMs");
         }
+        if (config.cell().reaction().shadow() && new RunDirectory(config.run()).isArmed()) {
+            return Optional.of("the host is still armed, because not all majorities know of its shadow mode");
+        }
+        if (hookTrouble().isEmpty()
+                && AgentPages.objects(status, "alerts").stream()
+                        .anyMatch(alert -> AlertCode.HOOK_NOT_IN_FORCE.is(alert.getString("code")))) {
+            return Optional.of("the agent has not yet seen that libvirt calls the hook");
+        }
         return HostDoctor.hook(config).mode() == config.cell().hook().mode()
                 ? hookTrouble()
                 : Optional.of("the agent has not written " + config.hookFile());
@@ -105,7 +114,7 @@ public final class LocalAgent {
         return config.cell().hook().isAsked() ? HostDoctor.hook(config).trouble() : Optional.empty();
     }
 
-    private boolean isLoaded() throws IOException {
+    boolean isLoaded() throws IOException {
         return LastGoodConfig.find(FILE).equals(Optional.of(LastGoodConfig.of(read)));
     }
 }

@@ -13,7 +13,7 @@ record Preflight(CellFile cell, CellKeys keys, List<HostSurvey> surveys) {
         AgentConfig config = new GeneratedFiles(cell).agentConfig();
         List<String> problems = new ArrayList<>();
         for (HostSurvey survey : surveys) {
-            problems.addAll(survey.lacks(cell, config));
+            problems.addAll(survey.lacks(cell, new GeneratedFiles(cell).agentConfig(survey.host())));
             if (keys.isForeign(survey)) {
                 problems.add(survey.host().id() + ": " + GeneratedFiles.ETC
                         + " belongs to an existing cell whose keys are not in " + keys.directory()
@@ -34,7 +34,7 @@ record Preflight(CellFile cell, CellKeys keys, List<HostSurvey> surveys) {
                 .filter(survey -> cellExists() && !survey.isConfigured() && !survey.has("file", GeneratedFiles.DRAFT))
                 .map(survey -> survey.host().id()
                         + ": the cell exists, and this host is blank. If it was reinstalled, run qf cell rejoin;"
-                        + " if it is new, see docs/operations/members.md")
+                        + " if it is new, run qf cell apply")
                 .toList();
     }
 

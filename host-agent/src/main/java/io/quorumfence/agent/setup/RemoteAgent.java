@@ -6,6 +6,25 @@ import java.util.List;
 
 /** The agent's files and services on one host. Every method may be repeated. */
 record RemoteAgent(RemoteShell shell, CellFile.Host host) {
+    static final String RESTART_LIBVIRT = """
+            for daemon in libvirtd virtqemud; do
+                [ ! -e /run/$daemon.pid ] || systemctl try-restart $daemon
+            done
+            """;
+
+    private static final String KEEPER_UNIT = "/etc/systemd/system/quorumfence-keeper.service.d/50-cell.conf";
+
+    /** Without its file the hook allows every start. agent.yaml goes last, for it marks the host as unfinished. */
+    private static final String RETIRE = """
+            systemctl disable --now quorumfence-agent
+            systemctl stop quorumfence-stand-in
+            systemctl disable quorumfence-keeper
+            cd %s
+            rm -f /run/quorumfence/stand-in /var/lib/quorumfence/hook %s ~/.config/quorumfence/token
+            rm -rf mac.key* ssh.key tls/host.* tls/ca.pem fence/.ssh/authorized_keys coordinators .applied
+            mv agent.yaml agent.yaml.removed
+            """.formatted(GeneratedFiles.ETC, KEEPER_UNIT);
+
     String config() {
         return shell.read(host, GeneratedFiles.AGENT);
     }
@@ -31,11 +50,12 @@ record RemoteAgent(RemoteShell shell, CellFile.Host host) {
 
     /** Makes the draft the configuration. A link, unlike a move, fails if there is one already. */
     void adoptDraft() {
-        String unit = GeneratedFiles.keeperUnit(
-                GeneratedFiles.parse(host.id().value(), shell.read(host, GeneratedFiles.DRAFT)));
+        String draft = shell.read(host, GeneratedFiles.DRAFT);
+        String unit = GeneratedFiles.keeperUnit(GeneratedFiles.parse(host.id().value(), draft));
         shell.run(
                 host,
-                Scripts.create("/etc/systemd/system/quorumfence-keeper.service.d/50-cell.conf", "644", unit)
+                Scripts.create(KEEPER_UNIT, "644", unit)
+                        + file().recording(draft)
                         + """
                 systemctl daemon-reload
                 ln %1$s %2$s
@@ -47,19 +67,17 @@ record RemoteAgent(RemoteShell shell, CellFile.Host host) {
         shell.run(host, "systemctl enable --now quorumfence-keeper quorumfence-agent");
     }
 
+    ConfigFile file() {
+        return new ConfigFile(shell, host, "agent");
+    }
+
     /** Replaces agent.yaml by a text that the host's own agent accepts, and keeps the old one beside it. */
     void rewrite(String text) {
-        shell.run(
-                host,
-                Scripts.replace(GeneratedFiles.AGENT + ".new", "600", text) + """
-                config=%s
-                trap 'rm -f $config.new' EXIT
-                qf-agent --check --config $config.new
-                chown --reference=$config $config.new
-                chmod --reference=$config $config.new
-                cp -p $config $config.old
-                mv $config.new "$(readlink -f $config)"
-                """.formatted(GeneratedFiles.AGENT));
+        file().write(text);
+    }
+
+    void setKeeperUnit(String unit) {
+        shell.run(host, Scripts.replace(KEEPER_UNIT, "644", unit) + "systemctl daemon-reload");
     }
 
     /** Restarts libvirt if it does not call the hook yet, and reloads an agent that runs on an older file. */
@@ -67,12 +85,43 @@ record RemoteAgent(RemoteShell shell, CellFile.Host host) {
         shell.run(host, """
                 pending=$(qf-agent cell pending)
                 case $pending in *libvirt*)
-                    for daemon in libvirtd virtqemud; do
-                        [ ! -e /run/$daemon.pid ] || systemctl try-restart $daemon
-                    done
+                %s
                 esac
                 case $pending in *reload*) systemctl reload quorumfence-agent ;; esac
-                """);
+                """.formatted(RESTART_LIBVIRT));
+    }
+
+    /** Restarts or starts the agent once that is safe, and returns what is in force when it has joined again. */
+    String restart() {
+        return "  " + host.id() + ": "
+                + shell.run(host, "qf-agent cell restart\n" + ConfigFile.restartDone("agent"))
+                        .strip();
+    }
+
+    /** The same where the package is older: a host with this release's checks that it is safe. */
+    String restartEarlierRelease(CellFile.Host observer) {
+        if (shell.run(host, "! systemctl is-active --quiet quorumfence-agent || echo runs")
+                .isBlank()) {
+            start();
+        } else {
+            shell.run(
+                    observer,
+                    "qf-agent cell await-safety " + Scripts.quoted(host.id().value()));
+            apply();
+        }
+        String inForce = await();
+        shell.run(host, ConfigFile.restartDone("agent"));
+        return inForce;
+    }
+
+    /** @param option empty to add the member; {@code --remove} or {@code --off} to remove it */
+    void changeMember(String member, String option) {
+        shell.run(host, "qf-agent cell member " + option + " " + Scripts.quoted(member));
+    }
+
+    /** Makes a host that is not in the cell blank again. Its packages and its journal stay. */
+    void retire() {
+        shell.run(host, CoordinatorSetup.REMOVE + RETIRE + ConfigFile.restartDone("agent"));
     }
 
     /** Waits until the agent has joined under its present file, and returns what is in force. */

@@ -156,8 +156,8 @@ class CellSetupTest {
                     if (script.contains("doctor")) {
                         return Json.encode(List.of(new HostReport("h", Finding.fail("ssh", "refused", "open it"))));
                     }
-                    if (script.contains("qf cloudstack")) {
-                        return ""; // The doctor's question to a coordinator, which changes nothing.
+                    if (script.contains("qf cloudstack") || script.contains("coordinator.yaml")) {
+                        return ""; // The doctor's questions about coordinators, which change nothing.
                     }
                     changes.add(host.id().value());
                     if (script.contains("cell await")) {

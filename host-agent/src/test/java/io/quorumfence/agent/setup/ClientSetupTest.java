@@ -82,8 +82,12 @@ class ClientSetupTest {
                     .containsExactly("admin operate hash now", "host-h3 read " + secret + " now");
             assertThat(hosts.resolve(host + "/.config/quorumfence/token")).hasContent("admin's");
         }
-        assertThat(hosts.resolve("h2/coordinators")).content().endsWith("2:8080\nhttps://127.0.0.1:8080\n");
-        assertThat(hosts.resolve("h3/coordinators")).content().endsWith("1:8080\nhttps://127.0.0.2:8080\n");
+        assertThat(hosts.resolve("h2/coordinators"))
+                .content()
+                .endsWith("2:8080 # ssh root@h2\nhttps://127.0.0.1:8080 # ssh root@h1\n");
+        assertThat(hosts.resolve("h3/coordinators"))
+                .content()
+                .endsWith("1:8080 # ssh root@h1\nhttps://127.0.0.2:8080 # ssh root@h2\n");
         assertThat(said).noneMatch(line -> line.contains("secret"));
     }
 

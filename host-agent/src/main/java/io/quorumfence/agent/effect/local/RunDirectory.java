@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.command.LocalCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,23 @@ public record RunDirectory(Path path) {
     /** Whether an agent has run in this boot. */
     public boolean hadAgent() {
         return Files.exists(path.resolve(TmpfsState.TERMS));
+    }
+
+    /** Whether the last agent of this boot kept other deadlines, action or watchdog, because the host was armed. */
+    public boolean holdsOtherTerms(CellConfig configured) throws IOException {
+        return hadAgent()
+                && !Files.readString(path.resolve(TmpfsState.TERMS))
+                        .equals(LifeTerms.of(configured).text());
+    }
+
+    /** Whether a stand-in runs, and has what it needs to renew the lease. */
+    public boolean hasBriefedStandIn() throws IOException {
+        return StandInPage.isReady(path.resolve("stand-in"));
+    }
+
+    /** The keeper obeys only while the host is not armed. */
+    public void requestKeeperStop() throws IOException {
+        KeeperPage.map(path.resolve("keeper")).store(KeeperPage.STOP_REQUEST, 1);
     }
 
     /** What {@link #keepConfig} stored in this boot. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The file that the agent shares with its stand-in, and the lock that silences the stand-in (docs/native.md). */
@@ -50,6 +51,25 @@ final class StandInPage {
             return null;
         }
         return new StandInPage(lock);
+    }
+
+    /**
+     * Whether the page has a brief and its stand-in ticks. Blocks for up to a second. Not for the agent's own process,
+     * which would lose its lock.
+     */
+    static boolean isReady(Path file) throws IOException {
+        if (file.toFile().length() < SIZE) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(file)) {
+            MappedByteBuffer page = channel.map(FileChannel.MapMode.READ_ONLY, 0, SIZE);
+            long tickNs = (long) WORD.getVolatile(page, TICK_NS);
+            for (int i = 0; i < 100 && (long) WORD.getVolatile(page, TICK_NS) == tickNs; i++) {
+                LockSupport.parkNanos(10_000_000);
+            }
+            int slot = SLOTS + (int) ((long) WORD.getVolatile(page, GENERATION) % 2) * SLOT_BYTES;
+            return (long) WORD.getVolatile(page, TICK_NS) != tickNs && (long) WORD.getVolatile(page, slot) > 0;
+        }
     }
 
     /** Writes every byte of a new page, so that no later store needs room on a full tmpfs. */

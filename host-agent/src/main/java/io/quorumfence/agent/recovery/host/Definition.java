@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,18 @@ public record Definition(
 
     public Extras extrasOrNone() {
         return Objects.requireNonNullElse(extras, Extras.NONE);
+    }
+
+    /** Whether these keys decrypt all of its firmware state. */
+    public boolean opensWith(List<byte[]> keys) {
+        try {
+            for (SealedFile file : extrasOrNone().firmware()) {
+                new FileSeal(keys).open(file);
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     public Definition with(Extras others) {

@@ -1,0 +1,53 @@
+package io.quorumfence.agent.recovery;
+
+import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.recovery.core.Bundle;
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.wire.MacKeys;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Looks at the VM catalog on this host's disk, beside the running agent. Blocks. */
+public final class StoredCatalog {
+    private StoredCatalog() {}
+
+    /** Beside the journal and not in it: journals are passed around, and definitions may hold secrets. */
+    public static Path directory(AgentConfig config) {
+        return config.journal()
+                .resolveSibling("vm-catalog")
+                .resolve(config.cell().cell().value());
+    }
+
+    /** The keys for the firmware state in the catalog. */
+    public static List<byte[]> firmwareKeys(MacKeys keys) {
+        return keys.derive("firmware state");
+    }
+
+    /** The names of the VMs whose firmware state these keys do not open. */
+    public static List<String> unreadable(AgentConfig config, MacKeys keys) throws IOException {
+        return unreadable(directory(config), firmwareKeys(keys));
+    }
+
+    static List<String> unreadable(Path directory, List<byte[]> keys) throws IOException {
+        List<String> names = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "vm-*.json")) {
+                for (Path file : files) {
+                    for (Bundle.Vm vm : ReplicaFiles.load(file, Bundle.class)
+                            .map(Bundle::vms)
+                            .orElse(List.of())) {
+                        Definition definition = vm.definition();
+                        if (definition != null && !definition.opensWith(keys)) {
+                            names.add(vm.entry().profile().name());
+                        }
+                    }
+                }
+            }
+        }
+        return names.stream().sorted().toList();
+    }
+}

@@ -1,0 +1,21 @@
+package io.quorumfence.agent.setup;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a host with this release's package says about its agent.
+ *
+ * @param current the running agent is the installed program
+ * @param loaded it has read the present agent.yaml
+ * @param armed the watchdog resets the host unless its lease is renewed
+ * @param behind agent or keeper still run with other deadlines, action or watchdog than agent.yaml has
+ * @param view null if the agent does not answer, as with an expired certificate
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+record AgentReport(
+        boolean current,
+        boolean loaded,
+        boolean armed,
+        boolean behind,
+        @Nullable AgentView view) {}

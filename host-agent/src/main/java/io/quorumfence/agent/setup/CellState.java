@@ -1,0 +1,130 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.doctor.Parallel;
+import io.quorumfence.agent.setup.AgentView.Standing;
+import io.quorumfence.model.HostId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A cell file and what its hosts have now. All but {@link #of} is pure.
+ *
+ * @param hosts those of the cell file, in its order
+ * @param leaving members that the cell file no longer has
+ */
+record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, KeyState keys) {
+    /** Asks all hosts, and changes nothing. */
+    static CellState of(CellFile file, KeyState keys, RemoteShell shell) {
+        List<HostState> hosts = Parallel.map(file.hosts(), host -> HostState.of(host, file, shell));
+        List<CellFile.Host> leaving = new CellState(file, hosts, List.of(), keys).missingFromFile();
+        return new CellState(file, hosts, Parallel.map(leaving, host -> HostState.of(host, file, shell)), keys);
+    }
+
+    /** The members of the record that some agent.yaml or the record itself still counts, but the cell file does not. */
+    List<CellFile.Host> missingFromFile() {
+        Stream<String> configured = hosts.stream()
+                .filter(this::isOurs)
+                .flatMap(host -> host.agent().list("members").stream())
+                .filter(member -> !member.text("removed").equals("on"))
+                .map(CellState::nameOf);
+        List<String> counted = Stream.concat(
+                        configured,
+                        recorded().stream().filter(name -> standing(name).orElseThrow() != Standing.REMOVED))
+                .toList();
+        return recorded().stream()
+                .filter(counted::contains)
+                .filter(name -> hosts.stream().noneMatch(host -> host.name().equals(name)))
+                .map(name -> new CellFile.Host(
+                        new HostId(name),
+                        file.options().removed().getOrDefault(new HostId(name), "root@" + name),
+                        Map.of()))
+                .toList();
+    }
+
+    /** Not through {@link Settings#text}, for which a host could be named like a duration. */
+    static String nameOf(Settings entry) {
+        return String.valueOf(entry.get("host").orElse(""));
+    }
+
+    /** Whether the machine's agent.yaml names this cell and this host. */
+    boolean isOurs(HostState host) {
+        return nameOf(host.agent()).equals(host.name())
+                && String.valueOf(host.agent().get("cell").orElse(""))
+                        .equals(file.cell().value());
+    }
+
+    /** The host that knows the newest cell record; among equals, one that has joined. */
+    HostState reference() {
+        return hosts.stream()
+                .filter(this::isOurs)
+                .max(Comparator.<HostState, Boolean>comparing(
+                                host -> host.view().filter(AgentView::joined).isPresent())
+                        .thenComparing(host ->
+                                host.view().map(AgentView::recordVersion).orElse(-1L)))
+                .orElseThrow(() -> new StartException("nothing was changed: no host has an agent.yaml of cell "
+                        + file.cell() + ". For a new cell, run qf cell init"
+                        + String.join(
+                                "",
+                                hosts.stream()
+                                        .filter(host -> !host.isReachable())
+                                        .map(host -> "\n  " + host.failure())
+                                        .toList())));
+    }
+
+    /** Empty if no agent tells the cell record. */
+    Optional<AgentView> view() {
+        return reference().view().filter(view -> !view.members().isEmpty());
+    }
+
+    /** All members in the order of their slots, by the record or else by an agent.yaml. */
+    List<String> recorded() {
+        return view().map(view ->
+                        view.members().stream().map(AgentView.Member::host).toList())
+                .orElseGet(() -> reference().agent().list("members").stream()
+                        .map(CellState::nameOf)
+                        .toList());
+    }
+
+    /** Empty for a host that the cell has never had. */
+    Optional<Standing> standing(String name) {
+        return view().isPresent()
+                ? member(name).map(AgentView.Member::standing)
+                : reference().agent().list("members").stream()
+                        .filter(entry -> nameOf(entry).equals(name))
+                        .findFirst()
+                        .map(entry -> entry.text("removed").equals("on") ? Standing.REMOVED : Standing.MEMBER);
+    }
+
+    Optional<AgentView.Member> member(String name) {
+        return view().flatMap(view -> view.member(name));
+    }
+
+    /** The hosts of the cell file that have yet to join, or to join again after their removal. */
+    List<HostState> newcomers() {
+        return hosts.stream().filter(this::isNewcomer).toList();
+    }
+
+    boolean isNewcomer(HostState host) {
+        return standing(host.name())
+                .filter(standing -> standing == Standing.MEMBER || standing == Standing.LEAVING)
+                .isEmpty();
+    }
+
+    /** The members that stay and can be changed now. */
+    List<HostState> staying() {
+        return hosts.stream()
+                .filter(host -> !isNewcomer(host) && host.survey().isConfigured())
+                .toList();
+    }
+
+    /** The members that stay and cannot be asked. */
+    List<HostState> unreachable() {
+        return hosts.stream()
+                .filter(host -> !isNewcomer(host) && !host.isReachable())
+                .toList();
+    }
+}

@@ -1,0 +1,52 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.wire.CellCertificate;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/**
+ * What the operator's key directory holds. A missing file is an empty text.
+ *
+ * @param macKey the digest of the cell's MAC key
+ * @param nextMacKey the digest of its successor, while a rotation lasts
+ * @param authority the text of the authority's certificate
+ */
+record KeyState(Path directory, String macKey, String nextMacKey, String authority) {
+    static KeyState of(CellKeys keys) throws IOException {
+        Path authority = keys.shared("ca.pem");
+        return new KeyState(
+                keys.directory(),
+                digest(keys.shared("mac.key")),
+                digest(keys.shared(CellKeys.NEXT_MAC_KEY)),
+                Files.exists(authority) ? Files.readString(authority) : "");
+    }
+
+    private static String digest(Path file) throws IOException {
+        return Files.exists(file) ? CellKeys.digest(file) : "";
+    }
+
+    /** Whether the host's MAC key is one of this directory. */
+    boolean fits(HostState host) {
+        return host.survey().has("mac.key", macKey) || host.survey().has("mac.key", nextMacKey);
+    }
+
+    /** What to tell an operator whose change needs the keys. */
+    String advice() {
+        return (macKey.isEmpty() ? "the cell's keys are not in " : "other keys than the cell's are in ") + directory
+                + "; put them there, or name their directory with --keys";
+    }
+
+    /** None if the text is not PEM. */
+    static List<X509Certificate> certificates(String pem) {
+        try {
+            return CellCertificate.read(pem.getBytes(StandardCharsets.UTF_8));
+        } catch (CertificateException e) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.model.message.Phrases;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What {@code qf cell apply} has found and will do. Planners add to it without touching a host. No progress is stored:
+ * after an interruption, the plan for what the hosts then have must finish the work.
+ */
+final class Plan {
+    private final Map<String, List<String>> differences = new LinkedHashMap<>();
+    private final Set<String> notes = new LinkedHashSet<>();
+    private final Set<String> refusals = new LinkedHashSet<>();
+    private final Set<String> leftOver = new LinkedHashSet<>();
+    private final List<Step> steps = new ArrayList<>();
+
+    /** What a step works with. */
+    record Tools(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
+        RemoteAgent agent(HostState host) {
+            return new RemoteAgent(shell, host.host());
+        }
+
+        String run(HostState host, String script) {
+            return shell.run(host.host(), script);
+        }
+    }
+
+    /** Changes a host or the key directory. It may be interrupted anywhere. */
+    interface Action {
+        void run(Tools tools) throws IOException;
+    }
+
+    /** @param what an imperative, such as "restart the agent on kvm1" */
+    record Step(String what, Action action) {}
+
+    /** Hosts with the same difference share a line. */
+    void differs(String host, String text) {
+        differences.computeIfAbsent(text, key -> new ArrayList<>()).add(host);
+    }
+
+    /** A consequence that the operator should know beforehand, such as a pause of failover. */
+    void note(String sentence) {
+        notes.add(sentence);
+    }
+
+    /** With any refusal, no step runs. It names the way on. */
+    void refuse(String why) {
+        refusals.add(why);
+    }
+
+    /** Something that this run cannot do, although it does the rest. */
+    void leave(String what) {
+        leftOver.add(what);
+    }
+
+    void step(String what, Action action) {
+        steps.add(new Step(what, action));
+    }
+
+    List<String> differences() {
+        return differences.entrySet().stream()
+                .map(entry -> Phrases.list(entry.getValue()) + ": " + entry.getKey())
+                .toList();
+    }
+
+    List<String> notes() {
+        return List.copyOf(notes);
+    }
+
+    List<String> refusals() {
+        return List.copyOf(refusals);
+    }
+
+    List<String> leftOver() {
+        return List.copyOf(leftOver);
+    }
+
+    List<Step> steps() {
+        return List.copyOf(steps);
+    }
+}
