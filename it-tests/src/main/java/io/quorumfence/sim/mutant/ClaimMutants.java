@@ -35,13 +35,13 @@ final class ClaimMutants {
 
     private static Mutant keepsItsClaims() {
         return Mutant.of("keeps-its-claims-as-it-goes-down", "0202")
-                .core("Withdrawal.java", "return s.local.goesDown() && ", "return s.local.life() == null && ")
+                .core("Declaration.java", "if (s.local.goesDown() && ", "if (s.local.life() == null && ")
                 .shownBy("DOWNCLAIMER");
     }
 
     private static Mutant claimsAsItGoesDown() {
         return Mutant.of("claims-as-it-goes-down", "0202")
-                .core("Declaration.java", "if (s.local.goesDown() || nowNs", "if (nowNs")
+                .core("Declarations.java", "s.local.goesDown() || ", "")
                 .shownBy("DOWNCLAIMER");
     }
 
@@ -66,10 +66,7 @@ final class ClaimMutants {
 
     private static Mutant noSecondOpinion() {
         return Mutant.of("no-second-opinion", "step 2")
-                .core(
-                        "Declaration.java",
-                        "if (work.opinions.containsValue(Opinion.SEEN)) {",
-                        "if (work.token != null) {")
+                .core("Declaration.java", "if (opinions.containsValue(Opinion.SEEN)) {", "if (work.token != null) {")
                 .core("Declaration.java", "if (silent < needed) {", "if (silent < 0) {")
                 .coveredBecause("a peer that sees the suspect says so when it is asked for its promise")
                 .core("Witness.java", "if (!promised && isSeen(", "if (!promised && nowNs < 0 && isSeen(")
@@ -82,19 +79,19 @@ final class ClaimMutants {
         return promiseWithoutAClaim("promise-before-claim", "step 3")
                 .core(
                         "Declaration.java",
-                        "        claim(s, work, nowNs, out);",
-                        "        PromiseCollecting.ask(s, work, nowNs, out);\n        claim(s, work, nowNs, out);")
+                        "        claim(nowNs, out);",
+                        "        promises.ask(nowNs, out);\n        claim(nowNs, out);")
                 .core(
-                        "PromiseCollecting.java",
+                        "Promises.java",
                         "record.claim(work.requireToken()).ifPresent(claim -> {",
                         "(work.token != null ? record.claim(work.token) : java.util.Optional.of(new"
-                                + " Claim(new io.quorumfence.model.FenceToken(record.nextNumber()), work.suspect,"
-                                + " work.life, s.self(), s.local.requireLife(),"
-                                + " io.quorumfence.model.ClaimStage.CLAIMED,"
+                                + " io.quorumfence.model.Claim(new"
+                                + " io.quorumfence.model.FenceToken(record.nextNumber()), work.suspect, work.life,"
+                                + " s.self(), s.local.requireLife(), io.quorumfence.model.ClaimStage.CLAIMED,"
                                 + " java.util.Optional.empty()))).ifPresent(claim -> {")
-                .core("PromiseCollecting.java", "if (work.token == null) {", "if (work.life == null) {")
+                .core("Declaration.java", "if (work.token == null) {", "if (work.life == null) {")
                 .core(
-                        "PromiseCollecting.java",
+                        "Promises.java",
                         "out.event(new JournalEvent.PromiseReceived(work.requireToken(), given.peer(), age));",
                         "")
                 .shownBy("PROMISEFIRST");
@@ -116,36 +113,33 @@ final class ClaimMutants {
 
     private static Mutant claimerStaysBound() {
         return Mutant.of("claimer-stays-bound", "I5")
-                .core("Withdrawal.java", "s.witness.releaseSelf(work.token, out);", "")
+                .core("Ladder.java", "s.witness.releaseSelf(token, out);", "")
                 .shownBy("OUTAGE");
     }
 
     private static Mutant movedBeatIgnored() {
         return Mutant.of("moved-beat-ignored", "step 4")
-                .core(
-                        "Mailing.java",
-                        "if (moved && work.stage.ordinal() <= FenceWork.Stage.RAISING.ordinal()) {",
-                        "if (moved && work.token == null) {")
+                .core("Declaration.java", "mailbox.showsNewBeat(before, slot)", "work.token == null")
                 .coveredBecause("the same read ends the suspicion, and a host that is no suspect is withdrawn")
-                .core("Declaration.java", "work.wasSeen && !proves && !shellWorks", "nowNs < 0")
+                .core("Declaration.java", "if (work.wasSeen) {", "if (nowNs < 0) {")
                 .shownBy("AGAIN");
     }
 
     private static Mutant seenAgainGoesOn() {
         return Mutant.of("seen-again-goes-on", "I5")
-                .core("Declaration.java", "work.wasSeen && !proves && !shellWorks", "nowNs < 0")
+                .core("Declaration.java", "if (work.wasSeen) {", "if (nowNs < 0) {")
                 .shownBy("BACK");
     }
 
     private static Mutant unreadableIsStale() {
         return Mutant.of("unreadable-is-stale", "I8")
-                .core("Mailing.java", "if (work == null || slot.unknown()) {", "if (work == null) {")
+                .core("Declarations.java", " || slot.unknown()", "")
                 .shownBy("DAMAGED");
     }
 
     private static Mutant mailToOneStorage() {
         return Mutant.of("mail-to-one-storage", "6")
-                .core("Mailing.java", "int majority = Quorum.majority(s.lanes.size());", "int majority = 1;")
+                .core("Mailbox.java", "Quorum.majority(s.lanes.size())", "1")
                 .shownBy("ONEMAIL");
     }
 
@@ -198,7 +192,10 @@ final class ClaimMutants {
 
     private static Mutant withdrawsUnderTheShell() {
         return Mutant.of("withdraws-under-the-shell", "8")
-                .core("Declaration.java", "work.wasSeen && !proves && !shellWorks", "work.wasSeen && !proves")
+                .core(
+                        "Declaration.java",
+                        "!ladder.mayBeKilling(nowNs)",
+                        "(work.wasSeen || !ladder.mayBeKilling(nowNs))")
                 .shownBy("SHELL");
     }
 
@@ -235,10 +232,7 @@ final class ClaimMutants {
 
     private static Mutant unseenStartIsAbsence() {
         return Mutant.of("unseen-start-is-absence", "10")
-                .core(
-                        "Ladder.java",
-                        "work.sshVerdict = dead && unseen.isPresent() ? SshVerdict.AMBIGUOUS : said;",
-                        "work.sshVerdict = said;")
+                .core("SshMethod.java", "unseen.isPresent() ? SshVerdict.AMBIGUOUS : said;", "said;")
                 .shownBy("H9");
     }
 }

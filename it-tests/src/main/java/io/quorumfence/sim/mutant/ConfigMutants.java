@@ -42,22 +42,16 @@ final class ConfigMutants {
                                 "out.command(new LocalCommand.StoreCleared(agent.local.requireLife().counter()));")
                         .shownBy("CLEAREDLATER"),
                 Mutant.of("shadow-keeps-its-claims", "8")
-                        .core(
-                                "Withdrawal.java",
-                                "if (seen || shadow || isUseless(s, claim, nowNs)) {",
-                                "if (seen || isUseless(s, claim, nowNs)) {")
+                        .core("OrphanClaims.java", "seen || shadow || ", "seen || ")
                         .shownBy("SHADOWCLAIM"),
                 Mutant.of("orphans-stay-claimed", "8")
-                        .core("Withdrawal.java", "seen && !shadow && isLeft(s, claim, record, nowNs)", "false")
+                        .core("OrphanClaims.java", "seen && !shadow && isLeft(claim, record, nowNs)", "false")
                         .shownBy("ORPHANED"),
                 Mutant.of("unfit-keeps-its-claim", "8")
-                        .core(
-                                "Declaration.java",
-                                "Withdrawal.isUseless(s, work, nowNs)",
-                                "s.config.members().isEmpty()")
+                        .core("Declaration.java", "return isUnfitForLong(nowNs)", "return s.config.members().isEmpty()")
                         .shownBy("CLAIMERCUT"),
                 Mutant.of("useless-heir-keeps-its-claim", "I7")
-                        .core("Withdrawal.java", "|| isUseless(s, claim, nowNs)", "")
+                        .core("OrphanClaims.java", "|| isUseless(claim, nowNs)", "")
                         .shownBy("CLAIMERHEIR"));
     }
 }

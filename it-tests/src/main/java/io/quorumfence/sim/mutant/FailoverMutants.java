@@ -12,19 +12,19 @@ final class FailoverMutants {
                         .core("Lane.java", "return slowRoundNs != 0 &&", "return slowRoundNs < 0 &&")
                         .shownBy("failover-at-1s"),
                 Mutant.of("waits-for-a-stuck-lock", "I7")
-                        .core("Declaration.java", " && !isLockStuck(s, work.suspect, nowNs)", "")
+                        .core("Declaration.java", " && !isLockStuck(nowNs)", "")
                         .shownBy("lock-is-stuck"),
                 Mutant.of("record-starves-the-lease", "I5")
                         .core("Beats.java", "return renewedByPeers ||", "return nowNs > 0 ||")
                         .shownBy("slow-lease-comes-first"),
                 Mutant.of("fences-within-the-lease", "I5")
-                        .core("SuspectLease.java", "return silentNs >= selfNs +", "return silentNs >=")
+                        .core("SuspectLeases.java", "return silentNs >= selfNs +", "return silentNs >=")
                         .shownBy("short-outages"),
                 Mutant.of("holds-within-the-lease", "I5")
-                        .core("Mailing.java", "stage == MailStage.HOLD && !", "nowNs < 0 && !")
+                        .core("Declaration.java", "case MAILING -> ladder.mayFence(nowNs)", "case MAILING -> true")
                         .shownBy("short-outage-network-returns"),
                 Mutant.of("peer-sighting-forgotten", "I5")
-                        .core("SuspectLease.java", "silentNs = Math.min(silentNs, nowNs - peerSignNs);", "")
+                        .core("SuspectLeases.java", "silentNs = Math.min(silentNs, nowNs - peerSignNs);", "")
                         .shownBy("short-outage-after-partition"),
                 Mutant.of("storm-blocks-self-fenced", "I7")
                         .core("StormLimit.java", "passes ? Integer.MAX_VALUE :", "")
@@ -36,13 +36,13 @@ final class FailoverMutants {
                         .core("StormLimit.java", "return earlier <", "return 0 <")
                         .shownBy("storm-limits-power"),
                 Mutant.of("storm-alert-flaps", "15")
-                        .core("Declaration.java", "return refused &&", "return nowNs < 0 &&")
+                        .core("Declarations.java", "return refused &&", "return nowNs < 0 &&")
                         .shownBy("storm-spares-log-only"),
                 Mutant.of("lock-waited-for-ever", "I7")
                         .core("Declaration.java", "return nowNs - sinceNs >", "return 0 >")
                         .shownBy("lock-holder-stuck"),
                 Mutant.of("time-needs-living-promisers", "I7")
-                        .core("Ladder.java", "time.opensNs() >= work.climbedNs", "false")
+                        .core("TimeMethod.java", "deadline.opensNs() >= work.climbedNs", "false")
                         .shownBy("second-during-proof"),
                 Mutant.of("confirmation-needs-the-silent", "I7")
                         .core("Fitness.java", "!other.equals(suspect)", "false")

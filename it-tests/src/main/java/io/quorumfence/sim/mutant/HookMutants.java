@@ -63,7 +63,7 @@ final class HookMutants {
     private static Mutant oldListExcusesAStart() {
         return Mutant.of("old-list-excuses-a-start", "10")
                 .core(
-                        "Ladder.java",
+                        "SshMethod.java",
                         "(permit.isStartClaim() || !listed.names(permit.vm())))",
                         "!listed.names(permit.vm()))")
                 .shownBy("STARTAGAIN");

@@ -18,7 +18,7 @@ final class MemberMutants {
                                 "")
                         .shownBy("NEWDEAD"),
                 Mutant.of("waits-for-who-never-came", "14")
-                        .core("TimeProof.java", "if (record.host(dead).isEmpty()) {", "if (record.version() < 0) {")
+                        .core("TimeMethod.java", "if (record.host(dead).isEmpty()) {", "if (record.version() < 0) {")
                         .shownBy("LISTEDONLY"),
                 Mutant.of("renews-where-it-reads-no-mail", "14")
                         .core("Beats.java", " || s.isMisled) {", ") {")

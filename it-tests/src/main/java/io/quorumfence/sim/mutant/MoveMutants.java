@@ -86,7 +86,7 @@ final class MoveMutants {
 
     private static Mutant reservationLooksLikeAStart() {
         return Mutant.of("reservation-looks-like-a-start", "13")
-                .core("Ladder.java", "                        && !permit.isMove()\n", "")
+                .core("SshMethod.java", "                        && !permit.isMove()\n", "")
                 .shownBy("MOVERESERVED");
     }
 }

@@ -32,27 +32,27 @@ final class PowerMutants {
         return Mutant.of("deferred-proof-waits-for-a-judge", "0110")
                 .core(
                         "Ladder.java",
-                        "if (work.power.deferred != null && ",
-                        "if (work.power.deferred != null && s.unfit(work.suspect, nowNs).isEmpty() && ")
+                        "if (accept(deferred,",
+                        "if (known.witnesses.unfit(work.suspect, nowNs).isEmpty() && accept(deferred,")
                 .shownBy("POWERSHELL");
     }
 
     private static Mutant disarmedClaimerStays() {
         return Mutant.of("who-is-disarmed-keeps-the-claim", "I7")
-                .core("PowerRung.java", "if (!shells && isAnotherBound(s, work)) {", "if (nowNs < 0) {")
+                .core("PowerMethod.java", "!rivals.sshMayReach() && isAnotherBound()", "false")
                 .shownBy("POWERUNFIT");
     }
 
     private static Mutant disarmedHolderStays() {
         return Mutant.of("who-is-disarmed-keeps-the-intent", "I7")
-                .core("PowerRung.java", "if (!proven && !s.policy.canArm()) {", "if (nowNs < 0) {")
+                .core("PowerMethod.java", "if (!rivals.proven() && !s.policy.canArm()) {", "if (nowNs < 0) {")
                 .shownBy("POWERUNFIT-HELD");
     }
 
     private static Mutant offWithoutAnIntent() {
         return Mutant.of("off-without-an-intent", "9")
-                .core("PowerRung.java", "if (!held && inTime) {", "if (nowNs < 0) {")
-                .core("PowerRung.java", "if (!held) {", "if (nowNs < 0) {")
+                .core("PowerMethod.java", "!held && inTime ?", "nowNs < 0 ?")
+                .core("PowerMethod.java", "if (!held) {", "if (nowNs < 0) {")
                 .shownBy("POWERALIVE");
     }
 
@@ -71,10 +71,11 @@ final class PowerMutants {
 
     private static Mutant firstStatusProves() {
         return Mutant.of("first-status-proves", "9")
+                .core("PowerMethod.java", "return second && held && sound", "return held")
                 .core(
-                        "PowerRung.java",
-                        "if (second && mayProve && sound) {",
-                        "if ((second || nowNs > 0) && mayProve) {")
+                        "Ladder.java",
+                        "power.mayProve(nowNs)",
+                        "power.mayProve(nowNs) || proven.proof().rung() == Rung.POWER")
                 .shownBy("POWERCUT");
     }
 
@@ -82,7 +83,7 @@ final class PowerMutants {
         return Mutant.of("flight-of-an-off-ignored", "9")
                 .core(
                         "PowerIntents.java",
-                        "nowNs >= Math.max(ended, lastCallOverNs(s)) + s.timing.powerFlightNs()",
+                        "nowNs >= Math.max(ended, lastCallOverNs()) + s.timing.powerFlightNs()",
                         "nowNs >= ended")
                 .shownBy("POWERBACK");
     }
@@ -91,9 +92,9 @@ final class PowerMutants {
         return Mutant.of("process-of-an-off-ignored", "9")
                 .core(
                         "PowerIntents.java",
-                        "s.intents.endedNs.put(claim.token(), UNDER_WAY);",
-                        "s.intents.endedNs.put(claim.token(), nowNs);")
-                .core("PowerIntents.java", "Math.max(ended, lastCallOverNs(s))", "ended")
+                        "endedNs.put(claim.token(), UNDER_WAY);",
+                        "endedNs.put(claim.token(), nowNs);")
+                .core("PowerIntents.java", "Math.max(ended, lastCallOverNs())", "ended")
                 .shownBy("POWERRESTART");
     }
 
@@ -114,46 +115,46 @@ final class PowerMutants {
 
     private static Mutant unwitnessed() {
         return Mutant.of("off-of-who-boots", "I5")
-                .core("PowerRung.java", "return heard || moved;", "return true;")
+                .core("PowerMethod.java", "return heard || moved;", "return true;")
                 .shownBy("POWERBOOT");
     }
 
     private static Mutant offOfWhoIsPaused() {
         return Mutant.of("off-while-a-lease-may-live", "I5")
-                .core("PowerRung.java", "SuspectLease.isOver(s, work, nowNs)", "true")
+                .core("Ladder.java", "boolean mayCut = isLeaseOver(nowNs) && ", "boolean mayCut = ")
                 .shownBy("POWERPAUSE");
     }
 
     private static Mutant wrongDevice() {
         return Mutant.of("wrong-device-believed", "I1")
-                .core("PowerLooks.java", "s.powerLooks.wrong.add(host);", "s.powerLooks.wrong.remove(host);")
+                .core("FenceDevices.java", "wrong.add(host);", "wrong.remove(host);")
                 .shownBy("POWERWIRED");
     }
 
     private static Mutant intentOfWhoSawNothing() {
         return Mutant.of("intent-of-who-saw-nothing", "I7")
                 .core(
-                        "PowerRung.java",
-                        "return off ? s.powerLooks.isBelieved(work.suspect) : hasWitnessed(s, work);",
+                        "PowerMethod.java",
+                        "return off ? devices.isBelieved(work.suspect) : hasWitnessed();",
                         "return true;")
                 .shownBy("POWERUNSEEN")
                 .coveredBecause("whoever begins anew hands its claims to a sibling")
                 .core(
-                        "Withdrawal.java",
+                        "OrphanClaims.java",
                         "s.facts.record().filter(left -> !shadow)",
                         "s.facts.record().filter(left -> false)");
     }
 
     private static Mutant lostLockBelieved() {
         return Mutant.of("lost-lock-believed", "9")
-                .core("PowerIntents.java", "Math.max(ended, lastCallOverNs(s))", "ended")
+                .core("PowerIntents.java", "Math.max(ended, lastCallOverNs())", "ended")
                 .shownBy("POWERLOCK");
     }
 
     private static Mutant silentNotLookedAt() {
         return Mutant.of("silent-host-is-not-looked-at", "I7")
                 .core(
-                        "PowerLooks.java",
+                        "FenceDevices.java",
                         "if (silentNs >= s.detector.suspectNs(host) / 2 && !asked) {",
                         "if (nowNs < 0) {")
                 .shownBy("POWER");
@@ -162,21 +163,11 @@ final class PowerMutants {
     private static Mutant acceptedIsOff() {
         return Mutant.of("accepted-is-off", "9")
                 .core(
-                        "PowerRung.java",
-                        "p.offSeenNs = Timing.NEVER;\n        p.statusDue = true;",
-                        "Ladder.prove(s, work, new Proof(Rung.POWER, ProofLevel.HOST_GONE, \"accepted\"), nowNs);")
-                .core(
-                        "PowerRung.java",
-                        "offEnded(p, done.answer(), nowNs);",
-                        "offEnded(s, work, p, done.answer(), nowNs);")
-                .core(
-                        "PowerRung.java",
-                        "offEnded(p, PowerAnswer.UNKNOWN, nowNs);",
-                        "offEnded(s, work, p, PowerAnswer.UNKNOWN, nowNs);")
-                .core(
-                        "PowerRung.java",
-                        "private static void offEnded(PowerWork p,",
-                        "private static void offEnded(FencingState s, FenceWork work, PowerWork p,")
+                        "PowerMethod.java",
+                        "offEnded(done.answer(), nowNs);",
+                        "if (done.answer() != PowerAnswer.NOT_STARTED) { return new Finding.Proven(new"
+                                + " Proof(Rung.POWER, ProofLevel.HOST_GONE, \"accepted\")); } offEnded(done.answer(),"
+                                + " nowNs);")
                 .shownBy("POWERIDLE");
     }
 }

@@ -67,7 +67,7 @@ final class ProofMutants {
     private static Mutant goneWithoutAnAge() {
         return Mutant.of("gone-without-an-age", "2")
                 .core(
-                        "TimeProof.java",
+                        "TimeMethod.java",
                         "if (record.host(dead).isEmpty()) {",
                         "if (record.host(dead).isEmpty() || record.gone().contains(dead)) {")
                 .shownBy("H2b");
@@ -92,14 +92,14 @@ final class ProofMutants {
                                 + " Optional.ofNullable(p.lastAcked())).map(")
                 .coveredBecause(
                         "who has heard nothing of a life knows no epoch of it, and without one nothing is blocked")
-                .core("TimeProof.java", "newestEpochOf(s, work) >= record.goneHistory().get(0).epoch() && ", "")
+                .core("Promises.java", "newestEpoch() >= record.goneHistory().get(0).epoch() && ", "")
                 .shownBy("TERMS");
     }
 
     private static Mutant weakestTermsIgnored() {
         return Mutant.of("weakest-terms-ignored", "4")
                 .core(
-                        "TimeProof.java",
+                        "TimeMethod.java",
                         "shown = ShownTerms.of(shown, promise.terms());",
                         "shown = promise.terms().isPresent() ? promise.terms() : shown;")
                 .shownBy("WEAKER");
@@ -119,14 +119,14 @@ final class ProofMutants {
 
     private static Mutant unfitStaysBlind() {
         return Mutant.of("unfit-stays-blind", "15")
-                .core("Declaration.java", "s.replica.readAgain(nowNs);", "")
+                .core("Declarations.java", "s.replica.readAgain(nowNs);", "")
                 .shownBy("H16");
     }
 
     private static Mutant unarmedIsProven() {
         return Mutant.of("unarmed-is-proven", "12")
                 .core(
-                        "TimeProof.java",
+                        "WatchdogDeadlines.java",
                         "return t.armed() ? Optional.empty() : Optional.of(",
                         "return true ? Optional.empty() : Optional.of(")
                 .shownBy("H11");
@@ -135,7 +135,7 @@ final class ProofMutants {
     private static Mutant epochsIgnored() {
         return Mutant.of("epochs-ignored", "15")
                 .core(
-                        "TimeProof.java",
+                        "Promises.java",
                         ".filter(set -> set.epoch() >= epoch)",
                         ".filter(set -> set.epoch() == record.epoch())")
                 .shownBy("EPOCH");
@@ -144,7 +144,7 @@ final class ProofMutants {
     private static Mutant epochOnlyHeard() {
         return Mutant.of("epoch-only-heard", "15")
                 .core(
-                        "TimeProof.java",
+                        "Promises.java",
                         "newest = Math.max(newest, peer.lastAcked().epoch());",
                         "newest = Math.max(newest, peer.request() == null ? 0 : peer.request().epoch());")
                 .shownBy("HEARD");
@@ -152,36 +152,41 @@ final class ProofMutants {
 
     private static Mutant promiseWithoutAnAge() {
         return Mutant.of("promise-without-an-age", "step 5")
-                .core("TimeProof.java", "until.put(host, promise.lastSeenNs())", "until.put(host, Timing.NEVER)")
+                .core("TimeMethod.java", "until.put(host, promise.lastSeenNs())", "until.put(host, Timing.NEVER)")
                 .shownBy("H2a");
     }
 
     private static Mutant onePromiseIsEnough() {
         return Mutant.of("one-promise-is-enough", "step 5")
                 .core(
-                        "TimeProof.java",
+                        "Promises.java",
                         ".allMatch(counted -> Quorum.blocks(counted, promised, work.suspect));",
                         ".allMatch(counted -> !counted.isEmpty());")
                 .coveredBecause("half of those that live have to agree before anybody acts")
-                .core("PromiseCollecting.java", "&& isAgreed(s, work, record)", "")
+                .core("Declaration.java", "&& promises.isAgreed()", "")
                 .shownBy("REFUSED");
     }
 
     private static Mutant stillAliveIgnored() {
         return Mutant.of("still-alive-ignored", "ladder")
-                .core("Ladder.java", "if (open && !contradicted(s, work, time.opensNs(), nowNs)) {", "if (open) {")
+                .core("TimeMethod.java", "if (doubt.isPresent()) {", "if (nowNs < 0) {")
                 .shownBy("DEVICE");
     }
 
     private static Mutant heirAsksNoShellFirst() {
         return Mutant.of("heir-asks-no-shell-first", "ladder")
-                .core("Ladder.java", "if (opensNs < work.climbedNs && ", "if (opensNs > work.climbedNs && ")
+                .core("TimeMethod.java", "if (opensNs < work.climbedNs && ", "if (opensNs > work.climbedNs && ")
                 .shownBy("DEVICE-HEIR");
     }
 
     private static Mutant stillAliveForgotten() {
         return Mutant.of("still-alive-forgotten", "ladder")
-                .core("Ladder.java", "work.outlived || outlives(s, work, nowNs)", "outlives(s, work, nowNs)")
+                .core(
+                        "SshMethod.java",
+                        "if (judged == SshVerdict.STILL_ALIVE) {\n            time.foundAlive(startedNs);",
+                        "{\n            time.foundAlive(judged == SshVerdict.STILL_ALIVE ? startedNs :"
+                                + " Timing.NEVER);")
+                .core("TimeMethod.java", "outlived |=", "outlived =")
                 .shownBy("DEVICE");
     }
 

@@ -39,7 +39,7 @@ final class ReactionMutants {
                         .shownBy("RESTART"),
                 Mutant.of("shadow-acts", "0006")
                         .core(
-                                "Declaration.java",
+                                "Declarations.java",
                                 "if (s.config.reaction().shadow()) {",
                                 "if (s.config.reaction().shadow() && nowNs == 0) {")
                         .core(

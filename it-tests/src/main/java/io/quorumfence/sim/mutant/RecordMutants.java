@@ -61,7 +61,7 @@ final class RecordMutants {
                         "if (found.isEmpty() || found.get().stage() != ClaimStage.CLAIMED) {",
                         "if (found.isEmpty() || !found.get().isOpen()) {")
                 .coveredBecause("nobody asks to take an open intent over")
-                .core("Declaration.java", "if (claim.stage() != ClaimStage.CLAIMED) {", "if (!claim.isOpen()) {")
+                .core("OrphanClaims.java", "if (claim.stage() != ClaimStage.CLAIMED) {", "if (!claim.isOpen()) {")
                 .shownBy("POWERHOLDER");
     }
 
@@ -96,7 +96,7 @@ final class RecordMutants {
                         "draft.put(new HostEntry(entry.host(), entry.incarnation(), true));",
                         "draft.put(entry);")
                 .coveredBecause("who was proven by time counts as promised, gone or not")
-                .core("TimeProof.java", "promised.addAll(EndedLives.of(record));", "")
+                .core("Promises.java", "promised.addAll(EndedLives.of(record));", "")
                 .shownBy("H16");
     }
 

@@ -32,7 +32,7 @@ final class RestartMutants {
     private static Mutant beginsItsClaimsAnew() {
         return Mutant.of("begins-its-claims-anew", "0110")
                 .core(
-                        "Withdrawal.java",
+                        "OrphanClaims.java",
                         "s.facts.record().filter(left -> !shadow)",
                         "s.facts.record().filter(left -> false)")
                 .shownBy("CLAIMERLOOPS");

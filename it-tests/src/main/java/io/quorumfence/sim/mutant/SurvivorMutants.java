@@ -9,23 +9,23 @@ final class SurvivorMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("ended-lives-owe-a-promise", "0196")
-                        .core("TimeProof.java", "promised.addAll(EndedLives.of(record));", "")
+                        .core("Promises.java", "promised.addAll(EndedLives.of(record));", "")
                         .shownBy("LASTOF3"),
                 Mutant.of("ended-lives-owe-an-opinion", "0196")
                         .shared("record/EndedLives.java", "living.removeAll(of(record));", "")
                         .shownBy("LASTOF3"),
                 Mutant.of("who-counted-alone-is-left-alone", "15")
                         .core(
-                                "TimeProof.java",
+                                "Promises.java",
                                 ".filter(counted -> strict || !counted.equals(Set.of(work.suspect)))",
                                 "")
                         .coveredBecause("behind an operator's word the epoch in force is enough")
-                        .core("TimeProof.java", "boolean said = !strict && ", "boolean said = strict && ")
+                        .core("Promises.java", "knownDead ? record.epoch() : newestEpoch()", "newestEpoch()")
                         .shownBy("ALONELAST"),
                 Mutant.of("a-word-waits-for-old-counts", "15")
-                        .core("TimeProof.java", "boolean said = !strict && ", "boolean said = strict && ")
+                        .core("Promises.java", "knownDead ? record.epoch() : newestEpoch()", "newestEpoch()")
                         .coveredBecause("after a death confirmation, other silent hosts need not promise")
-                        .core("TimeProof.java", "OperatorWord.waives(s, work.suspect, other)", "false")
+                        .core("Promises.java", "witnesses.isWaived(work.suspect, other)", "false")
                         .shownBy("PAIRLAST"),
                 Mutant.of("ended-lives-are-to-be-reached", "0196")
                         .core("Fitness.java", "&& !EndedLives.isEnded(record, peer.host());", ";")
@@ -82,7 +82,7 @@ final class SurvivorMutants {
     private static Mutant endedLivesHaveNoAge() {
         return Mutant.of("ended-lives-have-no-age", "0196")
                 .core(
-                        "TimeProof.java",
+                        "TimeMethod.java",
                         "if (record.host(dead).isEmpty()) {",
                         "if (record.host(dead).isEmpty() || !record.gone().contains(dead)) {")
                 .shownBy("ENDEDAGE");
@@ -90,19 +90,19 @@ final class SurvivorMutants {
 
     private static Mutant theDeadWaitForOneAnother() {
         return Mutant.of("the-dead-wait-for-one-another", "0007")
-                .core("TimeProof.java", "&& !isBlockedBy(promised, s, work, record, true)) {", ") {")
+                .core("TimeMethod.java", "&& !promises.isBlockedBy(promised)) {", ") {")
                 .shownBy("TOGETHER");
     }
 
     private static Mutant aNewcomerAlwaysCounts() {
         return Mutant.of("a-newcomer-always-counts", "0007")
-                .core("TimeProof.java", "if (promise.getValue().terms().isPresent()) {", "if (!promised.isEmpty()) {")
+                .core("TimeMethod.java", "if (promise.getValue().terms().isPresent()) {", "if (!promised.isEmpty()) {")
                 .shownBy("BACKBESIDE");
     }
 
     private static Mutant shownAtNoTime() {
         return Mutant.of("terms-were-shown-at-no-time", "4")
-                .core("TimeProof.java", "if (promise.getValue().terms().isPresent()) {", "if (promised.isEmpty()) {")
+                .core("TimeMethod.java", "if (promise.getValue().terms().isPresent()) {", "if (promised.isEmpty()) {")
                 .shownBy("SHOWNONCE");
     }
 
@@ -124,7 +124,7 @@ final class SurvivorMutants {
 
     private static Mutant onceAliveAlwaysAlive() {
         return Mutant.of("once-alive-always-alive", "6")
-                .core("Ladder.java", "|| work.sshVerdict == SshVerdict.STILL_ALIVE;", ";")
+                .core("SshMethod.java", "\n                || evidence().foundAlive();", ";")
                 .shownBy("ONCEALIVE");
     }
 

@@ -2,319 +2,360 @@ package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.storage.Sighting;
+import io.quorumfence.model.Beat;
 import io.quorumfence.model.Claim;
-import io.quorumfence.model.ClaimStage;
-import io.quorumfence.model.HostEntry;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.LockAnswer;
+import io.quorumfence.model.MailEntry;
+import io.quorumfence.model.MailStage;
 import io.quorumfence.model.Opinion;
+import io.quorumfence.model.Slot;
+import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.message.CellRefusal;
-import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
-import io.quorumfence.record.EndedLives;
 import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Declaring (S, i) fenced, stage by stage: lock, second opinions, claim, mailbox, promises, execute, ladder, proof. A
- * sign of life before the proof withdraws the claim; a withdrawn claim has cost the host nothing.
+ * Declares one incarnation of a suspect fenced, stage by stage: lock, second opinions, claim, mailbox, promises, and
+ * then the {@link Ladder}. A sign of life before the proof withdraws the claim, which has then cost the host nothing.
  */
 final class Declaration {
-    /** Opinions that did not come by then do not come. */
-    static final long OPINION_WAIT_NS = 1_800 * Timing.MILLI;
+    /** Opinions that have not come by then are not waited for. */
+    private static final long OPINION_WAIT_NS = 1_800 * Timing.MILLI;
 
-    static final long LOCK_WAIT_NS = 600 * Timing.MILLI;
+    private static final long LOCK_WAIT_NS = 600 * Timing.MILLI;
 
-    private Declaration() {}
+    final FenceWork work;
+    final Promises promises;
+    final Ladder ladder;
 
-    static void progress(FencingState s, long nowNs, Out out) {
-        if (s.record().isEmpty()) {
-            return;
-        }
-        SelfDefence.progress(s, nowNs);
-        OperatorWord.progress(s, nowNs, out);
-        for (HostId suspect : s.detector.suspects()) {
-            if (!s.works.containsKey(suspect)) {
-                maybeBegin(s, suspect, nowNs, out);
-            }
-        }
-        if (!s.works.isEmpty()) {
-            new ArrayList<>(s.works.values()).forEach(work -> advance(s, work, nowNs, out));
-        }
-        Withdrawal.orphans(s, nowNs);
-        PowerLooks.progress(s, nowNs);
-        PowerLooks.lookAtSilent(s, nowNs, out);
-        PowerIntents.progress(s, nowNs, out);
+    private final FencingContext s;
+    private final FencingState known;
+    private final Mailbox mailbox;
+    /** The claimer that this host takes over from; null for a new claim. */
+    private final @Nullable HostId takeOverFrom;
+
+    private final Map<HostId, Opinion> opinions = new HashMap<>();
+    private boolean locked;
+    /** When the lock was last taken or renewed. */
+    private long lockedNs;
+    /** Since when this host is not fit to judge the suspect. */
+    private long unfitNs = Long.MAX_VALUE;
+    /** It has ended without a claim. */
+    private boolean ended;
+
+    Declaration(FencingContext s, FencingState known, FenceWork work, @Nullable HostId takeOverFrom) {
+        this.s = s;
+        this.known = known;
+        this.work = work;
+        this.takeOverFrom = takeOverFrom;
+        mailbox = new Mailbox(s, work);
+        promises = new Promises(s, work, known.witnesses);
+        ladder = new Ladder(s, known, work, promises);
     }
 
-    private static void maybeBegin(FencingState s, HostId suspect, long nowNs, Out out) {
-        if (s.local.goesDown() || nowNs < s.nextAttemptNs.getOrDefault(suspect, Timing.NEVER)) {
-            return;
-        }
-        CellRecord record = s.record().orElseThrow();
-        HostEntry entry = record.host(suspect).orElseThrow();
-        Optional<Claim> standing = record.standingClaimOn(suspect, entry.incarnation());
-        if (standing.isPresent() && !isFree(s, standing.get(), record, nowNs)) {
-            s.lockRefusedNs.remove(suspect);
-            s.lastRefusal.computeIfPresent(suspect, (host, why) -> why.startsWith(StormLimit.CODE) ? null : why);
-            return;
-        }
-        if (isStormBound(s, entry, nowNs)) {
-            return;
-        }
-        Optional<String> unfit = s.unfit(suspect, nowNs);
-        if (unfit.isPresent()) {
-            s.lastRefusal.put(suspect, "this host cannot fence it: " + unfit.get());
-            s.replica.readAgain(nowNs);
-            return;
-        }
-        if (s.config.reaction().shadow()) {
-            Long sinceNs = s.detector.suspectedSinceNs(suspect);
-            if (!Objects.equals(s.shadowTold.put(suspect, sinceNs), sinceNs)) {
-                out.event(new JournalEvent.WouldHave(s.self(), "claim " + suspect, "mode is shadow"));
-            }
-            return;
-        }
-        FenceWork work = new FenceWork(s.nextId(), suspect, entry.incarnation(), nowNs);
-        standing.ifPresent(claim -> work.takeOverFrom = claim.claimer());
-        s.works.put(suspect, work);
-        s.lastRefusal.remove(suspect);
-        out.command(new LocalCommand.TakeLock(work.id, suspect));
+    Declaration copy(FencingContext context, FencingState state) {
+        Declaration twin = new Declaration(context, state, work.copy(), takeOverFrom);
+        twin.mailbox.copyFrom(mailbox);
+        twin.promises.copyFrom(promises);
+        twin.ladder.copyFrom(ladder);
+        twin.opinions.putAll(opinions);
+        twin.locked = locked;
+        twin.lockedNs = lockedNs;
+        twin.unfitNs = unfitNs;
+        twin.ended = ended;
+        return twin;
     }
 
-    /** Once the storm guard has refused, the next attempt waits until it would pass. The alert stands meanwhile. */
-    private static boolean isStormBound(FencingState s, HostEntry entry, long nowNs) {
-        boolean refused = s.lastRefusal
-                .getOrDefault(entry.host(), "")
-                .startsWith(stormCode(s, entry.host(), entry.incarnation()));
-        return refused && s.local.isJoined() && StormLimit.refuses(s, entry.host(), entry.incarnation(), nowNs);
-    }
-
-    private static String stormCode(FencingState s, HostId suspect, Incarnation life) {
-        return StormLimit.endsWithLease(s, suspect, life) ? CellRefusal.LEASE_RUNNING.code() : StormLimit.CODE;
-    }
-
-    /** An open claim is taken up by its own claimer's next process, or when its claimer went silent or lives anew. */
-    static boolean isFree(FencingState s, Claim claim, CellRecord record, long nowNs) {
-        if (claim.stage() != ClaimStage.CLAIMED) {
-            return false;
-        }
-        // A claimer that has lost its storages or its agent can end nothing, though its peers hear it.
-        long patienceNs = s.detector.suspectNs(claim.claimer()) + s.lanes.sightingDelayNs();
-        boolean silent = s.detector.isSuspected(claim.claimer())
-                || s.detector.storageAge(claim.claimer(), claim.claimerIncarnation(), nowNs) >= patienceNs;
-        boolean mine = claim.claimer().equals(s.self());
-        return mine || silent || !record.isJoined(claim.claimer(), claim.claimerIncarnation());
-    }
-
-    private static void advance(FencingState s, FenceWork work, long nowNs, Out out) {
+    void advance(long nowNs, Out out) {
         work.wasSeen |= !s.detector.isSuspected(work.suspect);
-        PowerRung.early(s, work, nowNs, out);
-        if (PillProof.isProof(s, work) && PowerRung.mayProve(s, work, nowNs)) {
-            Ladder.prove(s, work, PillProof.proof(work), nowNs);
+        if (ladder.tryEarly(nowNs, out)) {
             return;
         }
-        // A shell that is there already may have killed: its end is awaited, for a withdrawn claim costs nothing.
-        boolean proves = work.stage.ordinal() >= FenceWork.Stage.PROVING.ordinal();
-        boolean shellWorks = work.hasShell(nowNs) || work.power.deferred != null || LentShells.isOutFor(s, work);
-        if (work.wasSeen && !proves && !shellWorks) {
-            Withdrawal.seen(s, work, "this host sees it again", nowNs, out);
-            return;
+        // A withdrawn claim must have cost nothing, so the end of an SSH attempt is awaited.
+        if (!work.hasReached(FenceWork.Stage.PROVING) && !ladder.mayBeKilling(nowNs)) {
+            Optional<String> why = reasonToGiveUp(nowNs);
+            if (why.isPresent()) {
+                giveUp(why.get(), nowNs, out);
+                return;
+            }
         }
-        if (!proves && !shellWorks && Withdrawal.isLeftToOthers(s, work)) {
-            Withdrawal.seen(s, work, "this host is shutting down", nowNs, out);
-            return;
-        }
-        if (!proves && !shellWorks && Withdrawal.isUseless(s, work, nowNs)) {
-            Withdrawal.seen(s, work, "this host has been unable to fence for too long", nowNs, out);
-            return;
-        }
-        renewLock(s, work, nowNs, out);
+        renewLock(nowNs, out);
         switch (work.stage) {
             case LOCK -> {
                 if (nowNs - work.sinceNs >= LOCK_WAIT_NS) {
-                    locked(s, work, LockAnswer.UNAVAILABLE, nowNs, out);
+                    lockAnswered(LockAnswer.UNAVAILABLE, nowNs, out);
                 }
             }
-            case OPINIONS -> opinionsDue(s, work, nowNs, out);
-            case PROMISING -> PromiseCollecting.due(s, work, nowNs, out);
-            case CLIMBING -> Ladder.climb(s, work, nowNs, out);
+            case OPINIONS -> weighOpinions(nowNs, out);
+            case PROMISING -> collectPromises(nowNs, out);
+            case CLIMBING -> ladder.climb(nowNs, out);
             default -> {}
         }
     }
 
-    /** The lock stays with a claimer for as long as its storages and peers answer it. */
-    private static void renewLock(FencingState s, FenceWork work, long nowNs, Out out) {
-        boolean due = work.locked && nowNs - work.lockedNs >= s.timing.suspectNs();
-        if (due && s.unfit(work.suspect, nowNs).isEmpty()) {
-            work.lockedNs = nowNs;
-            out.command(new LocalCommand.TakeLock(work.id, work.suspect));
-        }
-    }
-
-    /** Whether the lock's holder has had the time to decide a claim in this suspicion, and has not. */
-    private static boolean isLockStuck(FencingState s, HostId suspect, long nowNs) {
-        long suspectedNs = Objects.requireNonNullElse(s.detector.suspectedSinceNs(suspect), nowNs);
-        long sinceNs = s.lockRefusedNs.merge(suspect, nowNs, (first, now) -> first < suspectedNs ? now : first);
-        return nowNs - sinceNs > s.timing.suspectNs() + OPINION_WAIT_NS + s.lanes.sightingDelayNs();
-    }
-
-    static void lockAnswered(FencingState s, EffectObservation.LockAnswered answered, long nowNs, Out out) {
-        byId(s, answered.work()).ifPresent(work -> {
-            if (work.stage == FenceWork.Stage.LOCK) {
-                locked(s, work, answered.answer(), nowNs, out);
-            }
-        });
-    }
+    // --- step 1: the lock
 
     /** The lock saves work and carries no safety: without an answer the attempt goes on, and the claim decides. */
-    private static void locked(FencingState s, FenceWork work, LockAnswer answer, long nowNs, Out out) {
-        if (answer == LockAnswer.HELD_ELSEWHERE && !isLockStuck(s, work.suspect, nowNs)) {
-            end(s, work, CellRefusal.LOCK_HELD.code(), "another host is fencing it", nowNs, out);
+    void lockAnswered(LockAnswer answer, long nowNs, Out out) {
+        if (work.stage != FenceWork.Stage.LOCK) {
             return;
         }
-        work.locked = answer == LockAnswer.ACQUIRED;
-        work.lockedNs = nowNs;
+        if (answer == LockAnswer.HELD_ELSEWHERE && !isLockStuck(nowNs)) {
+            end(CellRefusal.LOCK_HELD.code(), "another host is fencing it", nowNs, out);
+            return;
+        }
+        locked = answer == LockAnswer.ACQUIRED;
+        lockedNs = nowNs;
         work.enter(FenceWork.Stage.OPINIONS, nowNs);
-        for (HostId peer : others(s, work)) {
+        for (HostId peer : s.others(work.suspect)) {
             out.command(new PeerCommand.AskOpinion(peer, work.id, work.suspect, work.life));
         }
     }
 
-    /** Counted hosts besides this one and the suspect that may answer. */
-    static List<HostId> others(FencingState s, FenceWork work) {
-        CellRecord record = s.record().orElseThrow();
-        return record.counted().stream()
-                .filter(host -> !host.equals(s.self()) && !host.equals(work.suspect))
-                .filter(host -> !EndedLives.isEnded(record, host))
-                .toList();
+    /** Whether the lock's holder has had the time to decide a claim in this suspicion, and has not. */
+    private boolean isLockStuck(long nowNs) {
+        long suspectedNs = Objects.requireNonNullElse(s.detector.suspectedSinceNs(work.suspect), nowNs);
+        long sinceNs = known.attempts.lockRefused(work.suspect, suspectedNs, nowNs);
+        return nowNs - sinceNs > s.timing.suspectNs() + OPINION_WAIT_NS + s.lanes.sightingDelayNs();
     }
 
-    static void opinion(FencingState s, PeerObservation.OpinionGiven given, long nowNs, Out out) {
-        byId(s, given.work()).ifPresent(work -> {
-            if (work.stage == FenceWork.Stage.OPINIONS) {
-                work.opinions.put(given.peer(), given.opinion());
-                opinionsDue(s, work, nowNs, out);
-            }
-        });
+    /** The lock stays with a claimer for as long as its storages and peers answer it. */
+    private void renewLock(long nowNs, Out out) {
+        boolean due = locked && nowNs - lockedNs >= s.timing.suspectNs();
+        if (due && known.witnesses.unfit(work.suspect, nowNs).isEmpty()) {
+            lockedNs = nowNs;
+            out.command(new LocalCommand.TakeLock(work.id, work.suspect));
+        }
     }
 
-    private static void opinionsDue(FencingState s, FenceWork work, long nowNs, Out out) {
-        if (work.opinions.containsValue(Opinion.SEEN)) {
-            s.seenByPeerNs.put(work.suspect, nowNs);
-            end(s, work, CellRefusal.SEEN_BY_PEER.code(), "a peer still sees it", nowNs, out);
-            OperatorWord.drop(s, work.suspect, CellRefusal.HOST_SEEN.code(), "another host sees it", out);
+    void releaseLock(Out out) {
+        if (locked) {
+            out.command(new LocalCommand.ReleaseLock(work.id, work.suspect));
+        }
+    }
+
+    // --- step 2: second opinions
+
+    void opinionGiven(PeerObservation.OpinionGiven given, long nowNs, Out out) {
+        if (work.stage == FenceWork.Stage.OPINIONS) {
+            opinions.put(given.peer(), given.opinion());
+            weighOpinions(nowNs, out);
+        }
+    }
+
+    void callFailed(PeerObservation.PeerCallFailed failed) {
+        if (work.stage == FenceWork.Stage.OPINIONS) {
+            opinions.putIfAbsent(failed.peer(), Opinion.UNFIT);
+        }
+        work.detail = "host " + failed.peer() + ": " + failed.detail();
+    }
+
+    private void weighOpinions(long nowNs, Out out) {
+        if (opinions.containsValue(Opinion.SEEN)) {
+            known.leases.seenByPeer(work.suspect, nowNs);
+            end(CellRefusal.SEEN_BY_PEER.code(), "a peer still sees it", nowNs, out);
+            known.confirmations.drop(work.suspect, CellRefusal.HOST_SEEN.code(), "another host sees it", out);
             return;
         }
-        CellRecord record = s.record().orElseThrow();
-        long silent = 1
-                + work.opinions.values().stream()
-                        .filter(o -> o == Opinion.SILENT)
-                        .count();
-        boolean allAnswered = work.opinions.size() >= others(s, work).size();
-        boolean timeUp = nowNs - work.sinceNs >= OPINION_WAIT_NS;
-        if (!allAnswered && !timeUp) {
+        boolean allAnswered = opinions.size() >= s.others(work.suspect).size();
+        if (!allAnswered && nowNs - work.sinceNs < OPINION_WAIT_NS) {
             return;
         }
-        int needed =
-                Quorum.blocking(OperatorWord.witnesses(s, work.suspect, record).size());
+        int silent = 1 + Collections.frequency(opinions.values(), Opinion.SILENT);
+        int needed = Quorum.blocking(known.witnesses.of(work.suspect).size());
         if (silent < needed) {
-            end(
-                    s,
-                    work,
-                    CellRefusal.TOO_FEW_OPINIONS.code(),
-                    "only " + silent + " of the " + needed + " required hosts confirm its silence",
-                    nowNs,
-                    out);
+            String why = "only " + silent + " of the " + needed + " required hosts confirm its silence";
+            end(CellRefusal.TOO_FEW_OPINIONS.code(), why, nowNs, out);
             return;
         }
-        claim(s, work, nowNs, out);
+        claim(nowNs, out);
     }
 
-    private static void claim(FencingState s, FenceWork work, long nowNs, Out out) {
-        CellRecord record = s.record().orElseThrow();
+    // --- step 3: the claim
+
+    private void claim(long nowNs, Out out) {
         RecordChange change;
-        if (work.takeOverFrom != null) {
-            Optional<Claim> open = record.openClaimOn(work.suspect, work.life);
+        if (takeOverFrom != null) {
+            Optional<Claim> open = s.record().orElseThrow().openClaimOn(work.suspect, work.life);
             if (open.isEmpty()) {
-                end(
-                        s,
-                        work,
-                        CellRefusal.CLAIM_LOST.code(),
-                        "the fence claim closed before this host could take it over",
-                        nowNs,
-                        out);
+                String why = "the fence claim closed before this host could take it over";
+                end(CellRefusal.CLAIM_LOST.code(), why, nowNs, out);
                 return;
             }
-            change = new RecordChange.TakeOver(open.get().token(), work.takeOverFrom, s.self(), s.local.requireLife());
+            change = new RecordChange.TakeOver(open.get().token(), takeOverFrom, s.self(), s.local.requireLife());
         } else {
-            change = StormLimit.claim(s, work.suspect, work.life, nowNs);
+            change = known.storm.claim(work.suspect, work.life, nowNs);
         }
         work.enter(FenceWork.Stage.CLAIMING, nowNs);
         s.replica.submit(change, new FenceRequest.ClaimWanted(work.suspect, work.id), nowNs);
     }
 
-    static void claimed(FencingState s, FenceRequest.ClaimWanted wanted, CellRecord record, long nowNs, Out out) {
-        Optional<FenceWork> found = byId(s, wanted.work());
-        Optional<Claim> claim = record.host(wanted.suspect())
-                .flatMap(entry -> record.openClaimOn(wanted.suspect(), entry.incarnation()))
+    void claimDecided(CellRecord record, long nowNs, Out out) {
+        Optional<Claim> claim = record.host(work.suspect)
+                .flatMap(entry -> record.openClaimOn(work.suspect, entry.incarnation()))
                 .filter(open -> open.claimer().equals(s.self()));
-        if (found.isEmpty() || claim.isEmpty()) {
-            found.ifPresent(work ->
-                    end(s, work, CellRefusal.CLAIM_LOST.code(), "the fence claim is no longer open", nowNs, out));
+        if (claim.isEmpty()) {
+            end(CellRefusal.CLAIM_LOST.code(), "the fence claim is no longer open", nowNs, out);
             return;
         }
-        FenceWork work = found.get();
-        work.token = claim.get().token();
+        FenceToken token = claim.get().token();
+        work.token = token;
         work.claimVersion = record.version();
         out.event(
-                work.takeOverFrom == null
-                        ? new JournalEvent.ClaimDecided(work.token, work.suspect, work.life)
-                        : new JournalEvent.ClaimTakenOver(work.token, work.suspect, work.takeOverFrom));
+                takeOverFrom == null
+                        ? new JournalEvent.ClaimDecided(token, work.suspect, work.life)
+                        : new JournalEvent.ClaimTakenOver(token, work.suspect, takeOverFrom));
         work.enter(FenceWork.Stage.MAILING, nowNs);
-        if (!SuspectLease.mayFence(s, work, nowNs)) {
+        if (!ladder.mayFence(nowNs)) {
             work.detail = "waiting for its lease to expire";
         }
     }
 
-    static void claimRefused(
-            FencingState s, FenceRequest.ClaimWanted wanted, RegisterOutcome.Refused refused, long nowNs, Out out) {
-        byId(s, wanted.work()).ifPresent(work -> {
-            String code =
-                    refused.code().equals(StormLimit.CODE) ? stormCode(s, work.suspect, work.life) : refused.code();
-            String why = code.equals(refused.code()) ? refused.detail() : "fencing begins when its lease has expired";
-            end(s, work, code, why, nowNs, out);
-        });
+    void claimRefused(RegisterOutcome.Refused refused, long nowNs, Out out) {
+        String code =
+                refused.code().equals(StormLimit.CODE) ? known.storm.code(work.suspect, work.life) : refused.code();
+        String why = code.equals(refused.code()) ? refused.detail() : "fencing begins when its lease has expired";
+        end(code, why, nowNs, out);
     }
 
-    static void callFailed(FencingState s, PeerObservation.PeerCallFailed failed, long nowNs) {
-        byId(s, failed.work()).ifPresent(work -> {
-            if (work.stage == FenceWork.Stage.OPINIONS) {
-                work.opinions.putIfAbsent(failed.peer(), Opinion.UNFIT);
+    // --- step 4: the mailbox
+
+    /** The mail that this storage still needs. */
+    Optional<MailEntry> nextMail(StorageId storage, long nowNs) {
+        return switch (work.stage) {
+            case MAILING -> ladder.mayFence(nowNs) ? mailbox.missing(storage, MailStage.HOLD) : Optional.empty();
+            case RAISING, CLIMBING -> mailbox.missing(storage, MailStage.EXECUTE);
+            default -> Optional.empty();
+        };
+    }
+
+    /** The mail was written, and the suspect's slot read after it. {@code before} is what the lane showed so far. */
+    void mailWritten(
+            StorageId storage, MailStage mail, Optional<Sighting> before, Slot<Beat> slot, long nowNs, Out out) {
+        if (mailbox.showsNewBeat(before, slot) && !work.hasReached(FenceWork.Stage.CLIMBING)) {
+            giveUp("it wrote a new heartbeat to storage " + storage, nowNs, out);
+            return;
+        }
+        mailbox.written(storage, mail);
+        if (work.stage == FenceWork.Stage.MAILING && mailbox.isOnMajority(MailStage.HOLD)) {
+            out.event(new JournalEvent.MailboxRaised(work.requireToken(), work.suspect, "hold"));
+            beginPromises(nowNs, out);
+        } else if (work.stage == FenceWork.Stage.RAISING && mailbox.isOnMajority(MailStage.EXECUTE)) {
+            out.event(new JournalEvent.MailboxRaised(work.requireToken(), work.suspect, "execute"));
+            ladder.begin(nowNs);
+        }
+    }
+
+    // --- step 5: promises
+
+    private void beginPromises(long nowNs, Out out) {
+        work.enter(FenceWork.Stage.PROMISING, nowNs);
+        Claim claim = s.record().orElseThrow().claim(work.requireToken()).orElseThrow();
+        s.witness.bindSelf(claim, work.claimVersion, out);
+        collectPromises(nowNs, out);
+    }
+
+    private void collectPromises(long nowNs, Out out) {
+        if (promises.mayBeBlocked(ladder.isKnownDead()) && promises.isAgreed()) {
+            work.enter(FenceWork.Stage.RAISING, nowNs);
+            return;
+        }
+        promises.ask(nowNs, out);
+        // Hosts that failed together are proven by a host that knows them to be off, and that may be a peer.
+        if (nowNs - work.sinceNs >= s.timing.suspectNs()) {
+            ladder.accept(ladder.power.checkUsable(), nowNs, out);
+        }
+    }
+
+    void promiseGiven(PeerObservation.PromiseGiven given, long nowNs, Out out) {
+        if (work.token == null) {
+            return;
+        }
+        switch (given.answer().kind()) {
+            case SEEN -> {
+                String why = "host " + given.peer() + " sees it";
+                known.confirmations.drop(work.suspect, CellRefusal.HOST_SEEN.code(), why, out);
+                if (!work.hasReached(FenceWork.Stage.CLIMBING)) {
+                    giveUp(why, nowNs, out);
+                }
             }
-            work.detail = "host " + failed.peer() + ": " + failed.detail();
-        });
+            case REFUSED -> work.detail = "host " + given.peer() + " refused to stop renewing its lease";
+            case PROMISED -> {
+                promises.add(given, nowNs, out);
+                if (work.stage == FenceWork.Stage.PROMISING) {
+                    collectPromises(nowNs, out);
+                }
+            }
+        }
     }
 
-    static void end(FencingState s, FenceWork work, String code, String why, long nowNs, Out out) {
-        work.releaseLock(out);
-        s.works.remove(work.suspect);
-        s.nextAttemptNs.put(work.suspect, nowNs + s.timing.beatNs());
-        s.lastRefusal.put(work.suspect, code + ": " + why);
+    // --- ends without a proof
+
+    private Optional<String> reasonToGiveUp(long nowNs) {
+        if (work.wasSeen) {
+            return Optional.of("this host sees it again");
+        }
+        // A host that shuts down rarely has time for the proof, and may not record its own end beside an open claim.
+        // A power intent stays, because no peer may go on with it (decision 0202).
+        if (s.local.goesDown() && !ladder.power.isCalling() && !ladder.intent.isHeld()) {
+            return Optional.of("this host is shutting down");
+        }
+        return isUnfitForLong(nowNs)
+                ? Optional.of("this host has been unable to fence for too long")
+                : Optional.empty();
+    }
+
+    /** A claimer that is cut off from its peers and still beats is no suspect of theirs, so none would take over. */
+    private boolean isUnfitForLong(long nowNs) {
+        boolean unfit = work.token != null
+                && !ladder.power.isCalling()
+                && known.witnesses.unfit(work.suspect, nowNs).isPresent()
+                && !ladder.needsOnlyTime(nowNs);
+        unfitNs = unfit ? Math.min(unfitNs, nowNs) : Long.MAX_VALUE;
+        return unfit && nowNs - unfitNs > OrphanClaims.UNFIT_SUSPICIONS * s.detector.suspectNs(work.suspect);
+    }
+
+    /** Withdraws a claim that is decided. One that is being decided is withdrawn in a later step. */
+    private void giveUp(String why, long nowNs, Out out) {
+        if (work.token != null) {
+            ladder.withdraw(why, nowNs, out);
+        } else if (work.stage != FenceWork.Stage.CLAIMING) {
+            end("seen", why, nowNs, out);
+        }
+    }
+
+    private void end(String code, String why, long nowNs, Out out) {
+        releaseLock(out);
+        ended = true;
+        known.attempts.postpone(work.suspect, nowNs + s.timing.beatNs());
+        known.attempts.refused(work.suspect, code + ": " + why);
         out.event(new JournalEvent.AttemptEnded(work.suspect, code, why));
     }
 
-    static Optional<FenceWork> byId(FencingState s, long id) {
-        return s.works.values().stream().filter(work -> work.id == id).findFirst();
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Whether the record shows that the claim is closed, or belongs to another host. */
+    boolean isOverIn(CellRecord record) {
+        return work.token != null
+                && record.claim(work.token)
+                        .filter(claim -> claim.isOpen() && claim.claimer().equals(s.self()))
+                        .isEmpty();
     }
 }

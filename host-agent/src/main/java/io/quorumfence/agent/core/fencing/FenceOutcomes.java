@@ -2,37 +2,45 @@ package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RegisterOutcome;
 
-/** Takes in what the record has decided about this host's claims. */
+/** Hands the record's answers to the part of fencing that asked, and journals what was decided. */
 final class FenceOutcomes {
-    private FenceOutcomes() {}
+    private final Declarations declarations;
+    private final SshForPeers sshForPeers;
 
-    static void answered(FencingState s, FenceRequest why, RegisterOutcome outcome, long nowNs, Out out) {
+    FenceOutcomes(Declarations declarations, SshForPeers sshForPeers) {
+        this.declarations = declarations;
+        this.sshForPeers = sshForPeers;
+    }
+
+    void answered(FenceRequest why, RegisterOutcome outcome, long nowNs, Out out) {
         if (outcome instanceof RegisterOutcome.Decided decided) {
-            decided(s, why, decided.record(), nowNs, out);
+            decided(why, decided.record(), nowNs, out);
         } else if (outcome instanceof RegisterOutcome.Refused refused) {
-            refused(s, why, refused, nowNs, out);
-        } else if (why instanceof FenceRequest.PowerRead asked) {
-            PowerRung.fresh(s, asked);
-        } else if (why instanceof FenceRequest.OwnShellRead asked) {
-            Ladder.fresh(s, asked);
-        } else if (why instanceof FenceRequest.ShellRead asked) {
-            LentShells.fresh(s, asked, nowNs, out);
+            refused(why, refused, nowNs, out);
+        } else if (why instanceof FenceRequest.PowerRead read) {
+            declarations.deliver(read.work(), d -> d.ladder.intent.recordRead());
+        } else if (why instanceof FenceRequest.OwnShellRead read) {
+            declarations.deliver(read.work(), d -> d.ladder.ssh.recordRead(read));
+        } else if (why instanceof FenceRequest.ShellRead read) {
+            sshForPeers.recordRead(read, nowNs, out);
         }
     }
 
-    private static void decided(FencingState s, FenceRequest why, CellRecord record, long nowNs, Out out) {
+    private void decided(FenceRequest why, CellRecord record, long nowNs, Out out) {
         if (why instanceof FenceRequest.ClaimWanted wanted) {
-            Declaration.claimed(s, wanted, record, nowNs, out);
-        } else if (why instanceof FenceRequest.ProofWanted wanted) {
-            Ladder.proven(s, wanted, record, out);
+            declarations.deliver(wanted.work(), d -> d.claimDecided(record, nowNs, out));
         } else if (why instanceof FenceRequest.PowerWanted wanted) {
-            PowerRung.intended(s, wanted, out);
+            declarations.deliver(wanted.work(), d -> d.ladder.intent.decided(out));
+        } else if (why instanceof FenceRequest.ProofWanted wanted) {
+            proven(wanted.suspect(), record, out);
         } else if (why instanceof FenceRequest.AbandonWanted wanted) {
-            PowerIntents.abandoned(record, wanted.token(), out);
+            record.claim(wanted.token())
+                    .ifPresent(claim -> out.event(new JournalEvent.PowerAbandoned(claim.token(), claim.suspect())));
         } else if (why instanceof FenceRequest.WithdrawWanted wanted) {
             record.claim(wanted.token())
                     .ifPresent(claim -> out.event(
@@ -44,31 +52,24 @@ final class FenceOutcomes {
         }
     }
 
-    private static void refused(
-            FencingState s, FenceRequest why, RegisterOutcome.Refused refused, long nowNs, Out out) {
+    private static void proven(HostId suspect, CellRecord record, Out out) {
+        record.host(suspect)
+                .flatMap(entry -> record.standingClaimOn(suspect, entry.incarnation()))
+                .filter(Claim::isProven)
+                .ifPresent(claim -> out.event(new JournalEvent.AbsenceProven(
+                        claim.token(),
+                        claim.suspect(),
+                        claim.incarnation(),
+                        claim.proof().orElseThrow())));
+    }
+
+    private void refused(FenceRequest why, RegisterOutcome.Refused refused, long nowNs, Out out) {
         if (why instanceof FenceRequest.ClaimWanted wanted) {
-            Declaration.claimRefused(s, wanted, refused, nowNs, out);
+            declarations.deliver(wanted.work(), d -> d.claimRefused(refused, nowNs, out));
         } else if (why instanceof FenceRequest.ProofWanted wanted) {
-            Ladder.proofRefused(s, wanted, refused, nowNs);
+            declarations.deliver(wanted.work(), d -> d.ladder.proofRefused(refused, nowNs));
         } else if (why instanceof FenceRequest.PowerWanted wanted) {
-            PowerRung.refused(s, wanted, refused, nowNs);
+            declarations.deliver(wanted.work(), d -> d.ladder.power.intentRefused(refused, nowNs));
         }
-    }
-
-    /** Ends the work on claims that are no longer open, or no longer this host's. */
-    static void applied(FencingState s, CellRecord record, Out out) {
-        s.works.values().removeIf(work -> isOver(s, work, record, out));
-    }
-
-    private static boolean isOver(FencingState s, FenceWork work, CellRecord record, Out out) {
-        if (work.token == null || work.stage == FenceWork.Stage.CLAIMING) {
-            return false;
-        }
-        Claim claim = record.claim(work.token).orElse(null);
-        boolean ours = claim != null && claim.isOpen() && claim.claimer().equals(s.self());
-        if (!ours) {
-            work.releaseLock(out);
-        }
-        return !ours;
     }
 }

@@ -1,26 +1,16 @@
 package io.quorumfence.agent.core.fencing;
 
-import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
-import io.quorumfence.model.Opinion;
-import io.quorumfence.model.SshVerdict;
-import io.quorumfence.model.StorageId;
-import io.quorumfence.model.VmId;
-import io.quorumfence.model.command.LocalCommand;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** This host's work on one suspect; the order of the stages is the order of safety.md, "Declaring (S, i) fenced". */
+/** The suspect, claim and stage of one declaration, which all of its parts read. */
 final class FenceWork {
-    /** Where the work stands. */
+    /** In the order of safety.md, "Declaring (S, i) fenced". */
     enum Stage {
-        /** Waits for the courtesy lock. */
+        /** Waits for the lock. */
         LOCK,
         /** Collects second opinions. */
         OPINIONS,
@@ -32,71 +22,35 @@ final class FenceWork {
         PROMISING,
         /** Mailbox raised to execute. */
         RAISING,
-        /** Climbs the ladder until one rung proves. */
+        /** The fencing methods race until one has a proof. */
         CLIMBING,
         /** The proof is being decided. */
         PROVING,
-        /** The suspect was seen; the claim is being withdrawn. */
+        /** The claim is being withdrawn. */
         WITHDRAWING
     }
 
+    /** Matches results to this declaration. */
     final long id;
+
     final HostId suspect;
     final Incarnation life;
     Stage stage = Stage.LOCK;
     long sinceNs;
-    boolean locked;
-    /** When the lock was last taken or renewed. */
-    long lockedNs;
+    /** When the stage first was {@link Stage#CLIMBING}. */
+    long climbedNs = Timing.NEVER;
     /**
-     * The suspect gave a sign since this work began. Opinions and promises are of the silence before, so nothing more
-     * is begun against it, also if it is silent again: the work only waits for its shells, to withdraw then (I5).
+     * The suspect gave a sign of life since this work began. Opinions and promises describe the silence before it, so
+     * nothing more is begun, even if the suspect is silent again. The claim is withdrawn once SSH has ended (I5).
      */
     boolean wasSeen;
-    /** The claimer this work takes over from; null for a claim of its own. */
-    @Nullable
-    HostId takeOverFrom;
 
+    /** Null until the claim is decided. */
     @Nullable
     FenceToken token;
 
     long claimVersion;
-    final Map<HostId, Opinion> opinions = new HashMap<>();
-    final Map<HostId, Long> askedNs = new HashMap<>();
-    final Map<HostId, HeldPromise> promises = new HashMap<>();
-    final Set<StorageId> held = new HashSet<>();
-    final Set<StorageId> raised = new HashSet<>();
-    long sshAttempt;
-    /** The record is being read for the next shell. */
-    boolean sshReading;
-    /** When that read began, from its end until the next look at the ladder. */
-    long sshReadNs = Timing.NEVER;
-
-    boolean sshRunning;
-    long sshNextNs = Timing.NEVER;
-    long sshStartedNs = Timing.NEVER;
-
-    @Nullable
-    SshVerdict sshVerdict;
-
-    /** Whose shell is asked for when the own one reaches nobody. */
-    SiblingRound round = new SiblingRound();
-
-    /** When the ladder was first climbed. */
-    long climbedNs = Timing.NEVER;
-
-    PowerWork power = new PowerWork();
-    /** A shell found a VM alive past the time by which its host had promised an end. */
-    boolean outlived;
-    /** VMs whose process an attempt of this work has found there and ended. */
-    final Set<VmId> ended = new HashSet<>();
-
-    /** VMs that the last attempt was told to leave alone. */
-    Set<VmId> spared = Set.of();
-
-    /** Since when this host is not fit to judge the suspect, as far as it was looked at. */
-    long unfitNs = Long.MAX_VALUE;
-
+    /** What the work waits for, for the status. */
     String detail = "";
 
     FenceWork(long id, HostId suspect, Incarnation life, long nowNs) {
@@ -109,31 +63,10 @@ final class FenceWork {
     FenceWork copy() {
         FenceWork twin = new FenceWork(id, suspect, life, sinceNs);
         twin.stage = stage;
-        twin.locked = locked;
-        twin.lockedNs = lockedNs;
+        twin.climbedNs = climbedNs;
         twin.wasSeen = wasSeen;
-        twin.takeOverFrom = takeOverFrom;
         twin.token = token;
         twin.claimVersion = claimVersion;
-        twin.opinions.putAll(opinions);
-        twin.askedNs.putAll(askedNs);
-        twin.promises.putAll(promises);
-        twin.held.addAll(held);
-        twin.raised.addAll(raised);
-        twin.sshAttempt = sshAttempt;
-        twin.sshReading = sshReading;
-        twin.sshReadNs = sshReadNs;
-        twin.sshRunning = sshRunning;
-        twin.sshNextNs = sshNextNs;
-        twin.sshStartedNs = sshStartedNs;
-        twin.sshVerdict = sshVerdict;
-        twin.climbedNs = climbedNs;
-        twin.round = round.copy();
-        twin.power = power.copy();
-        twin.outlived = outlived;
-        twin.ended.addAll(ended);
-        twin.spared = spared;
-        twin.unfitNs = unfitNs;
         twin.detail = detail;
         return twin;
     }
@@ -142,17 +75,19 @@ final class FenceWork {
         stage = next;
         sinceNs = nowNs;
         climbedNs = next == Stage.CLIMBING && climbedNs == Timing.NEVER ? nowNs : climbedNs;
-        askedNs.clear();
     }
 
-    /** Whether a shell of this work, here or of a sibling, may be at the suspect. */
-    boolean hasShell(long nowNs) {
-        return sshRunning || round.mayRun(nowNs);
+    boolean hasReached(Stage other) {
+        return stage.compareTo(other) >= 0;
     }
 
-    /** Whether a shell of this work is known to have ended a VM, or to have tried. */
-    boolean hasStruck() {
-        return !ended.isEmpty() || sshVerdict == SshVerdict.STILL_ALIVE;
+    boolean isClimbing() {
+        return stage == Stage.CLIMBING;
+    }
+
+    /** Whether the claim is decided, and neither its proof nor its withdrawal has been proposed. */
+    boolean awaitsProof() {
+        return hasReached(Stage.MAILING) && !hasReached(Stage.PROVING);
     }
 
     FenceToken requireToken() {
@@ -160,11 +95,5 @@ final class FenceWork {
             throw new IllegalStateException("work on " + suspect + " at " + stage + " without a token");
         }
         return token;
-    }
-
-    void releaseLock(Out out) {
-        if (locked) {
-            out.command(new LocalCommand.ReleaseLock(id, suspect));
-        }
     }
 }

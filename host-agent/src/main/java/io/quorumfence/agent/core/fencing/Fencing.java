@@ -19,7 +19,6 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
@@ -27,16 +26,29 @@ import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RegisterOutcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Claims suspected hosts and proves that their VMs are gone. {@link Declaration} has the stages of a claim, and
  * {@link Ladder} races the fencing methods.
  */
 public final class Fencing implements FencingView {
-    final FencingState s;
+    final FencingContext s;
+    final FencingState known;
+    private final OrphanClaims orphans;
+    private final PowerIntents intents;
+    private final Declarations declarations;
+    private final FenceOutcomes outcomes;
+    private final FenceReport report;
 
-    private Fencing(FencingState s) {
+    private Fencing(FencingContext s) {
         this.s = s;
+        known = new FencingState(s);
+        orphans = new OrphanClaims(s, known.attempts, known.witnesses);
+        intents = new PowerIntents(s);
+        declarations = new Declarations(s, known, orphans);
+        outcomes = new FenceOutcomes(declarations, known.sshForPeers);
+        report = new FenceReport(s, known, declarations);
     }
 
     public static Fencing start(
@@ -51,7 +63,7 @@ public final class Fencing implements FencingView {
             Fitness fitness,
             Witness witness) {
         return new Fencing(
-                new FencingState(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness));
+                new FencingContext(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness));
     }
 
     public Fencing copy(
@@ -65,46 +77,64 @@ public final class Fencing implements FencingView {
             DetectorView detector,
             Fitness fitness,
             Witness witness) {
-        return new Fencing(s.copyTo(
-                new FencingState(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness)));
+        Fencing twin = start(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness);
+        twin.known.copyFrom(known);
+        twin.intents.copyFrom(intents);
+        twin.declarations.copyFrom(declarations);
+        return twin;
     }
 
     public void progress(long nowNs, Out out) {
-        Declaration.progress(s, nowNs, out);
+        if (s.record().isEmpty()) {
+            return;
+        }
+        SelfDefence.progress(s, s.record().get(), nowNs);
+        known.confirmations.progress(nowNs, out);
+        declarations.progress(nowNs, out);
+        orphans.progress(suspect -> declarations.on(suspect).isPresent(), nowNs);
+        known.devices.progress(nowNs);
+        known.devices.lookAtSilent(nowNs, out);
+        intents.progress(declarations::useIntent, nowNs, out);
     }
 
     /** Takes in a peer's answer about a claim. */
     public void take(PeerObservation observation, long nowNs, Out out) {
         if (observation instanceof PeerObservation.OpinionGiven given) {
-            Declaration.opinion(s, given, nowNs, out);
+            declarations.deliver(given.work(), d -> d.opinionGiven(given, nowNs, out));
         } else if (observation instanceof PeerObservation.PromiseGiven given) {
-            PromiseCollecting.given(s, given, nowNs, out);
+            declarations.deliver(given.work(), d -> d.promiseGiven(given, nowNs, out));
         } else if (observation instanceof PeerObservation.ShellAnswered answered) {
-            NextSibling.answered(s, answered, nowNs, out);
+            toMethod(answered.work(), ladder -> ladder.ssh.peerAnswered(answered, nowNs, out), nowNs, out);
         } else if (observation instanceof PeerObservation.ShellCallFailed failed) {
-            NextSibling.failed(s, failed, nowNs, out);
+            toMethod(failed.work(), ladder -> ladder.ssh.peerFailed(failed, nowNs, out), nowNs, out);
         } else if (observation instanceof PeerObservation.PeerCallFailed failed) {
-            Declaration.callFailed(s, failed, nowNs);
+            declarations.deliver(failed.work(), d -> d.callFailed(failed));
         }
     }
 
     /** Takes in the result of a lock, SSH or power command. */
     public void take(EffectObservation observation, long nowNs, Out out) {
         if (observation instanceof EffectObservation.LockAnswered answered) {
-            Declaration.lockAnswered(s, answered, nowNs, out);
+            declarations.deliver(answered.work(), d -> d.lockAnswered(answered.answer(), nowNs, out));
         } else if (observation instanceof EffectObservation.SshFinished done) {
-            if (!LentShells.finished(s, done, out)) {
-                Ladder.sshFinished(s, done, nowNs, out);
+            if (!known.sshForPeers.finished(done, out)) {
+                toMethod(done.work(), ladder -> ladder.ssh.finished(done, nowNs, out), nowNs, out);
             }
         } else if (observation instanceof EffectObservation.PowerAnswered done) {
-            PowerRung.answered(s, done, nowNs, out);
+            toMethod(done.work(), ladder -> ladder.power.answered(done, nowNs, out), nowNs, out);
         } else if (observation instanceof EffectObservation.PowerEnded ended) {
-            PowerIntents.ended(s, ended, nowNs);
+            intents.ended(ended, nowNs);
+            declarations.withToken(ended.token()).ifPresent(d -> d.ladder.power.processesEnded(nowNs));
         } else if (observation instanceof EffectObservation.PowerChecked checked) {
-            PowerLooks.checked(s, checked, nowNs);
+            known.devices.checked(checked, nowNs);
         } else if (observation instanceof EffectObservation.PowerLooked looked) {
-            PowerLooks.looked(s, looked, nowNs);
+            known.devices.looked(looked, nowNs);
         }
+    }
+
+    /** Hands a result to a fencing method, and what the method finds to its ladder. */
+    private void toMethod(long work, Function<Ladder, Finding> method, long nowNs, Out out) {
+        declarations.deliver(work, d -> d.ladder.accept(method.apply(d.ladder), nowNs, out));
     }
 
     /**
@@ -112,88 +142,87 @@ public final class Fencing implements FencingView {
      */
     public void take(RequestObservation observation, long nowNs, Out out) {
         if (observation instanceof RequestObservation.ShellAsked asked) {
-            LentShells.asked(s, asked, nowNs, out);
+            boolean ownAttempt = declarations
+                    .on(asked.claim().suspect())
+                    .filter(d -> d.ladder.ssh.mayBeRunning(nowNs))
+                    .isPresent();
+            known.sshForPeers.asked(asked, ownAttempt, nowNs, out);
         } else if (observation instanceof RequestObservation.ConfirmDeadAsked asked) {
-            OperatorWord.asked(s, asked, nowNs, out);
+            known.confirmations.asked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.SiblingsNamed named) {
-            NextSibling.named(s, named, out);
+            known.vetted.named(named, out);
         }
     }
 
     public void answered(FenceRequest why, RegisterOutcome outcome, long nowNs, Out out) {
-        FenceOutcomes.answered(s, why, outcome, nowNs, out);
+        outcomes.answered(why, outcome, nowNs, out);
     }
 
     public void recordApplied(CellRecord record, Out out) {
-        FenceOutcomes.applied(s, record, out);
+        declarations.drop(declaration -> declaration.isOverIn(record), out);
     }
 
     /** Starts the next mailbox write on a ready lane; false when there is none. */
     public boolean useLane(Lane lane, long nowNs, Out out) {
-        Optional<StorageCommand> mail = Mailing.next(s, lane, nowNs);
-        if (mail.isPresent()) {
-            s.lanes.run(lane, Lane.Purpose.MAIL, mail.get(), nowNs, out);
-        }
-        return mail.isPresent();
+        return declarations.useLane(lane, nowNs, out);
     }
 
     /** The mail was written and the suspect's slot read after it; {@code before} is what the lane showed until then. */
     public void mailWritten(Lane lane, Optional<Sighting> before, Slot<Beat> slot, long nowNs, Out out) {
-        Mailing.read(s, lane, before, slot, nowNs, out);
+        declarations.mailWritten(lane, before, slot, nowNs, out);
     }
 
     /** Drops all work and releases its locks: this incarnation has ended. */
     public void abandon(Out out) {
-        s.works.values().forEach(work -> work.releaseLock(out));
-        s.works.clear();
+        declarations.drop(declaration -> true, out);
     }
 
     // --- queries
 
     @Override
     public boolean isIdle() {
-        return s.works.isEmpty();
+        return declarations.isEmpty();
     }
 
     /** Whether this host may power another one off, or is about to. */
     public boolean isPowerFencing() {
-        return PowerIntents.bindThisHost(s);
+        return declarations.wantIntent()
+                || (s.record().isPresent() && intents.holdsAny(s.record().get()));
     }
 
     @Override
     public boolean allowsJoin(CellRecord record, long nowNs) {
-        return PowerIntents.letJoin(s, record, nowNs);
+        return intents.letJoin(record, nowNs);
     }
 
     public boolean isConfirmedDead(HostId host) {
-        return s.words.containsKey(host);
+        return known.confirmations.has(host);
     }
 
     @Override
     public String retryAdvice(VmId vm, long nowNs) {
-        return RetryAdvice.of(s, vm, nowNs);
+        return new RetryAdvice(s, known.deadlines).of(vm, nowNs);
     }
 
     /** Whether waiting could prove this incarnation dead, in words. */
     public String outlook(HostId host, Incarnation life) {
-        return TimeProof.outlook(s, host, life).reason();
+        return known.deadlines.outlook(host, life).reason();
     }
 
     /** The stage of the work on a host; empty when there is none. */
     public String stage(HostId host) {
-        FenceWork work = s.works.get(host);
-        return work == null ? "" : work.stage.name();
+        return declarations.on(host).map(d -> d.work.stage.name()).orElse("");
     }
 
     public FenceStatus status(HostId host, Optional<Incarnation> life, long nowNs) {
-        return FenceReport.status(s, host, life, nowNs);
+        return report.status(host, life, nowNs);
     }
 
     public void addPowerAlerts(List<StandingAlert> alerts) {
-        FenceReport.powerAlerts(s, alerts);
+        known.devices.addAlerts(alerts);
     }
 
     public void addStormAlerts(List<StandingAlert> alerts) {
-        FenceReport.stormAlerts(s, alerts);
+        report.addStormAlerts(alerts);
     }
 }

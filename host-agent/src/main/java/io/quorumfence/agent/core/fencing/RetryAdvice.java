@@ -10,27 +10,33 @@ import io.quorumfence.record.CellRecord;
 final class RetryAdvice {
     private static final long SECOND_NS = 1_000 * Timing.MILLI;
 
-    private RetryAdvice() {}
+    private final FencingContext s;
+    private final WatchdogDeadlines deadlines;
+
+    RetryAdvice(FencingContext s, WatchdogDeadlines deadlines) {
+        this.s = s;
+        this.deadlines = deadlines;
+    }
 
     /** Text to append to the refusal; empty when no proof is under way. */
-    static String of(FencingState s, VmId vm, long nowNs) {
+    String of(VmId vm, long nowNs) {
         CellRecord record = s.record().orElseThrow();
         return record.hosts().values().stream()
                 .filter(entry -> s.detector.isSuspected(entry.host()) && !record.isOver(entry))
-                .filter(entry -> mayHold(s, entry.host(), vm, record))
+                .filter(entry -> mayHold(entry.host(), vm, record))
                 .findFirst()
-                .map(entry -> advice(s, entry, nowNs))
+                .map(entry -> advice(entry, nowNs))
                 .orElse("");
     }
 
-    private static boolean mayHold(FencingState s, HostId host, VmId vm, CellRecord record) {
+    private boolean mayHold(HostId host, VmId vm, CellRecord record) {
         return record.openPermits(vm).stream()
                         .anyMatch(permit -> permit.destination().equals(host))
                 || s.lanes.newestBeat(host).filter(beat -> beat.vms().names(vm)).isPresent();
     }
 
-    private static String advice(FencingState s, HostEntry entry, long nowNs) {
-        TimeProof.Judgement time = TimeProof.outlook(s, entry.host(), entry.incarnation());
+    private String advice(HostEntry entry, long nowNs) {
+        WatchdogDeadline time = deadlines.outlook(entry.host(), entry.incarnation());
         long waitNs = time.possible() ? Math.max(0, time.opensNs() - nowNs) : s.timing.selfNs();
         long seconds = (waitNs + s.lanes.sightingDelayNs()) / SECOND_NS + 2;
         return "; " + entry.host() + " is being fenced, retry in " + seconds + " s"

@@ -2,7 +2,9 @@ package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.RecordChange;
 import java.util.Optional;
 
 /**
@@ -13,17 +15,18 @@ import java.util.Optional;
 final class SelfDefence {
     private SelfDefence() {}
 
-    static void progress(FencingState s, long nowNs) {
-        if (!s.lease.lives(nowNs) || s.record().isEmpty()) {
+    static void progress(FencingContext s, CellRecord record, long nowNs) {
+        if (!s.lease.lives(nowNs)) {
             return;
         }
-        CellRecord record = s.record().get();
         Optional<Claim> claim = record.openClaimOn(s.self(), s.local.requireLife());
         if (claim.isEmpty()) {
             return;
         }
         if (claim.get().stage() == ClaimStage.CLAIMED) {
-            Withdrawal.once(s, claim.get(), false, nowNs);
+            FenceToken token = claim.get().token();
+            s.submitOnce(
+                    new RecordChange.Withdraw(token, s.self(), false), new FenceRequest.WithdrawWanted(token), nowNs);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Rung;
+import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.ChangeResult;
@@ -21,38 +22,51 @@ import java.util.Set;
 final class StormLimit {
     static final String CODE = StartRefusal.STORM_GUARD.code();
 
-    private StormLimit() {}
+    private final FencingContext s;
+    private final Confirmations confirmations;
+    private final SuspectLeases leases;
+
+    StormLimit(FencingContext s, Confirmations confirmations, SuspectLeases leases) {
+        this.s = s;
+        this.confirmations = confirmations;
+        this.leases = leases;
+    }
 
     /** The claim as the record shall judge it. */
-    static RecordChange.OpenClaim claim(FencingState s, HostId suspect, Incarnation life, long nowNs) {
+    RecordChange.OpenClaim claim(HostId suspect, Incarnation life, long nowNs) {
         Set<FenceToken> uncounted = new HashSet<>(s.replica.aged(nowNs));
-        if (isDefault(s)) {
+        if (isDefault()) {
             s.record().orElseThrow().claims().stream()
-                    .filter(claim -> isHarmless(s, claim, nowNs))
+                    .filter(claim -> isHarmless(claim, nowNs))
                     .forEach(claim -> uncounted.add(claim.token()));
         }
-        boolean passes = isOverridden(s, suspect, life) || (isDefault(s) && hasFencedItself(s, suspect, life, nowNs));
+        boolean passes = isOverridden(suspect, life) || (isDefault() && hasFencedItself(suspect, life, nowNs));
         return new RecordChange.OpenClaim(
-                suspect, life, s.self(), s.local.requireLife(), uncounted, passes ? Integer.MAX_VALUE : limit(s));
+                suspect, life, s.self(), s.local.requireLife(), uncounted, passes ? Integer.MAX_VALUE : limit());
     }
 
     /** Whether the known record would refuse the claim for the storm guard. */
-    static boolean refuses(FencingState s, HostId suspect, Incarnation life, long nowNs) {
-        return claim(s, suspect, life, nowNs).applyTo(s.record().orElseThrow()) instanceof ChangeResult.Rejected no
+    boolean refuses(HostId suspect, Incarnation life, long nowNs) {
+        return claim(suspect, life, nowNs).applyTo(s.record().orElseThrow()) instanceof ChangeResult.Rejected no
                 && no.code().equals(CODE);
     }
 
+    /** The code under which a refusal by the storm guard is reported. */
+    String code(HostId suspect, Incarnation life) {
+        return endsWithLease(suspect, life) ? CellRefusal.LEASE_RUNNING.code() : CODE;
+    }
+
     /** Whether a refusal ends with the suspect's lease, so that no operator is needed. */
-    static boolean endsWithLease(FencingState s, HostId suspect, Incarnation life) {
-        return isDefault(s) && fencesItself(s, suspect, life);
+    private boolean endsWithLease(HostId suspect, Incarnation life) {
+        return isDefault() && fencesItself(suspect, life);
     }
 
     /**
      * Whether the suspect may be powered off, or fenced while its lease runs. Power-off also hurts a host that has
      * fenced itself: it stays off, with its unprotected VMs.
      */
-    static boolean mayHurt(FencingState s, FenceWork work, long nowNs) {
-        if (!endsWithLease(s, work.suspect, work.life) || isOverridden(s, work.suspect, work.life)) {
+    boolean mayHurt(FenceWork work, long nowNs) {
+        if (!endsWithLease(work.suspect, work.life) || isOverridden(work.suspect, work.life)) {
             return true; // the guard has judged this claim
         }
         Set<FenceToken> aged = s.replica.aged(nowNs);
@@ -60,7 +74,7 @@ final class StormLimit {
                 .filter(claim -> claim.token().compareTo(work.requireToken()) < 0 && !aged.contains(claim.token()))
                 .filter(claim -> !claim.binds(work.suspect, work.life) && mayHavePoweredOff(claim))
                 .count();
-        return earlier < limit(s);
+        return earlier < limit();
     }
 
     /** A proof by another method may have overtaken the power-off, so only the host's own news rules it out. */
@@ -70,40 +84,42 @@ final class StormLimit {
                 && !isProvenBy(claim, Rung.HOST_SAYS);
     }
 
-    private static boolean isHarmless(FencingState s, Claim claim, long nowNs) {
+    private boolean isHarmless(Claim claim, long nowNs) {
         return isProvenBy(claim, Rung.TIME)
                 || isProvenBy(claim, Rung.PILL)
                 || (s.config.ladder().waitsForLease()
                         && !s.config.ladder().of(claim.suspect()).powered()
-                        && hasFencedItself(s, claim.suspect(), claim.incarnation(), nowNs));
+                        && hasFencedItself(claim.suspect(), claim.incarnation(), nowNs));
     }
 
     private static boolean isProvenBy(Claim claim, Rung rung) {
         return claim.proof().filter(proof -> proof.rung() == rung).isPresent();
     }
 
-    private static boolean hasFencedItself(FencingState s, HostId host, Incarnation life, long nowNs) {
-        return fencesItself(s, host, life) && SuspectLease.isOver(s, host, life, List.of(), nowNs);
+    private boolean hasFencedItself(HostId host, Incarnation life, long nowNs) {
+        return fencesItself(host, life) && leases.isOver(host, life, List.of(), nowNs);
     }
 
     /** Armed, or unarmed only because it has no protected VM. */
-    private static boolean fencesItself(FencingState s, HostId host, Incarnation life) {
+    private boolean fencesItself(HostId host, Incarnation life) {
         return s.detector
                 .terms(host, life)
                 .filter(shown -> shown.terms().withArmed(true).isEndEnforced())
                 .isPresent();
     }
 
-    private static boolean isOverridden(FencingState s, HostId suspect, Incarnation life) {
-        OperatorWord word = s.words.get(suspect);
-        return word != null && word.life().equals(life) && word.overridesStorm();
+    private boolean isOverridden(HostId suspect, Incarnation life) {
+        return confirmations
+                .of(suspect, life)
+                .filter(Confirmation::overridesStorm)
+                .isPresent();
     }
 
-    private static boolean isDefault(FencingState s) {
+    private boolean isDefault() {
         return s.config.stormLimit() == 0;
     }
 
-    private static int limit(FencingState s) {
-        return isDefault(s) ? Quorum.stormShare(s.record().orElseThrow().size()) : s.config.stormLimit();
+    private int limit() {
+        return isDefault() ? Quorum.stormShare(s.record().orElseThrow().size()) : s.config.stormLimit();
     }
 }

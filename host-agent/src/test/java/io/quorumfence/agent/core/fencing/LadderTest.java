@@ -21,13 +21,13 @@ class LadderTest {
     }
 
     private static long readKeptAt(FenceWork.Stage stage) {
-        FencingState state = CoreFixture.fencing().s;
+        Fencing fencing = CoreFixture.fencing();
         FenceWork work = new FenceWork(1, new HostId("h2"), new Incarnation(4, new UUID(2, 2)), 0);
         work.enter(stage, 0);
-        work.sshReading = true;
-        state.works.put(work.suspect, work);
-        Ladder.fresh(state, new FenceRequest.OwnShellRead(work.id, ASKED_NS));
-        assertThat(work.sshReading).as("the next shell may ask for its read").isFalse();
-        return work.sshReadNs;
+        SshMethod ssh = new Declaration(fencing.s, fencing.known, work, null).ladder.ssh;
+        ssh.recordRead(new FenceRequest.OwnShellRead(work.id, ASKED_NS));
+        long keptNs = ssh.takeRead();
+        assertThat(ssh.takeRead()).as("a read serves one step").isEqualTo(Timing.NEVER);
+        return keptNs;
     }
 }

@@ -4,27 +4,27 @@ import io.quorumfence.model.Claim;
 import io.quorumfence.model.ShellAnswer;
 import io.quorumfence.model.observation.RequestObservation.ShellAsked;
 
-/** A shell that this host was asked for under another host's claim, or what came of it. */
-final class LentShell {
-    /** Names it to the fencer. */
+/** A peer's request for SSH fencing under its claim, and the answer so far. */
+final class PeerSshRequest {
+    /** Matches the result of the attempt to this request. */
     final long id;
 
     final ShellAsked question;
     final long askedNs;
-    /** Sent; until its end is told it may be at the suspect. */
+    /** The attempt has begun. It may be at the suspect until its result arrives. */
     boolean sent;
 
     ShellAnswer answer;
 
-    LentShell(long id, ShellAsked question, ShellAnswer answer, long askedNs) {
+    PeerSshRequest(long id, ShellAsked question, ShellAnswer answer, long askedNs) {
         this.id = id;
         this.question = question;
         this.answer = answer;
         this.askedNs = askedNs;
     }
 
-    LentShell copy() {
-        LentShell twin = new LentShell(id, question, answer, askedNs);
+    PeerSshRequest copy() {
+        PeerSshRequest twin = new PeerSshRequest(id, question, answer, askedNs);
         twin.sent = sent;
         return twin;
     }

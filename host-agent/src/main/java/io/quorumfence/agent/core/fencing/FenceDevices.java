@@ -1,6 +1,7 @@
 package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.network.PeerView;
 import io.quorumfence.agent.core.storage.Lane;
@@ -11,6 +12,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PowerAnswer;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.observation.EffectObservation.PowerChecked;
 import io.quorumfence.model.observation.EffectObservation.PowerLooked;
 import io.quorumfence.record.CellRecord;
@@ -21,14 +23,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the looks in quiet times say of the devices themselves. One that says off of a life that is heard afterwards
- * is another host's: no intent and no proof by it until it says on. One that never said on of a host that was seen
- * then proves only what it was told to do.
+ * What status queries outside a claim show about the fence devices. A device that reports off for an incarnation that
+ * is heard afterwards belongs to another host, and is not used until it reports on. A device that never reported on
+ * for a running host is trusted only after an off that this host sent.
  */
-final class PowerLooks {
+final class FenceDevices {
     private record SaidOff(Incarnation life, long sinceNs) {}
 
     /** The life is that of when it was asked: an answer may be of any moment since then. */
@@ -49,24 +52,31 @@ final class PowerLooks {
     /** What this host asked because another one fell silent. */
     private final Map<HostId, Look> silent = new HashMap<>();
 
-    PowerLooks copy() {
-        PowerLooks twin = new PowerLooks();
-        twin.saidOnNs.putAll(saidOnNs);
-        twin.saidOn.addAll(saidOn);
-        twin.saidOff.putAll(saidOff);
-        twin.wrong.addAll(wrong);
-        twin.silent.putAll(silent);
-        return twin;
+    /** By host: what its devices lacked at the last check; empty when nothing. */
+    private final Map<HostId, String> trouble = new TreeMap<>();
+
+    private final FencingContext s;
+
+    FenceDevices(FencingContext s) {
+        this.s = s;
     }
 
-    static void checked(FencingState s, PowerChecked checked, long nowNs) {
-        s.powerTrouble.put(checked.host(), checked.ok() ? "" : checked.detail());
-        PowerLooks looks = s.powerLooks;
+    void copyFrom(FenceDevices from) {
+        saidOnNs.putAll(from.saidOnNs);
+        saidOn.addAll(from.saidOn);
+        saidOff.putAll(from.saidOff);
+        wrong.addAll(from.wrong);
+        silent.putAll(from.silent);
+        trouble.putAll(from.trouble);
+    }
+
+    void checked(PowerChecked checked, long nowNs) {
+        trouble.put(checked.host(), checked.ok() ? "" : checked.detail());
         if (checked.answer() == PowerAnswer.ON) {
-            looks.saidOnNs.put(checked.host(), nowNs);
-            looks.heardOn(checked.host());
+            saidOnNs.put(checked.host(), nowNs);
+            heardOn(checked.host());
         } else if (checked.answer() == PowerAnswer.OFF) {
-            life(s, checked.host()).ifPresent(life -> looks.heardOff(checked.host(), life, nowNs));
+            life(checked.host()).ifPresent(life -> heardOff(checked.host(), life, nowNs));
         }
     }
 
@@ -79,21 +89,20 @@ final class PowerLooks {
     }
 
     /** Later by a suspicion time: what was on its way when the power went is no contradiction. */
-    static void progress(FencingState s, long nowNs) {
-        PowerLooks looks = s.powerLooks;
-        if (looks.saidOnNs.isEmpty() && looks.saidOff.isEmpty()) {
+    void progress(long nowNs) {
+        if (saidOnNs.isEmpty() && saidOff.isEmpty()) {
             return;
         }
         long window = s.timing.suspectNs();
-        looks.saidOnNs.values().removeIf(onNs -> nowNs - onNs > SOON * window);
-        looks.saidOnNs.forEach((host, onNs) -> {
-            if (!looks.saidOn.contains(host) && isSeenSince(s, host, onNs - window)) {
-                looks.saidOn.add(host);
+        saidOnNs.values().removeIf(onNs -> nowNs - onNs > SOON * window);
+        saidOnNs.forEach((host, onNs) -> {
+            if (!saidOn.contains(host) && isSeenSince(host, onNs - window)) {
+                saidOn.add(host);
             }
         });
-        s.powerLooks.saidOff.forEach((host, off) -> {
-            if (signNs(s, host, off.life()) > off.sinceNs() + s.timing.suspectNs()) {
-                s.powerLooks.wrong.add(host);
+        saidOff.forEach((host, off) -> {
+            if (signNs(host, off.life()) > off.sinceNs() + s.timing.suspectNs()) {
+                wrong.add(host);
             }
         });
     }
@@ -102,7 +111,7 @@ final class PowerLooks {
      * A host that has been silent on both planes for half a suspicion time is looked at, once in a silence: asking
      * touches nothing, and of a host without power the flight time then runs while it becomes a suspect and is claimed.
      */
-    static void lookAtSilent(FencingState s, long nowNs, Out out) {
+    void lookAtSilent(long nowNs, Out out) {
         if (s.config.ladder().hosts().isEmpty() || s.config.reaction().shadow() || !s.lease.lives(nowNs)) {
             return;
         }
@@ -111,7 +120,7 @@ final class PowerLooks {
             HostId host = peer.host();
             FenceLadder.Rungs rungs = s.config.ladder().of(host);
             boolean quiet = nowNs - peer.lastSignNs() >= s.timing.suspectNs() / 2;
-            if (!quiet || !rungs.powered() || !rungs.power().after().isZero() || !isNear(s, host)) {
+            if (!quiet || !rungs.powered() || !rungs.power().after().isZero() || !isNear(host)) {
                 continue;
             }
             HostEntry entry = record.hosts().get(host);
@@ -120,40 +129,39 @@ final class PowerLooks {
             }
             long silentNs = Math.min(
                     s.detector.networkAge(host, nowNs), s.detector.storageAge(host, entry.incarnation(), nowNs));
-            Look last = s.powerLooks.silent.get(host);
+            Look last = silent.get(host);
             boolean asked = last != null && nowNs - last.askedNs() <= silentNs;
             if (silentNs >= s.detector.suspectNs(host) / 2 && !asked) {
                 Look look = new Look(s.nextId(), entry.incarnation(), nowNs, Timing.NEVER);
-                s.powerLooks.silent.put(host, look);
+                silent.put(host, look);
                 out.command(new LocalCommand.LookAtPower(host, look.number()));
             }
         }
     }
 
-    private static boolean isNear(FencingState s, HostId host) {
+    private boolean isNear(HostId host) {
         List<HostId> hosts = s.context.hosts();
         int after = Math.floorMod(hosts.indexOf(s.self()) - hosts.indexOf(host), hosts.size());
         return after <= LOOKERS_MAX;
     }
 
-    static void looked(FencingState s, PowerLooked looked, long nowNs) {
-        PowerLooks looks = s.powerLooks;
-        Look look = looks.silent.get(looked.host());
+    void looked(PowerLooked looked, long nowNs) {
+        Look look = silent.get(looked.host());
         if (looked.answer() == PowerAnswer.ON) {
-            looks.heardOn(looked.host());
+            heardOn(looked.host());
         } else if (looked.answer() == PowerAnswer.OFF && look != null && look.number() == looked.look()) {
-            looks.heardOff(looked.host(), look.life(), nowNs);
-            looks.silent.put(looked.host(), new Look(look.number(), look.life(), look.askedNs(), nowNs));
+            heardOff(looked.host(), look.life(), nowNs);
+            silent.put(looked.host(), new Look(look.number(), look.life(), look.askedNs(), nowNs));
         }
     }
 
     /** Since when a device is known to say off of this very life, of which there was no sign since it was asked. */
-    static OptionalLong offSince(FencingState s, HostId host, Incarnation life) {
-        Look look = s.powerLooks.silent.get(host);
+    OptionalLong offSince(HostId host, Incarnation life) {
+        Look look = silent.get(host);
         if (look == null || look.offNs() == Timing.NEVER || !look.life().equals(life)) {
             return OptionalLong.empty();
         }
-        return signNs(s, host, life) <= look.askedNs() ? OptionalLong.of(look.offNs()) : OptionalLong.empty();
+        return signNs(host, life) <= look.askedNs() ? OptionalLong.of(look.offNs()) : OptionalLong.empty();
     }
 
     private void heardOn(HostId host) {
@@ -170,16 +178,16 @@ final class PowerLooks {
         }
     }
 
-    private static boolean isSeenSince(FencingState s, HostId host, long sinceNs) {
-        return life(s, host).filter(life -> signNs(s, host, life) > sinceNs).isPresent();
+    private boolean isSeenSince(HostId host, long sinceNs) {
+        return life(host).filter(life -> signNs(host, life) > sinceNs).isPresent();
     }
 
-    private static Optional<Incarnation> life(FencingState s, HostId host) {
+    private Optional<Incarnation> life(HostId host) {
         return s.record().map(CellRecord::hosts).map(hosts -> hosts.get(host)).map(HostEntry::incarnation);
     }
 
     /** When this very life was last heard or seen. */
-    private static long signNs(FencingState s, HostId host, Incarnation life) {
+    private long signNs(HostId host, Incarnation life) {
         long newest = Timing.NEVER;
         for (Lane lane : s.lanes.all()) {
             Sighting sighting = lane.sighting(host);
@@ -200,12 +208,23 @@ final class PowerLooks {
         return wrong.contains(host);
     }
 
-    /** In order of their names. */
-    Set<HostId> wrong() {
-        return wrong.isEmpty() ? Set.of() : new TreeSet<>(wrong);
+    void addAlerts(List<StandingAlert> alerts) {
+        trouble.forEach((host, why) -> {
+            if (!why.isEmpty()) {
+                alerts.add(new StandingAlert(
+                        AlertCode.POWER_DEVICE, host, "Power fencing would fail for " + host + ": " + why + "."));
+            }
+        });
+        new TreeSet<>(wrong)
+                .forEach(host -> alerts.add(new StandingAlert(
+                        AlertCode.POWER_DEVICE,
+                        host,
+                        "The fence device of " + host
+                                + " reports it as off, but it is sending heartbeats. Check the device's address and"
+                                + " plug. Power fencing skips this host until the device reports it as on.")));
     }
 
-    /** Whether its word alone, without an off of ours, is a proof. */
+    /** Whether the device's status is a proof without an off from this host. */
     boolean isBelieved(HostId host) {
         return saidOn.contains(host) && !wrong.contains(host);
     }

@@ -10,113 +10,124 @@ import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.RequestObservation.ShellAsked;
 import io.quorumfence.record.CellRecord;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * This host's shell under another host's claim. It is sent only behind a read of the record that began after the
- * question and still shows the claim with its asker, by a host that suspects and has promised itself, and only while
- * the question is as fresh as a sign of life would have to be: by this host's own clock, for the question repeats a
- * number that this process gave out (decision 0081).
+ * SSH fencing that this host carries out under a peer's claim (decision 0081). It does so only if it suspects the host
+ * and has promised, and a record read that began after the request still shows the claim with that peer. The request
+ * must be as fresh as a sign of life. This host judges that by its own clock, which the request echoes.
  */
-final class LentShells {
-    private LentShells() {}
+final class SshForPeers {
+    private final FencingContext s;
+    private final Witnesses witnesses;
+    /** By suspect: the newest request. */
+    private final Map<HostId, PeerSshRequest> requests = new HashMap<>();
 
-    /** Whether a shell of this host may be at the suspect under another host's claim. */
-    static boolean isOut(FencingState s, HostId suspect) {
-        LentShell shell = s.lent.get(suspect);
-        return shell != null && shell.sent && shell.isUnderWay();
+    SshForPeers(FencingContext s, Witnesses witnesses) {
+        this.s = s;
+        this.witnesses = witnesses;
+    }
+
+    void copyFrom(SshForPeers from) {
+        from.requests.forEach((host, request) -> requests.put(host, request.copy()));
+    }
+
+    /** Whether an attempt of this host may be at the suspect under a peer's claim. */
+    boolean isRunning(HostId suspect) {
+        PeerSshRequest request = requests.get(suspect);
+        return request != null && request.sent && request.isUnderWay();
     }
 
     /** Whether it may be there under the very claim that this host has taken over since. */
-    static boolean isOutFor(FencingState s, FenceWork work) {
-        LentShell shell = s.lent.get(work.suspect);
-        return shell != null && isOut(s, work.suspect) && shell.claim().token().equals(work.token);
+    boolean isRunningFor(FenceWork work) {
+        PeerSshRequest request = requests.get(work.suspect);
+        return request != null
+                && isRunning(work.suspect)
+                && request.claim().token().equals(work.token);
     }
 
-    static void asked(FencingState s, ShellAsked asked, long nowNs, Out out) {
+    /** @param ownAttempt an attempt under this host's own claim may be at the suspect */
+    void asked(ShellAsked asked, boolean ownAttempt, long nowNs, Out out) {
         HostId suspect = asked.claim().suspect();
-        LentShell known = s.lent.get(suspect);
+        PeerSshRequest known = requests.get(suspect);
         if (known != null) {
-            expire(s, known, nowNs);
+            expire(known, nowNs);
         }
         if (known != null && known.isFor(asked)) {
             reply(asked, known.answer, out);
-        } else if (isOfAnEarlierProcess(s, asked, nowNs)) {
+        } else if (isOfAnEarlierProcess(asked, nowNs)) {
             // No refusal: what that process began for this very question may be at the suspect still.
             reply(asked, ShellAnswer.of(ShellAnswer.Kind.BUSY, "this agent has restarted since the request"), out);
         } else if (known != null && known.isLaterThan(asked)) {
             reply(asked, ShellAnswer.of(ShellAnswer.Kind.REFUSED, "a newer request has replaced this one"), out);
-        } else if (known != null && known.isUnderWay() || ownShell(s, suspect, nowNs)) {
+        } else if ((known != null && known.isUnderWay()) || ownAttempt) {
             reply(asked, ShellAnswer.of(ShellAnswer.Kind.BUSY, "an SSH attempt is already under way"), out);
         } else {
-            begin(s, asked, nowNs, out);
+            begin(asked, nowNs, out);
         }
     }
 
-    private static boolean ownShell(FencingState s, HostId suspect, long nowNs) {
-        FenceWork own = s.works.get(suspect);
-        return own != null && own.hasShell(nowNs);
-    }
-
-    private static void begin(FencingState s, ShellAsked asked, long nowNs, Out out) {
-        Optional<String> refusal = refusal(s, asked, nowNs);
+    private void begin(ShellAsked asked, long nowNs, Out out) {
+        Optional<String> refusal = refusal(asked, nowNs);
         ShellAnswer answer = refusal.map(why -> ShellAnswer.of(ShellAnswer.Kind.REFUSED, why))
                 .orElseGet(() -> ShellAnswer.of(ShellAnswer.Kind.RUNNING, "reading the cell record"));
-        LentShell shell = new LentShell(s.nextId(), asked, answer, nowNs);
+        PeerSshRequest request = new PeerSshRequest(s.nextId(), asked, answer, nowNs);
         // Kept also when refused: the same question may be delivered twice, and must not begin something then.
-        s.lent.put(asked.claim().suspect(), shell);
+        requests.put(asked.claim().suspect(), request);
         if (refusal.isEmpty()) {
             s.replica.heardOf(asked.recordVersion(), nowNs);
-            s.replica.read(new FenceRequest.ShellRead(asked.claim().suspect(), shell.id), nowNs);
+            s.replica.read(new FenceRequest.ShellRead(asked.claim().suspect(), request.id), nowNs);
         }
         reply(asked, answer, out);
     }
 
-    /** A storage majority that is slow, or gone: what is read too late sends nobody. */
-    private static void expire(FencingState s, LentShell shell, long nowNs) {
-        if (shell.isUnderWay() && !shell.sent && !isFresh(s, shell.question, nowNs)) {
-            shell.answer = ShellAnswer.of(ShellAnswer.Kind.REFUSED, "the cell record was not read in time");
+    /** On slow or lost storages the record read may end too late to allow an attempt. */
+    private void expire(PeerSshRequest request, long nowNs) {
+        if (request.isUnderWay() && !request.sent && !isFresh(request.question, nowNs)) {
+            request.answer = ShellAnswer.of(ShellAnswer.Kind.REFUSED, "the cell record was not read in time");
         }
     }
 
-    static void fresh(FencingState s, FenceRequest.ShellRead read, long nowNs, Out out) {
-        LentShell shell = s.lent.get(read.suspect());
-        if (shell == null || shell.id != read.id() || !shell.isUnderWay() || shell.sent) {
+    void recordRead(FenceRequest.ShellRead read, long nowNs, Out out) {
+        PeerSshRequest request = requests.get(read.suspect());
+        if (request == null || request.id != read.id() || !request.isUnderWay() || request.sent) {
             return;
         }
-        ShellAsked asked = shell.question;
-        Optional<String> refusal = refusal(s, asked, nowNs).or(() -> spent(s, asked));
+        ShellAsked asked = request.question;
+        Optional<String> refusal = refusal(asked, nowNs).or(() -> spent(asked));
         if (refusal.isPresent()) {
-            shell.answer = ShellAnswer.of(ShellAnswer.Kind.REFUSED, refusal.get());
+            request.answer = ShellAnswer.of(ShellAnswer.Kind.REFUSED, refusal.get());
             return;
         }
-        shell.sent = true;
-        shell.answer = ShellAnswer.of(ShellAnswer.Kind.RUNNING, "its SSH attempt is under way");
+        request.sent = true;
+        request.answer = ShellAnswer.of(ShellAnswer.Kind.RUNNING, "its SSH attempt is under way");
         Claim claim = asked.claim();
         out.event(new JournalEvent.ShellLent(claim.token(), claim.suspect(), asked.asker()));
         // No exemption begins or ends while the claim stands (decision 0042), so the claimer spares the same.
         // As old as the read: what waits longer than a login may take is not carried out.
         out.command(new LocalCommand.FenceBySsh(
-                shell.id,
+                request.id,
                 asked.attempt(),
                 claim.suspect(),
                 claim.incarnation(),
                 claim.token(),
-                shell.askedNs,
+                request.askedNs,
                 s.replica.spared()));
     }
 
-    /** Whatever is in the way of a shell before the record is asked; empty when nothing is. */
-    private static Optional<String> refusal(FencingState s, ShellAsked asked, long nowNs) {
+    /** Why the request is refused, apart from what the record shows; empty when it is not. */
+    private Optional<String> refusal(ShellAsked asked, long nowNs) {
         Claim claim = asked.claim();
         HostId suspect = claim.suspect();
-        if (suspect.equals(s.self()) || !s.peers.contains(suspect) || !Ladder.hasSsh(s, suspect)) {
+        if (suspect.equals(s.self()) || !s.peers.contains(suspect) || !s.hasSsh(suspect)) {
             return Optional.of("members[].ssh is not configured for " + suspect);
         }
         if (s.config.reaction().shadow()) {
             return Optional.of("mode is shadow");
         }
-        if (!isFresh(s, asked, nowNs)) {
+        if (!isFresh(asked, nowNs)) {
             return Optional.of("the request is too old");
         }
         if (nowNs - asked.echo()
@@ -129,20 +140,20 @@ final class LentShells {
         if (!s.detector.isSuspected(suspect)) {
             return Optional.of("this host does not suspect " + suspect);
         }
-        return s.unfit(suspect, nowNs).map(why -> "this host cannot fence it: " + why);
+        return witnesses.unfit(suspect, nowNs).map(why -> "this host cannot fence it: " + why);
     }
 
     /** The number is this process's own: its clock at an acknowledgement that the asker has had since. */
-    private static boolean isFresh(FencingState s, ShellAsked asked, long nowNs) {
-        return !isOfAnEarlierProcess(s, asked, nowNs) && nowNs - asked.echo() <= s.timing.suspectNs();
+    private boolean isFresh(ShellAsked asked, long nowNs) {
+        return !isOfAnEarlierProcess(asked, nowNs) && nowNs - asked.echo() <= s.timing.suspectNs();
     }
 
-    private static boolean isOfAnEarlierProcess(FencingState s, ShellAsked asked, long nowNs) {
+    private boolean isOfAnEarlierProcess(ShellAsked asked, long nowNs) {
         return asked.echo() < s.facts.processStartNs() || asked.echo() > nowNs;
     }
 
     /** By the record that was just read. */
-    private static Optional<String> spent(FencingState s, ShellAsked asked) {
+    private Optional<String> spent(ShellAsked asked) {
         CellRecord record = s.record().orElseThrow();
         Claim wanted = asked.claim();
         boolean stands = record.claim(wanted.token())
@@ -158,13 +169,13 @@ final class LentShells {
                 : Optional.of("the cell record shows no open fence claim " + wanted.token() + " by " + asked.asker());
     }
 
-    /** True when it was the end of a shell that was sent for somebody else. */
-    static boolean finished(FencingState s, EffectObservation.SshFinished done, Out out) {
-        for (LentShell shell : s.lent.values()) {
-            if (shell.id == done.work() && shell.sent && shell.isUnderWay()) {
-                shell.answer = new ShellAnswer(ShellAnswer.Kind.ENDED, done.verdict(), done.evidence(), done.ended());
+    /** True when this is the end of an attempt for a peer. */
+    boolean finished(EffectObservation.SshFinished done, Out out) {
+        for (PeerSshRequest request : requests.values()) {
+            if (request.id == done.work() && request.sent && request.isUnderWay()) {
+                request.answer = new ShellAnswer(ShellAnswer.Kind.ENDED, done.verdict(), done.evidence(), done.ended());
                 out.event(new JournalEvent.SshAttempted(
-                        shell.claim().token(), shell.claim().suspect(), done.verdict(), done.evidence()));
+                        request.claim().token(), request.claim().suspect(), done.verdict(), done.evidence()));
                 return true;
             }
         }

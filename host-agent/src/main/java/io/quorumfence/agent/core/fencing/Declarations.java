@@ -1,0 +1,180 @@
+package io.quorumfence.agent.core.fencing;
+
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.agent.core.storage.Sighting;
+import io.quorumfence.model.Beat;
+import io.quorumfence.model.Claim;
+import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.MailEntry;
+import io.quorumfence.model.Slot;
+import io.quorumfence.model.StorageId;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.command.StorageCommand;
+import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.record.CellRecord;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The declarations of this host, at most one for each suspect. It begins them, finds them and drops them. */
+final class Declarations {
+    private final FencingContext s;
+    private final FencingState known;
+    private final OrphanClaims orphans;
+
+    private final Map<HostId, Declaration> bySuspect = new LinkedHashMap<>();
+    /** In shadow mode, by suspect: the start of the last suspicion for which this host said that it would claim. */
+    private final Map<HostId, @Nullable Long> shadowTold = new HashMap<>();
+    /** By storage: the mailbox entry that was last written there. */
+    private final Map<StorageId, MailEntry> mailed = new HashMap<>();
+
+    Declarations(FencingContext s, FencingState known, OrphanClaims orphans) {
+        this.s = s;
+        this.known = known;
+        this.orphans = orphans;
+    }
+
+    void copyFrom(Declarations from) {
+        from.bySuspect.forEach((host, declaration) -> bySuspect.put(host, declaration.copy(s, known)));
+        shadowTold.putAll(from.shadowTold);
+        mailed.putAll(from.mailed);
+    }
+
+    void progress(long nowNs, Out out) {
+        for (HostId suspect : s.detector.suspects()) {
+            if (!bySuspect.containsKey(suspect)) {
+                maybeBegin(suspect, nowNs, out);
+            }
+        }
+        if (!bySuspect.isEmpty()) {
+            bySuspect.values().forEach(declaration -> declaration.advance(nowNs, out));
+            bySuspect.values().removeIf(Declaration::hasEnded);
+        }
+    }
+
+    private void maybeBegin(HostId suspect, long nowNs, Out out) {
+        if (s.local.goesDown() || known.attempts.isPostponed(suspect, nowNs)) {
+            return;
+        }
+        CellRecord record = s.record().orElseThrow();
+        Incarnation life = record.host(suspect).orElseThrow().incarnation();
+        Optional<Claim> standing = record.standingClaimOn(suspect, life);
+        if (standing.isPresent() && !orphans.isFree(standing.get(), record, nowNs)) {
+            known.attempts.forgetLockHolder(suspect);
+            if (known.attempts.wasRefusedWith(suspect, StormLimit.CODE)) {
+                known.attempts.forgetRefusal(suspect);
+            }
+            return;
+        }
+        if (isStormBound(suspect, life, nowNs)) {
+            return;
+        }
+        Optional<String> unfit = known.witnesses.unfit(suspect, nowNs);
+        if (unfit.isPresent()) {
+            known.attempts.refused(suspect, "this host cannot fence it: " + unfit.get());
+            s.replica.readAgain(nowNs);
+            return;
+        }
+        if (s.config.reaction().shadow()) {
+            Long sinceNs = s.detector.suspectedSinceNs(suspect);
+            if (!Objects.equals(shadowTold.put(suspect, sinceNs), sinceNs)) {
+                out.event(new JournalEvent.WouldHave(s.self(), "claim " + suspect, "mode is shadow"));
+            }
+            return;
+        }
+        FenceWork work = new FenceWork(s.nextId(), suspect, life, nowNs);
+        bySuspect.put(
+                suspect,
+                new Declaration(s, known, work, standing.map(Claim::claimer).orElse(null)));
+        known.attempts.forgetRefusal(suspect);
+        out.command(new LocalCommand.TakeLock(work.id, suspect));
+    }
+
+    /** Once the storm guard has refused, the next attempt waits until it would pass. The alert stands meanwhile. */
+    private boolean isStormBound(HostId suspect, Incarnation life, long nowNs) {
+        boolean refused = known.attempts.wasRefusedWith(suspect, known.storm.code(suspect, life));
+        return refused && s.local.isJoined() && known.storm.refuses(suspect, life, nowNs);
+    }
+
+    /** Hands a result to the declaration with this id, unless that has ended. */
+    void deliver(long id, Consumer<Declaration> result) {
+        find(declaration -> declaration.work.id == id).ifPresent(result);
+        bySuspect.values().removeIf(Declaration::hasEnded);
+    }
+
+    /** Starts the next mailbox write on a ready lane; false when there is none. */
+    boolean useLane(Lane lane, long nowNs, Out out) {
+        for (Declaration declaration : bySuspect.values()) {
+            MailEntry entry = declaration.nextMail(lane.id(), nowNs).orElse(null);
+            if (entry != null) {
+                mailed.put(lane.id(), entry);
+                StorageCommand mail =
+                        new StorageCommand.MailRound(lane.id(), s.nextId(), declaration.work.suspect, entry);
+                s.lanes.run(lane, Lane.Purpose.MAIL, mail, nowNs, out);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void mailWritten(Lane lane, Optional<Sighting> before, Slot<Beat> slot, long nowNs, Out out) {
+        MailEntry entry = Objects.requireNonNull(mailed.get(lane.id()));
+        Optional<Declaration> sender = withToken(entry.token());
+        if (sender.isEmpty() || slot.unknown()) {
+            // An unknown slot proves nothing, so the storage does not count.
+            s.lanes.pause(lane, nowNs + s.timing.scanNs() / 4);
+            return;
+        }
+        sender.get().mailWritten(lane.id(), entry.stage(), before, slot, nowNs, out);
+    }
+
+    /** Ends the selected declarations and releases their locks. */
+    void drop(Predicate<Declaration> over, Out out) {
+        bySuspect.values().stream().filter(over).forEach(declaration -> declaration.releaseLock(out));
+        bySuspect.values().removeIf(over);
+    }
+
+    Optional<Declaration> on(HostId suspect) {
+        return Optional.ofNullable(bySuspect.get(suspect));
+    }
+
+    Optional<Declaration> withToken(FenceToken token) {
+        return find(declaration -> token.equals(declaration.work.token));
+    }
+
+    private Optional<Declaration> find(Predicate<Declaration> wanted) {
+        for (Declaration declaration : bySuspect.values()) {
+            if (wanted.test(declaration)) {
+                return Optional.of(declaration);
+            }
+        }
+        return Optional.empty();
+    }
+
+    boolean isEmpty() {
+        return bySuspect.isEmpty();
+    }
+
+    /** Whether a declaration waits for this host's keeper in order to record a power intent. */
+    boolean wantIntent() {
+        return find(declaration -> declaration.work.isClimbing() && declaration.ladder.intent.isWanted())
+                .isPresent();
+    }
+
+    /** Whether a declaration still works towards a proof under this power intent. */
+    boolean useIntent(Claim intent) {
+        return withToken(intent.token())
+                .filter(declaration -> declaration.ladder.intent.isHeld())
+                .filter(declaration ->
+                        declaration.work.isClimbing() || declaration.work.stage == FenceWork.Stage.PROVING)
+                .isPresent();
+    }
+}

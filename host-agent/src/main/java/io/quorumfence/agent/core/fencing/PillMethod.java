@@ -1,0 +1,38 @@
+package io.quorumfence.agent.core.fencing;
+
+import io.quorumfence.model.Beat;
+import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.Proof;
+import io.quorumfence.model.ProofLevel;
+import io.quorumfence.model.Rung;
+
+/** The claimer's side of the poison pill: the suspect's own beat says that it has obeyed the claim. */
+final class PillMethod {
+    private final FencingContext s;
+    private final FenceWork work;
+
+    PillMethod(FencingContext s, FenceWork work) {
+        this.s = s;
+        this.work = work;
+    }
+
+    /** It needs no promises: a latched incarnation does not renew, and its VMs are gone. */
+    Finding check() {
+        if (!work.awaitsProof() || !hasObeyed()) {
+            return Finding.NOTHING_NEW;
+        }
+        return new Finding.Proven(new Proof(
+                Rung.PILL,
+                ProofLevel.VMS_GONE,
+                work.suspect + " read the fence claim, stopped its VMs and confirmed it on storage"));
+    }
+
+    private boolean hasObeyed() {
+        return s.lanes
+                .newestBeat(work.suspect)
+                .filter(beat -> beat.incarnation().equals(work.life) && beat.phase() == HostPhase.LATCHED)
+                .flatMap(Beat::obeyed)
+                .filter(token -> token.equals(work.token))
+                .isPresent();
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorumfence.agent.core.fencing;
+
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.PowerAction;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.observation.EffectObservation;
+
+/** The calls of one claim to the suspect's fence devices. One runs at a time. */
+final class PowerCalls {
+    /** A call that is this far past its deadline is ended. */
+    private static final long OVERDUE_NS = 2_000 * Timing.MILLI;
+
+    private final FenceWork work;
+
+    private long attempt;
+    private boolean running;
+    private PowerAction action = PowerAction.STATUS;
+    private long deadlineNs;
+    private boolean endAsked;
+
+    PowerCalls(FenceWork work) {
+        this.work = work;
+    }
+
+    void copyFrom(PowerCalls from) {
+        attempt = from.attempt;
+        running = from.running;
+        action = from.action;
+        deadlineNs = from.deadlineNs;
+        endAsked = from.endAsked;
+    }
+
+    void run(PowerAction next, long notAfterNs, long untilNs, Out out) {
+        running = true;
+        action = next;
+        deadlineNs = untilNs;
+        endAsked = false;
+        out.command(new LocalCommand.RunPower(
+                work.id, ++attempt, work.suspect, work.requireToken(), next, notAfterNs, untilNs));
+    }
+
+    void endIfOverdue(long nowNs, Out out) {
+        if (nowNs > deadlineNs + OVERDUE_NS && !endAsked) {
+            endAsked = true;
+            out.command(new LocalCommand.EndPower(work.requireToken(), work.suspect, false));
+        }
+    }
+
+    /** True when this is the answer to the running call, which is then over. */
+    boolean answered(EffectObservation.PowerAnswered done) {
+        boolean awaited = running && done.attempt() == attempt;
+        running &= !awaited;
+        return awaited;
+    }
+
+    /** The processes of this claim are gone. True when that ends an overdue call. */
+    boolean processesEnded() {
+        boolean overdue = running && endAsked;
+        running &= !overdue;
+        return overdue;
+    }
+
+    /** How many calls have begun. */
+    long count() {
+        return attempt;
+    }
+
+    boolean isRunning() {
+        return running;
+    }
+
+    boolean isOffRunning() {
+        return running && action == PowerAction.OFF;
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorumfence.agent.core.fencing;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.record.EndedLives;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Which hosts may judge a suspect, and which have to (I5). */
+final class Witnesses {
+    private final FencingContext s;
+    private final Confirmations confirmations;
+
+    Witnesses(FencingContext s, Confirmations confirmations) {
+        this.s = s;
+        this.confirmations = confirmations;
+    }
+
+    /** Why this host may not act against the suspect now; empty when it may. */
+    Optional<String> unfit(HostId suspect, long nowNs) {
+        return s.fitness.unfit(suspect, confirmations.has(suspect), nowNs);
+    }
+
+    /**
+     * Whether another host need not agree that the suspect is silent: an operator confirmed the suspect dead, and the
+     * other host is silent too or has no agent. So the last agent of a cell needs only a storage majority.
+     */
+    boolean isWaived(HostId suspect, HostId other) {
+        return confirmations.has(suspect) && s.fitness.isExcused(suspect, other);
+    }
+
+    /** The hosts of which half have to agree before the suspect is fenced. */
+    Set<HostId> of(HostId suspect) {
+        Set<HostId> hosts = new HashSet<>(EndedLives.living(s.record().orElseThrow()));
+        hosts.removeIf(other -> isWaived(suspect, other));
+        return hosts;
+    }
+}
