@@ -17,7 +17,8 @@ public enum Fault {
     MANAGEMENT_CUT("management network cut, 30 s"),
     PACKET_LOSS("30 % loss, 30 s"),
     STORAGE_STALL("storage stall, 60 s"),
-    TOTAL_OUTAGE("total outage, 5 s");
+    TOTAL_OUTAGE("total outage, 5 s"),
+    POWER_LOSS_SLOW_STORAGE_NO_BMC("power loss, 250 ms storage, no BMC");
 
     private static final List<String> STORAGES = List.of("s1", "s2", "s3", "vm");
 
@@ -32,12 +33,16 @@ public enum Fault {
     }
 
     boolean isPowerLoss() {
-        return this == POWER_LOSS || this == POWER_LOSS_NO_BMC || this == POWER_LOSS_SLOW_STORAGE;
+        return this == POWER_LOSS || this == POWER_LOSS_SLOW_STORAGE || lacksBmc();
+    }
+
+    boolean lacksBmc() {
+        return this == POWER_LOSS_NO_BMC || this == POWER_LOSS_SLOW_STORAGE_NO_BMC;
     }
 
     /** Applies the fault and, unless it is a power loss, heals it after its time. Returns when it began. */
     long play(Lab lab, String victim) {
-        if (this == POWER_LOSS_SLOW_STORAGE) {
+        if (this == POWER_LOSS_SLOW_STORAGE || this == POWER_LOSS_SLOW_STORAGE_NO_BMC) {
             onStorages(lab, lab.plan().hosts(), storage -> storage.slow(250, false, ""));
             sleep(5);
         }

@@ -5,10 +5,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The comparison as a Markdown table: a row for each fault, a column for each setup. */
+/** The comparison as a Markdown table: a row for each power loss and each fault tried, a column for each setup. */
 public final class PeersTable {
-    private static final int USUAL_RUNS = 5;
-
     private PeersTable() {}
 
     public static String of(Trials trials) {
@@ -18,15 +16,15 @@ public final class PeersTable {
                 .append("--:|".repeat(setups.size()))
                 .append('\n');
         for (Fault fault : Fault.values()) {
-            table.append(row(fault.title(), setups, setup -> {
-                List<Trial> some = trials.of(setup, fault);
-                return times(setup, fault, some, Trial::writeSeconds) + harm(some);
-            }));
-            if (fault == Fault.POWER_LOSS) {
+            if (fault.isPowerLoss() || setups.stream().anyMatch(setup -> !trials.of(setup, fault).isEmpty())) {
                 table.append(row(
-                        "the same, until qemu starts",
+                        fault.title(),
                         setups,
-                        setup -> times(setup, fault, trials.of(setup, fault), Trial::startSeconds)));
+                        setup -> times(trials, setup, fault, Trial::writeSeconds) + harm(trials.of(setup, fault))));
+            }
+            if (fault.isPowerLoss()) {
+                table.append(row(
+                        "the same, until qemu starts", setups, setup -> times(trials, setup, fault, Trial::startSeconds)));
             }
         }
         return table.toString();
@@ -36,11 +34,12 @@ public final class PeersTable {
         return setups.stream().map(cell).collect(Collectors.joining(" | ", "| " + title + " | ", " |\n"));
     }
 
-    private static String times(Setup setup, Fault fault, List<Trial> trials, Function<Trial, @Nullable Double> time) {
+    private static String times(Trials all, Setup setup, Fault fault, Function<Trial, @Nullable Double> time) {
+        List<Trial> trials = all.of(setup, fault);
         if (trials.isEmpty()) {
             return setup.takesPartIn(fault) ? "not run" : "–";
         }
-        return Spread.of(trials, time).text() + (trials.size() == USUAL_RUNS ? "" : " (" + trials.size() + ")");
+        return Spread.of(trials, time).text() + (trials.size() == all.runs() ? "" : " (" + trials.size() + ")");
     }
 
     private static String harm(List<Trial> trials) {

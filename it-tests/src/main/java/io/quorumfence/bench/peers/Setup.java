@@ -25,17 +25,17 @@ public enum Setup {
         return this == QUORUMFENCE || this == QUORUMFENCE_TUNED;
     }
 
-    /** Pacemaker restarts nothing without a fence device, and SBD and sanlock use no BMC. */
+    /** Pacemaker restarts nothing without a fence device, and SBD and sanlock never use a BMC. */
     public boolean takesPartIn(Fault fault) {
         return switch (this) {
             case QUORUMFENCE, QUORUMFENCE_TUNED -> true;
-            case PACEMAKER, PACEMAKER_TUNED -> fault != Fault.POWER_LOSS_NO_BMC;
-            case SBD, SBD_TUNED, SANLOCK, SANLOCK_TUNED -> fault != Fault.POWER_LOSS;
+            case PACEMAKER, PACEMAKER_TUNED -> !fault.lacksBmc();
+            case SBD, SBD_TUNED, SANLOCK, SANLOCK_TUNED -> fault != Fault.POWER_LOSS && fault != Fault.POWER_LOSS_SLOW_STORAGE_NO_BMC;
         };
     }
 
     HaSystem system(Fault fault) {
-        boolean bmc = fault != Fault.POWER_LOSS_NO_BMC;
+        boolean bmc = !fault.lacksBmc();
         return switch (this) {
             case QUORUMFENCE -> new Quorumfence(false, bmc);
             case QUORUMFENCE_TUNED -> new Quorumfence(true, bmc);

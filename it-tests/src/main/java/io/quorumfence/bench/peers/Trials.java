@@ -62,6 +62,11 @@ public final class Trials {
                 .toList();
     }
 
+    /** The highest number of a run. */
+    int runs() {
+        return all.stream().mapToInt(Trial::run).max().orElse(0);
+    }
+
     /** The setups that have a trial. */
     List<Setup> setups() {
         return all.stream().map(Trial::setup).distinct().sorted().toList();
