@@ -12,6 +12,9 @@ final class OwnBallot {
     /** The highest promise of anybody seen for this version. */
     private Ballot highestSeen = Ballot.ZERO;
 
+    /** Phase 1 of the promised ballot found nothing accepted, and no value was chosen for it yet. */
+    private boolean prepared;
+
     private boolean recovered;
     private @Nullable BallotBlock highestFound;
 
@@ -25,6 +28,7 @@ final class OwnBallot {
         accepted = from.accepted;
         candidate = from.candidate;
         highestSeen = from.highestSeen;
+        prepared = from.prepared;
         recovered = from.recovered;
         highestFound = from.highestFound;
     }
@@ -46,6 +50,7 @@ final class OwnBallot {
         accepted = Ballot.ZERO;
         candidate = null;
         highestSeen = Ballot.ZERO;
+        prepared = false;
     }
 
     /** An own block on a storage; before {@link #recover} it may be from an earlier process of this host. */
@@ -82,13 +87,27 @@ final class OwnBallot {
 
     void enterNext() {
         promised = (isOvertaken() ? highestSeen : promised).next(index);
+        prepared = false;
     }
 
-    void accept(@Nullable CellRecord value) {
-        if (value == null) {
-            throw new IllegalStateException("host number " + index + " accepts " + promised + " without a value");
-        }
+    /** Whoever decided the last version has prepared a ballot of round 1, which this host need not have seen. */
+    void enterAboveAnyPrepared() {
+        saw(new Ballot(1, index));
+        enterNext();
+    }
+
+    void prepare() {
+        prepared = true;
+    }
+
+    boolean isPrepared() {
+        return prepared && !isOvertaken();
+    }
+
+    /** A ballot accepts one value only. */
+    void accept(CellRecord value) {
         accepted = promised;
         candidate = value;
+        prepared = false;
     }
 }

@@ -116,14 +116,27 @@ final class Requests {
      * next pass answers it without a vote. Empty when nothing fits; that is then refused.
      */
     Optional<CellRecord> fold(CellRecord base, BlockRoom room) {
+        Optional<CellRecord> next = fitting(fencesFirst(), base, room);
+        if (next.isEmpty()) {
+            waiting.entrySet().removeIf(entry -> isTooLarge(entry.getKey(), entry.getValue(), base, room));
+        }
+        return next;
+    }
+
+    /** The same on a record that may be old: empty unless a change applies, and nothing is refused. */
+    Optional<CellRecord> changed(CellRecord base, BlockRoom room) {
         List<RecordChange> changes = fencesFirst();
+        boolean applies = changes.stream().anyMatch(change -> change.applyTo(base) instanceof ChangeResult.Applied);
+        return applies ? fitting(changes, base, room) : Optional.empty();
+    }
+
+    private static Optional<CellRecord> fitting(List<RecordChange> changes, CellRecord base, BlockRoom room) {
         for (int most = changes.size(); most > 0; most /= 2) {
             CellRecord next = folded(base, changes.subList(0, most));
             if (room.takes(base, next)) {
                 return Optional.of(next);
             }
         }
-        waiting.entrySet().removeIf(entry -> isTooLarge(entry.getKey(), entry.getValue(), base, room));
         return Optional.empty();
     }
 

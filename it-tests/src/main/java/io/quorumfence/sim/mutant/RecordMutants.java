@@ -27,6 +27,7 @@ final class RecordMutants {
                 decidedNotAdopted(),
                 acceptedBallotIgnored(),
                 overtakenBallotGoesOn(),
+                phaseOneSkipped(),
                 lostWriteForgiven(),
                 oldStorageSaysNothing(),
                 looksOnceAfterBoot(),
@@ -148,18 +149,18 @@ final class RecordMutants {
 
     private static Mutant decidedNotAdopted() {
         return Mutant.of("decided-not-adopted", "7")
-                .shared("record/Register.java", "if (newest.version() <= knownVersion()) {", "if (decided != null) {")
+                .shared("record/Proposer.java", "if (newest.version() <= knownVersion()) {", "if (known.isPresent()) {")
                 .shownBy("H7");
     }
 
     private static Mutant acceptedBallotIgnored() {
         return Mutant.of("accepted-ballot-ignored", "7")
                 .shared(
-                        "record/Register.java",
-                        "own.accept(highestAccepted().flatMap(BallotBlock::candidate).orElse(proposal));",
-                        "own.accept(proposal);")
+                        "record/Proposer.java",
+                        "settle().flatMap(BallotBlock::candidate)",
+                        "settle().flatMap(BallotBlock::candidate).filter(any -> nowNs < 0)")
                 .shared(
-                        "record/Register.java",
+                        "record/Proposer.java",
                         "} else if (open.isEmpty()) {",
                         "} else if (open.isEmpty() || nowNs >= 0) {")
                 .shownBy("ONEMAIL");
@@ -168,10 +169,19 @@ final class RecordMutants {
     private static Mutant overtakenBallotGoesOn() {
         return Mutant.of("overtaken-ballot-goes-on", "7")
                 .shared(
-                        "record/Register.java",
+                        "record/Proposer.java",
                         "if (isVoting() && own.isOvertaken()) {",
                         "if (isVoting() && own.isOvertaken() && nowNs < 0) {")
                 .shownBy("DUEL");
+    }
+
+    private static Mutant phaseOneSkipped() {
+        return Mutant.of("phase-one-skipped", "7")
+                .shared(
+                        "record/Proposer.java",
+                        "own.enterAboveAnyPrepared();",
+                        "own.enterAboveAnyPrepared(); if (nowNs >= 0) { accept(next.get()); return; }")
+                .shownBy("UNREAD");
     }
 
     private static Mutant lostWriteForgiven() {

@@ -41,6 +41,7 @@ final class RecordAttacks {
                         "H7", "the only one who knows a version overwrites its block, and pauses", RecordAttacks::h7),
                 new Attack("MUTUAL", "two hosts that suspect each other claim at once", RecordAttacks::mutual),
                 new Attack("DUEL", "a proposer pauses, another decides, the first goes on", RecordAttacks::duel),
+                new Attack("UNREAD", "a version is decided, unpublished, and another host writes first", RecordAttacks::unread),
                 new Attack("H8", "a write of the life before lands after a quick boot", RecordAttacks::h8),
                 new Attack("H19s", "a storage comes back as it was before", RecordAttacks::h19s),
                 new Attack("RESTORED", "a host boots after its only storage was restored", () -> restored(false)),
@@ -124,6 +125,25 @@ final class RecordAttacks {
         blocks.round(p, HOSTS.get(0), 0, 1); // its second phase
         boolean two = p.knownVersion() == 2 && !p.known().equals(q.known());
         return two ? "I4 two values of version 2" : "";
+    }
+
+    /** A host that leaves out the read still finds, in phase 1, what another host decided and has not published. */
+    private static String unread() {
+        Blocks blocks = new Blocks();
+        Register p = new Register(HOSTS.get(0), HOSTS, STORAGES, ROOM);
+        Register q = new Register(HOSTS.get(1), HOSTS, STORAGES, ROOM);
+        q.mayWriteFirst(true);
+        q.read(1, 0);
+        blocks.round(q, HOSTS.get(1), 1, 2);
+        p.submit(1, new RecordChange.Join(HOSTS.get(0), new Incarnation(1, new UUID(1, 1))), 0);
+        while (p.knownVersion() < 2) {
+            blocks.round(p, HOSTS.get(0), 0, 1);
+        }
+        q.submit(2, new RecordChange.Join(HOSTS.get(1), new Incarnation(1, new UUID(2, 1))), 0);
+        while (q.knownVersion() < 2) {
+            blocks.round(q, HOSTS.get(1), 1, 2);
+        }
+        return p.known().equals(q.known()) ? "" : "I4 two values of version 2";
     }
 
     /** Step 3: claims are ordered, so of two that suspect each other the second finds itself claimed. */

@@ -87,6 +87,7 @@ final class SimHost {
         hosts = world.configured(this);
         register =
                 new Register(id, hosts, world.first.storages(), new BlockRoom(Weather::bytesOf, world.weather.room()));
+        register.mayWriteFirst(life % 3 != 2);
         world.trace(() -> id + " starts life " + life + " as " + incarnation.counter());
         long ofLife = life;
         world.after((long) (world.chance.nextDouble() * world.weather.tickNs()), () -> tick(ofLife));

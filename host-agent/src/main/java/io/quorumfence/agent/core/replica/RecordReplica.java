@@ -1,5 +1,6 @@
 package io.quorumfence.agent.core.replica;
 
+import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
@@ -315,6 +316,11 @@ public final class RecordReplica implements RecordClient {
     }
 
     public void tick(long nowNs) {
+        boolean beats = false;
+        for (Lane lane : lanes.all()) {
+            beats |= lane.serves(timing.suspectNs(), nowNs);
+        }
+        register.mayWriteFirst(beats);
         register.tick(nowNs);
     }
 
