@@ -39,10 +39,11 @@ deadlines:
   # Too high: a failover takes longer.
   act: 3s
   # Timeout to request from the watchdog; at least beat, and whole seconds for a device. Too low: the watchdog resets a
-  # host that is only busy. Too high: a failover takes longer, by twice the difference.
+  # host that is only busy. Too high: a failover takes longer, by two to three times the difference.
   watchdog: 5s
   # Time for the reset itself, plus `flight`. Too low: a write of the dead host can land after its VM has started
-  # elsewhere. Too high: a failover takes longer.
+  # elsewhere. Too high: a failover takes longer. The proof uses at least watchdog + flight, because a keeper that is
+  # paused and then killed delays the reset by one more timeout.
   margin: 5s
 
 # Flight time: the longest time that an issued write may take to land. A host also waits this long after booting before

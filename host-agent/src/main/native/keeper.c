@@ -1,4 +1,4 @@
-/* qf-keeper: owns the watchdog, and feeds it only while now < expiry.
+/* qf-keeper: owns the watchdog, and feeds it only while the expiry lies ahead (keeper_rule.h).
  *
  * The agent is a JVM and may pause for longer than a watchdog waits; a healthy host would be reset. So the agent only
  * moves the expiry in shared memory, and this process, small and locked in memory, does the feeding. It survives the
@@ -109,7 +109,7 @@ static bool prepare(const struct keeper_options *options) {
 }
 
 static void publish(struct keeper_shm *shm, const struct keeper_watchdog *watchdog, bool inherited) {
-    uint64_t flags = atomic_load(&shm->flags) & KEEPER_FLAG_ZERO_LATCHED;
+    uint64_t flags = (atomic_load(&shm->flags) & KEEPER_FLAG_ZERO_LATCHED) | KEEPER_FLAG_LEADS;
     if (watchdog->kind != KEEPER_KIND_NONE)
         flags |= (watchdog->nowayout ? KEEPER_FLAG_NOWAYOUT : KEEPER_FLAG_DISARM) |
                  (watchdog->fd >= 0 ? KEEPER_FLAG_OPEN : 0);
@@ -133,6 +133,8 @@ static bool open_watchdog(struct keeper_options *options, struct keeper_shm *shm
         say("qf-keeper", "the host must be reset, so the watchdog is not opened again");
         return false;
     }
+    if (atomic_load(&shm->expiry_ns) != KEEPER_NO_EXPIRY)
+        options->watchdog.running_ms = atomic_load(&shm->wd_timeout_ms);
     if (!keeper_watchdog_open(&options->watchdog, &why)) {
         say("qf-keeper", "watchdog %s: %s", options->watchdog.path, why);
         return false;
@@ -153,7 +155,7 @@ static bool take_over(struct keeper_options *options, struct keeper_page *page) 
     }
     if (!prepare(options))
         return false;
-    if (!keeper_handover_take(conversation)) {
+    if (!keeper_handover_take(conversation, page->shm)) {
         say("qf-keeper", "%s: the running keeper keeps the watchdog", options->shm);
         return false;
     }

@@ -16,7 +16,8 @@
 #define ASK_LIMIT_MS 1000
 #define TAKE_LEAST_MS 1000 /* shorter watchdogs are a test's */
 
-static const char word_ready = 'R';
+static const char word_ready = 'R';      /* all that a keeper without the lead says and understands */
+static const char word_ready_lead = 'L'; /* ready, and it obeys the lead */
 static const char word_yours = 'Y';
 
 /* What goes with the descriptors; a newer version may append. */
@@ -136,8 +137,10 @@ bool keeper_door_look(struct keeper_door *door, const struct keeper_page *page,
             show_out(door);
         return false;
     }
-    if (n != 1 || word != word_ready) {
-        show_out(door); /* it died before it was ready: nothing has changed */
+    /* The peers of an armed host count on the lead, so a keeper of an earlier release does not get its device. */
+    bool armed = atomic_load(&page->shm->expiry_ns) != KEEPER_NO_EXPIRY;
+    if (n != 1 || !(word == word_ready_lead || (word == word_ready && !armed))) {
+        show_out(door); /* nothing has changed */
         return false;
     }
     atomic_store(&page->shm->handovers, atomic_load(&page->shm->handovers) + 1);
@@ -204,9 +207,9 @@ bool keeper_handover_ask(const char *shm, struct keeper_page *page, struct keepe
     return wait_at_most(fd, patience_ms) && keeper_shm_inherit(fds[0], page, why);
 }
 
-bool keeper_handover_take(int conversation) {
-    char word = 0;
-    if (send(conversation, &word_ready, 1, MSG_NOSIGNAL) != 1)
+bool keeper_handover_take(int conversation, struct keeper_shm *shm) {
+    char word = (atomic_load(&shm->flags) & KEEPER_FLAG_LEADS) != 0 ? word_ready_lead : word_ready;
+    if (send(conversation, &word, 1, MSG_NOSIGNAL) != 1)
         return false;
     if (recv(conversation, &word, 1, 0) == 1)
         return word == word_yours;

@@ -31,6 +31,6 @@ bool keeper_handover_ask(const char *shm, struct keeper_page *page, struct keepe
                          const char **why);
 
 /* Says that we are ready, and waits for the old one to let go. False: it did not, and goes on feeding. */
-bool keeper_handover_take(int conversation);
+bool keeper_handover_take(int conversation, struct keeper_shm *shm);
 
 #endif

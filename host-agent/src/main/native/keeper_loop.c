@@ -6,6 +6,7 @@
 #include "rawclock.h"
 
 #define SUSPENDED_NS QF_NS_PER_S /* no suspend is shorter, and the takeover time has a margin */
+#define COUNTDOWN_PERIOD_NS (10 * QF_NS_PER_MS)
 
 int64_t keeper_period_ns(uint64_t timeout_ms) {
     uint64_t ms = timeout_ms / 4;
@@ -40,9 +41,15 @@ static bool was_suspended(void) {
     return suspended;
 }
 
+/* By the timeout in the page, which is the one that the peers are told. */
+static int64_t feed_end(struct keeper_shm *shm, int64_t expiry) {
+    return keeper_feed_end(expiry, atomic_load(&shm->lead_ns),
+                           (int64_t)atomic_load(&shm->wd_timeout_ms) * QF_NS_PER_MS);
+}
+
 static enum keeper_decision decide(struct keeper_shm *shm, uint64_t *incarnation) {
     /* The order of the three reads matters. The clock first: a pause after it is a pause between check and feed,
-     * which the "2 * T_wd" of the takeover time covers. Read last, it would turn the same pause into a latch although
+     * which the takeover time covers. Read last, it would turn the same pause into a latch although
      * the agent had renewed meanwhile. The incarnation before the expiry: the agent stores a new incarnation's expiry
      * BEFORE its counter, so whoever sees the new counter sees no expiry that belongs to the old one. */
     int64_t now = raw_now();
@@ -52,7 +59,7 @@ static enum keeper_decision decide(struct keeper_shm *shm, uint64_t *incarnation
     bool zero = (atomic_load_explicit(&shm->flags, memory_order_relaxed) & KEEPER_FLAG_ZERO_LATCHED) != 0;
     if (was_suspended() && expiry != KEEPER_NO_EXPIRY)
         expiry = now; /* whoever stayed awake has seen it pass */
-    return keeper_decide(now, expiry, *incarnation, latched, zero);
+    return keeper_decide(now, feed_end(shm, expiry), expiry, *incarnation, latched, zero);
 }
 
 static void latch(struct keeper_shm *shm, uint64_t incarnation) {
@@ -73,7 +80,7 @@ bool keeper_may_open(struct keeper_shm *shm) {
 }
 
 /* The feed follows its check without a second look: a pause in between lets one feed through, late by the length of
- * the pause. No check can close that, only shorten it; T_takeover counts T_wd twice for it. The next tick checks
+ * the pause. No check can close that, only shorten it; T_takeover allows one T_wd for it. The next tick checks
  * again, so it stays at one. */
 static void feed(struct keeper_shm *shm, struct keeper_watchdog *watchdog) {
     bool fed = keeper_watchdog_feed(watchdog);
@@ -129,13 +136,23 @@ bool keeper_tick(struct keeper_shm *shm, struct keeper_watchdog *watchdog) {
     return stop(shm, watchdog, decision != KEEPER_FEED);
 }
 
+/* Around the end of the feeding the keeper ticks fast: the time for stopping the VMs is the watchdog's countdown, and
+ * a late last feed or a slow look at the lifted expiry would shorten it. */
+static struct timespec next_period(struct keeper_shm *shm, const struct keeper_watchdog *watchdog) {
+    int64_t ns = keeper_period_ns(watchdog->timeout_ms);
+    int64_t now = raw_now();
+    int64_t expiry = atomic_load(&shm->expiry_ns);
+    if (now < expiry && now + ns >= feed_end(shm, expiry) && ns > COUNTDOWN_PERIOD_NS)
+        ns = COUNTDOWN_PERIOD_NS;
+    return (struct timespec){.tv_sec = ns / QF_NS_PER_S, .tv_nsec = ns % QF_NS_PER_S};
+}
+
 void keeper_loop(const struct keeper_page *page, struct keeper_watchdog *watchdog, struct keeper_door *door) {
-    const int64_t period_ns = keeper_period_ns(watchdog->timeout_ms);
-    const struct timespec period = {.tv_sec = period_ns / QF_NS_PER_S, .tv_nsec = period_ns % QF_NS_PER_S};
     while (!keeper_tick(page->shm, watchdog)) {
         /* Behind the tick: the successor's first one comes a period later at most. */
         if (keeper_door_look(door, page, watchdog))
             return;
+        const struct timespec period = next_period(page->shm, watchdog);
         /* An interrupted sleep makes the next tick early, which is harmless; hence no look at the result. */
         (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &period, NULL);
     }

@@ -87,9 +87,17 @@ static int set_at_least(int fd, int least) {
 }
 
 /* The device counts in whole seconds. Rounded down: a watchdog that bites later than asked breaks the terms that
- * others compute with. What it really took is read back; a device that does not tell is none. */
+ * others compute with. What it really took is read back; a device that does not tell is none.
+ *
+ * An armed host keeps its timeout. Setting one feeds, and that would be a second feed after one check. */
 static const char *set_timeout(struct keeper_watchdog *watchdog) {
-    int seconds = (int)(watchdog->timeout_ms / 1000);
+    int seconds = 0;
+    if (watchdog->running_ms != 0 && ioctl(watchdog->fd, WDIOC_GETTIMEOUT, &seconds) == 0 &&
+        (uint64_t)seconds * 1000 == watchdog->running_ms) {
+        watchdog->timeout_ms = watchdog->running_ms;
+        return NULL;
+    }
+    seconds = (int)(watchdog->timeout_ms / 1000);
     int error = set_at_least(watchdog->fd, seconds < 1 ? 1 : seconds);
     if (error != 0 && error != ENOTTY && error != EOPNOTSUPP && error != EINVAL)
         return "the timeout cannot be set";

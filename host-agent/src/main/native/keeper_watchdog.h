@@ -12,6 +12,7 @@ struct keeper_watchdog {
     uint64_t kind;
     uint64_t timeout_ms; /* asked for; after the open of a device: what it really does */
     uint64_t asked_ms;
+    uint64_t running_ms; /* the timeout with which a dead keeper left an armed host; 0 otherwise */
     bool accept_softdog; /* the kernel's software watchdog counts as one */
     bool nowayout;       /* its driver never disarms */
     uint64_t boot_status;

@@ -30,6 +30,7 @@ cp "$(command -v busybox)" "$tree/bin/"
 install -m 755 "$HERE/machine-init.sh" "$tree/init"
 for module in $MODULES; do cp "$kernel/$module.ko" "$tree/modules/"; done
 with_libraries "$KEEPER" "$tree"
+gcc -D_GNU_SOURCE -shared -fPIC -o "$tree/modules/latefeed.so" "$HERE/latefeed.c"
 ln -s "$KEEPER" "$tree/bin/qf-keeper"
 mkdir -p "$OUT"
 pack "$tree" >"$OUT/initrd"

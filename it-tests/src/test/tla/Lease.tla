@@ -12,6 +12,7 @@ EXTENDS Naturals, Integers, FiniteSets
 CONSTANTS Others,   \* the siblings of S
           TSelf, TWd, TSuspect, Drift,
           Keeper,   \* FALSE: no keeper, S stops at the very end of its lease (TWd is 0 then); for cells of three hosts
+          Lead,     \* the keeper stops feeding this long before the expiry; 0 for a keeper of an earlier release
           Longer,   \* what a planned restart of an earlier release adds to the lease; 0: there is none
           Removed   \* rules taken out
 
@@ -25,6 +26,7 @@ VARIABLES
     terms,    \* the longer lease: told by S, carried by the lane's beat, known to be stored and heard, in force
     stopped,  \* the keeper's latch: it saw the expiry
     checked,  \* the keeper stands between its check and its feed
+    open,     \* a keeper holds the device; Linux feeds it once more when that keeper is killed
     fed,      \* age of the last feed
     runs,     \* S's protected VMs can still write
     lapsed,   \* age of the moment the lease first ended, None before; a ghost that only I3 reads
@@ -38,7 +40,7 @@ VARIABLES
     claimer, work, promised, evidence, raised, drift
 
 suspectVars == <<lane, start, lease, round, acks, latched, terms>>
-keeperVars == <<stopped, checked, fed, runs, lapsed>>
+keeperVars == <<stopped, checked, open, fed, runs, lapsed>>
 viewVars == <<fresh, seen, told, shown>>
 claimVars == <<bound, boxes, claim, claimer, work, promised, evidence, raised>>
 vars == <<suspectVars, keeperVars, viewVars, claimVars, drift>>
@@ -47,7 +49,9 @@ Off(rule) == rule \in Removed
 None == -1
 Nobody == "nobody"
 Suspect == "suspect"
-Wait == TSelf + (IF Off("TwoWatchdogTimes") THEN 1 ELSE 2) * TWd + (IF Off("Margin") THEN 0 ELSE Drift)
+(* One timeout after the last timely feed, one for a late feed, one for the feed at the close. *)
+Timeouts == 3 - Cardinality(Removed \cap {"TwoWatchdogTimes", "CloseFeeds"})
+Wait == TSelf - Lead + Timeouts * TWd + (IF Off("Margin") THEN 0 ELSE Drift)
 Cap == Wait + Longer
 LeaseCap == TSelf + Longer
 End == TSelf + (IF terms.used THEN Longer ELSE 0)
@@ -60,7 +64,7 @@ Blocking == (Hosts + 1) \div 2
 
 Init ==
     /\ lane = "idle" /\ start = 0 /\ lease = 0 /\ round = None /\ acks = {} /\ latched = FALSE
-    /\ stopped = FALSE /\ checked = FALSE /\ fed = 0 /\ runs = TRUE /\ lapsed = None
+    /\ stopped = FALSE /\ checked = FALSE /\ open = Keeper /\ fed = 0 /\ runs = TRUE /\ lapsed = None
     /\ fresh = [o \in Others |-> TRUE] /\ seen = [o \in Others |-> 0] /\ told = [o \in Others |-> 0]
     /\ terms = [told |-> FALSE, carried |-> FALSE, stored |-> FALSE, heard |-> FALSE, used |-> FALSE]
     /\ shown = [slot |-> FALSE, read |-> {}, heard |-> {}]
@@ -77,14 +81,14 @@ SuspectTick ==
     /\ fed' = IF runs /\ Keeper THEN fed + 1 ELSE 0
     /\ runs' = (runs /\ (Keeper \/ lease' < End))
     /\ lapsed' = IF ~runs' THEN None
-                 ELSE IF lapsed = None /\ lease' >= End THEN 0 ELSE Older(lapsed, 2 * TWd)
+                 ELSE IF lapsed = None /\ lease' >= End THEN 0 ELSE Older(lapsed, 3 * TWd - Lead)
 
 OthersTick ==
     /\ seen' = [o \in Others |-> Older(seen[o], Cap)]
     /\ told' = [o \in Others |-> Older(told[o], Cap)]
     /\ evidence' = IF claim = "CLAIMED" THEN Older(evidence, Cap) ELSE 0
 
-Untimed == UNCHANGED <<lane, acks, latched, terms, stopped, checked, fresh, shown, bound, boxes, claim,
+Untimed == UNCHANGED <<lane, acks, latched, terms, stopped, checked, open, fresh, shown, bound, boxes, claim,
                        claimer, work, promised, raised>>
 
 Ticked ==
@@ -160,18 +164,22 @@ Spent == /\ claim' = "none" /\ bound' = {} /\ boxes' = {} /\ work' = "none" /\ p
          /\ evidence' = 0 /\ raised' = FALSE
 
 ---------------------------------------------------------------------------
-(* The keeper: check and feed are two steps, and it may be stopped between them. *)
+(* The keeper: check and feed are two steps, and it may be stopped between them. For a new keeper, the feed is the
+   opening of the device. Within Lead of the expiry it neither feeds nor latches. *)
 KeeperChecked ==
     /\ Keeper /\ runs /\ ~stopped /\ ~checked
-    /\ IF lease < End THEN checked' = TRUE /\ stopped' = stopped
-       ELSE checked' = FALSE /\ stopped' = ~Off("KeeperLatch")
-    /\ UNCHANGED <<fed, runs, lapsed, suspectVars, viewVars, claimVars, drift>>
+    /\ checked' = (lease + (IF Off("FeedStopsEarly") THEN 0 ELSE Lead) < End)
+    /\ stopped' = (lease >= End /\ ~Off("KeeperLatch"))
+    /\ UNCHANGED <<open, fed, runs, lapsed, suspectVars, viewVars, claimVars, drift>>
 
-KeeperFed == /\ runs /\ checked /\ checked' = FALSE /\ fed' = 0
+KeeperFed == /\ runs /\ checked /\ checked' = FALSE /\ open' = TRUE /\ fed' = 0
              /\ UNCHANGED <<stopped, runs, lapsed, suspectVars, viewVars, claimVars, drift>>
 
+KeeperKilled == /\ runs /\ open /\ open' = FALSE /\ checked' = FALSE /\ fed' = 0
+                /\ UNCHANGED <<stopped, runs, lapsed, suspectVars, viewVars, claimVars, drift>>
+
 HostReset == /\ Keeper /\ runs /\ fed >= TWd /\ runs' = FALSE /\ checked' = FALSE /\ stopped' = FALSE /\ fed' = 0
-             /\ lapsed' = None /\ UNCHANGED <<suspectVars, viewVars, claimVars, drift>>
+             /\ open' = FALSE /\ lapsed' = None /\ UNCHANGED <<suspectVars, viewVars, claimVars, drift>>
 
 ---------------------------------------------------------------------------
 (* The siblings. *)
@@ -269,7 +277,7 @@ AgentStarted(h) == IF h = Suspect THEN SuspectStarted ELSE SiblingStarted(h)
 Next ==
     \/ Ticked \/ LeaseLost \/ BeatRound \/ BeatLands \/ BeatRoundDone \/ SendAckRequest
     \/ Leaving \/ SetExpiry
-    \/ KeeperChecked \/ KeeperFed \/ HostReset \/ MailboxRaised \/ ClaimWithdrawn \/ AbsenceProven
+    \/ KeeperChecked \/ KeeperFed \/ KeeperKilled \/ HostReset \/ MailboxRaised \/ ClaimWithdrawn \/ AbsenceProven
     \/ \E o \in Others : \/ AckArrived(o) \/ BeatsScanned(o) \/ ClaimDecided(o) \/ ClaimTakenOver(o) \/ MailRound(o)
                          \/ MailRoundDone(o) \/ PromiseReceived(o)
     \/ \E h \in Others \cup {Suspect} : AgentStarted(h)
@@ -280,7 +288,7 @@ Spec == Init /\ [][Next]_vars
 (* I1 as far as time goes: what is proven by time does not run. *)
 ProvenIsGone == claim = "PROVEN" => ~runs
 (* I3: whom no witness saw for TSelf, stops. *)
-StopsByItself == runs => lapsed < 2 * TWd
+StopsByItself == runs => lapsed < 3 * TWd - Lead
 (* I5: the mailbox is never raised against a host whose renewal counted within the suspicion time. *)
 SeenIsNotFenced == [][~raised /\ raised' => lease >= TSuspect - Drift]_vars
 =============================================================================

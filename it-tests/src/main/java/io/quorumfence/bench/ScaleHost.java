@@ -87,7 +87,7 @@ final class ScaleHost {
                 Long.valueOf(Files.readString(run.resolve("lane-s1.lock")).strip()));
         opening = List.of(
                 new LocalObservation.KeeperSeen(
-                        true, 0, config.deadlines().watchdog().toNanos()),
+                        true, 0, config.deadlines().watchdog().toNanos(), true),
                 listing(0),
                 opened);
     }

@@ -29,6 +29,7 @@ class ActionNamesTest {
             "VmMoved",
             "KeeperChecked",
             "KeeperFed",
+            "KeeperKilled",
             "AgentLaunched",
             "AgentEnded",
             "LockTaken",
@@ -41,6 +42,7 @@ class ActionNamesTest {
             "StorageRestored",
             "Proposed",
             "PhaseOneDone",
+            "PhaseTwoBegun",
             "Decided");
 
     private static final Path SPECS = Path.of("src", "test", "tla");

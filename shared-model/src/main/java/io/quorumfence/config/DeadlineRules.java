@@ -142,25 +142,24 @@ public final class DeadlineRules {
 
     /** What lies between the time proof and ALLOW is the profile's own, whatever the deadlines are. */
     private static TimeBudget budget(CellConfig config, Profile profile) {
-        Duration takeover = takeover(config.deadlines(), config.action(), config.rhoPpm());
-        Duration preset = takeover(profile.deadlines(), SelfFenceAction.STOP_VMS, RHO_PUBLISHED_PPM);
-        Duration needed = takeover.plus(profile.budget().minus(preset));
+        Duration takeover = Duration.ofNanos(TakeoverTime.ns(config));
+        Duration needed = takeover.plus(profile.budget().minus(budgetedTakeover(profile.deadlines())));
         Duration inForce = needed.compareTo(profile.budget()) > 0 ? wholeSeconds(needed) : profile.budget();
         return new TimeBudget(takeover, profile.budget(), inForce);
     }
 
-    private static Duration takeover(Deadlines d, SelfFenceAction action, int rhoPpm) {
-        long act = action == SelfFenceAction.REBOOT ? 0 : d.act().toNanos();
+    /** A profile's budget also holds for a host of an earlier release, which publishes its deadlines as they are. */
+    private static Duration budgetedTakeover(Deadlines d) {
         Terms terms = new Terms(
-                action,
+                SelfFenceAction.STOP_VMS,
                 d.self().toNanos(),
-                act,
+                d.act().toNanos(),
                 d.watchdog().toNanos(),
                 WatchdogKind.DEVICE,
                 true,
                 d.suspect().toNanos(),
                 d.margin().toNanos());
-        return Duration.ofNanos(TakeoverTime.ns(terms, rhoPpm));
+        return Duration.ofNanos(TakeoverTime.ns(terms, RHO_PUBLISHED_PPM));
     }
 
     private static Duration wholeSeconds(Duration span) {

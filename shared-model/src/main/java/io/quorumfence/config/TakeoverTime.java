@@ -1,10 +1,12 @@
 package io.quorumfence.config;
 
+import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.Terms;
+import io.quorumfence.model.WatchdogKind;
 
 /**
  * How long an observer waits after the last sign of a host before time alone proves its end (safety.md, time rung):
- * {@code (T_self + T_act + 2 * T_wd) * (1 + rho) / (1 - rho) + margin}. Pure; any thread.
+ * {@code (T_self + T_act + 2 * T_wd) * (1 + rho) / (1 - rho) + margin}, with the margin that the host publishes. Pure; any thread.
  */
 public final class TakeoverTime {
     /** A span no host waits out; small enough that a clock reading added to it does not overflow. */
@@ -33,6 +35,53 @@ public final class TakeoverTime {
         } catch (ArithmeticException tooLong) {
             return NEVER;
         }
+    }
+
+    /** The span for a host with this configuration, a current keeper and the configured watchdog timeout. */
+    public static long ns(CellConfig config) {
+        Deadlines d = config.deadlines();
+        long watchdogNs = d.watchdog().toNanos();
+        Terms terms = new Terms(
+                config.action(),
+                d.self().toNanos(),
+                actNs(config),
+                watchdogNs,
+                WatchdogKind.DEVICE,
+                true,
+                d.suspect().toNanos(),
+                marginNs(config, watchdogNs, true));
+        return ns(terms, config.rhoPpm());
+    }
+
+    /**
+     * How long before the expiry the keeper may stop feeding, so that the watchdog counts down while the host stops its
+     * VMs. The keeper feeds for four fifths of the lease in any case, and leads by one timeout at most.
+     */
+    public static long leadNs(CellConfig config) {
+        return actNs(config) + config.deadlines().self().toNanos() / 5;
+    }
+
+    /**
+     * The margin that a host publishes. It holds all that the formula of the first release lacks, so peers of every
+     * release wait equally long: the keeper's lead shortens it, and it lasts until a third timeout and the flight time
+     * are over, because Linux feeds once more when a killed keeper's device closes.
+     *
+     * @param watchdogNs the device's real timeout
+     * @param leads whether the running keeper obeys {@link #leadNs}
+     */
+    public static long marginNs(CellConfig config, long watchdogNs, boolean leads) {
+        long leadNs = leads ? Math.min(watchdogNs, leadNs(config)) : 0;
+        long thirdNs = watchdogNs - leadNs;
+        long drift = ceilDiv(thirdNs * 2 * config.rhoPpm(), MILLION - config.rhoPpm());
+        // In whole milliseconds, because the margin's lowest bit is the idle promise.
+        long afterCloseNs = ceilDiv(thirdNs + drift + config.flight().toNanos(), MILLION) * MILLION;
+        return Math.max(config.deadlines().margin().toNanos() - leadNs, afterCloseNs);
+    }
+
+    private static long actNs(CellConfig config) {
+        return config.action() == SelfFenceAction.REBOOT
+                ? 0
+                : config.deadlines().act().toNanos();
     }
 
     private static long ceilDiv(long dividend, long divisor) {

@@ -8,6 +8,7 @@ import io.quorumfence.model.WatchdogKind;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -64,17 +65,27 @@ class DeadlineRulesProperties {
             return;
         }
         Duration act = action == SelfFenceAction.REBOOT ? Duration.ZERO : d.act();
-        BigDecimal end = BigDecimal.valueOf(
-                        d.self().plus(act).plus(d.watchdog().multipliedBy(2)).toNanos())
-                .multiply(BigDecimal.valueOf(1_000_000L + rho))
-                .divide(BigDecimal.valueOf(1_000_000L - rho), 9, RoundingMode.FLOOR)
-                .add(BigDecimal.valueOf(d.margin().toNanos()));
-        assertThat(BigDecimal.valueOf(budget.takeover().toNanos())).isGreaterThanOrEqualTo(end);
+        Duration lastCheck = Collections.max(List.of(
+                d.self().plus(act).minus(d.watchdog()), d.self().minus(d.self().dividedBy(5))));
+        BigDecimal takeover = BigDecimal.valueOf(budget.takeover().toNanos());
+        assertThat(takeover)
+                .as("after a late feed, or the feed at the close")
+                .isGreaterThanOrEqualTo(end(lastCheck.plus(d.watchdog().multipliedBy(2)), rho, d.margin()));
+        assertThat(takeover)
+                .as("after both")
+                .isGreaterThanOrEqualTo(end(lastCheck.plus(d.watchdog().multipliedBy(3)), rho, ms(flightMs)));
         assertThat(budget.inForce()).isGreaterThan(budget.takeover());
         assertThat(budget.inForce()).isGreaterThanOrEqualTo(profile.budget());
         assertThat(d.beat()).isLessThan(d.suspect());
         assertThat(d.suspect()).isLessThan(d.self());
         assertThat(d.margin().toMillis()).isGreaterThanOrEqualTo(flightMs);
+    }
+
+    private static BigDecimal end(Duration reset, int rho, Duration writes) {
+        return BigDecimal.valueOf(reset.toNanos())
+                .multiply(BigDecimal.valueOf(1_000_000L + rho))
+                .divide(BigDecimal.valueOf(1_000_000L - rho), 9, RoundingMode.FLOOR)
+                .add(BigDecimal.valueOf(writes.toNanos()));
     }
 
     /** Failures that must come first lengthen the lease and with it the takeover; they never shorten it. */
@@ -100,7 +111,8 @@ class DeadlineRulesProperties {
                     DeadlineRules.check(Configs.timed(d, 1000, Duration.ZERO, SelfFenceAction.STOP_VMS), profile);
             TimeBudget after =
                     DeadlineRules.check(Configs.timed(raised, 1000, Duration.ZERO, SelfFenceAction.STOP_VMS), profile);
-            assertThat(after.takeover().minus(before.takeover())).isGreaterThanOrEqualTo(self.minus(d.self()));
+            assertThat(after.takeover().minus(before.takeover()))
+                    .isGreaterThanOrEqualTo(self.minus(d.self()).multipliedBy(3).dividedBy(4));
         } catch (ConfigException e) {
             Assume.that(false);
         }
@@ -141,7 +153,7 @@ class DeadlineRulesProperties {
         TimeBudget budget = DeadlineRules.check(config, Profile.FAST);
         assertThat(budget.isLonger()).isTrue();
         assertThat(Notices.of(config, budget, Profile.FAST, false))
-                .containsExactly("deadlines: a failover by time takes up to 22s; with profile fast alone it takes 15s");
+                .containsExactly("deadlines: a failover by time takes up to 20s; with profile fast alone it takes 15s");
     }
 
     @Example

@@ -8,12 +8,14 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.config.Meaning;
+import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.yaml.Ledger;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -99,9 +101,11 @@ public final class ConfigCommand implements Runnable {
             CellConfig cell = read.config().cell();
             Deadlines d = cell.deadlines();
             String act = cell.action() == SelfFenceAction.REBOOT ? "0ms" : DurationText.of(d.act());
+            Duration margin =
+                    Duration.ofNanos(TakeoverTime.marginNs(cell, d.watchdog().toNanos(), true));
             return "watchdog deadline = (self " + DurationText.of(d.self()) + " + act " + act + " + 2 * watchdog "
-                    + DurationText.of(d.watchdog()) + ") * (1 + rho) / (1 - rho) + margin "
-                    + DurationText.of(d.margin()) + " = "
+                    + DurationText.of(d.watchdog()) + ") * (1 + rho) / (1 - rho) + published margin "
+                    + DurationText.of(margin) + " = "
                     + DurationText.of(read.budget().takeover()) + ", rho " + cell.rhoPpm() + " ppm";
         }
 

@@ -47,6 +47,7 @@ import io.quorumfence.agent.telemetry.WithheldActions;
 import io.quorumfence.agent.vmdisk.DiskTrouble;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.HookMode;
+import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.PeerCommand;
@@ -121,6 +122,7 @@ public final class AgentProcess {
                 latencies.behind(observation -> requireLoop().offer(observation));
         TmpfsState tmpfs = TmpfsState.open(config.run(), boot.bootId(), inbox);
         KeeperPort keeper = KeeperPort.open(keeperSpec(), clock);
+        keeper.askForLead(TakeoverTime.leadNs(cell));
         SelfFenceFile memory = new SelfFenceFile(config.journal(), config.run(), inbox);
         MacKeys keys = Secrets.macKeys(config.security());
         StorageLanes lanes = lanes(keys, inbox);

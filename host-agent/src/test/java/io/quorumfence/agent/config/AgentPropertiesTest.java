@@ -178,7 +178,8 @@ class AgentPropertiesTest {
                 .contains("deadlines.self = 10s    [profile normal]")
                 .contains("cell = lab1    [agent.yaml:1]")
                 .contains("Too low: a short outage of storage and network stops healthy VMs.")
-                .contains("(self 10s + act 3s + 2 * watchdog 5s) * (1 + rho) / (1 - rho) + margin 5s = 28047ms")
+                .contains(
+                        "(self 10s + act 3s + 2 * watchdog 5s) * (1 + rho) / (1 - rho) + published margin 1s = 24047ms")
                 .contains("self-fence in force: stop-vms;");
     }
 

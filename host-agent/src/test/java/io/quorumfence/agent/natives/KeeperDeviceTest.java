@@ -56,7 +56,7 @@ class KeeperDeviceTest {
         page.awaitFeeds(2);
         assertThat(page.get(KeeperPage.TIMEOUT)).isEqualTo(60_000);
         assertThat(page.get(KeeperPage.KIND)).isEqualTo(1);
-        assertThat(page.get(KeeperPage.FLAGS)).isEqualTo(KeeperPage.OPEN | KeeperPage.DISARM);
+        assertThat(page.get(KeeperPage.FLAGS)).isEqualTo(KeeperPage.OPEN | KeeperPage.DISARM | KeeperPage.LEADS);
     }
 
     @Test
@@ -173,7 +173,7 @@ class KeeperDeviceTest {
         Process keeper = start(GOOD, 0, "1000");
         assertThat(keeper.inputReader().readLine()).startsWith("running pid ");
         KeeperPage page = new KeeperPage(dir.resolve("keeper"));
-        assertThat(page.get(KeeperPage.FLAGS)).isEqualTo(KeeperPage.OPEN | KeeperPage.NOWAYOUT);
+        assertThat(page.get(KeeperPage.FLAGS)).isEqualTo(KeeperPage.OPEN | KeeperPage.NOWAYOUT | KeeperPage.LEADS);
         page.set(KeeperPage.STOP, 1);
         page.awaitFeeds(4);
         assertThat(keeper.isAlive()).isTrue();
@@ -248,7 +248,7 @@ class KeeperDeviceTest {
         sysfs("nowayout", nowayout);
         assertThat(start(0, 0, "2000").inputReader().readLine()).startsWith("running pid ");
         assertThat(new KeeperPage(dir.resolve("keeper")).get(KeeperPage.FLAGS))
-                .isEqualTo(KeeperPage.OPEN | (stays ? KeeperPage.NOWAYOUT : KeeperPage.DISARM));
+                .isEqualTo(KeeperPage.OPEN | KeeperPage.LEADS | (stays ? KeeperPage.NOWAYOUT : KeeperPage.DISARM));
     }
 
     @Test

@@ -107,6 +107,22 @@ class KeeperHandoverTest {
         assertThat(again.out()).isEqualTo("already running pid " + third.pid() + "\n");
     }
 
+    /** Without the flag the successor speaks as a keeper of an earlier release does. */
+    @Test
+    void aKeeperWithoutTheLeadGetsOnlyAnUnarmedHost() throws Exception {
+        Process running = run.start("fifo");
+        KeeperPage page = run.page();
+        page.set(KeeperPage.FLAGS, page.get(KeeperPage.FLAGS) & ~KeeperPage.LEADS);
+        page.arm(7, page.now() + FAR);
+        Litter.Result refused = litter.run(run.command("fifo", "--take-over").toArray(String[]::new));
+        assertThat(refused.err()).endsWith("the running keeper keeps the watchdog\n");
+        page.awaitFeeds(3);
+
+        page.set(KeeperPage.EXPIRY, KeeperPage.NO_EXPIRY);
+        assertThat(takeOver().inputReader().readLine()).startsWith("running");
+        assertThat(running.waitFor()).isZero();
+    }
+
     @Test
     void asADaemonItLeavesItsStarter() throws Exception {
         Process old = run.start("fifo");

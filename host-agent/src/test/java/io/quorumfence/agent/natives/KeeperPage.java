@@ -33,12 +33,14 @@ final class KeeperPage {
     static final int WORST_GAP = 144;
     static final int HANDOVERS = 152;
     static final int IDENTITY = 160;
+    static final int LEAD = 208;
 
     static final long NO_EXPIRY = Long.MAX_VALUE;
     static final long OPEN = 1;
     static final long DISARM = 2;
     static final long ZERO_LATCHED = 4;
     static final long NOWAYOUT = 8;
+    static final long LEADS = 16;
 
     private static final VarHandle WORD = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 

@@ -53,7 +53,7 @@ class KeeperTest {
         assertThat(page.get(LATCHED)).isZero();
         assertThat(page.get(KeeperPage.TIMEOUT)).isEqualTo(200);
         assertThat(page.get(KeeperPage.KIND)).isEqualTo(2);
-        assertThat(page.get(FLAGS)).isEqualTo(OPEN | KeeperPage.DISARM);
+        assertThat(page.get(FLAGS)).isEqualTo(OPEN | KeeperPage.DISARM | KeeperPage.LEADS);
         Litter.await("each feed is a byte", () -> watchdog.bytes() >= 3);
     }
 
@@ -82,6 +82,39 @@ class KeeperTest {
         page.awaitTicks(10);
         assertThat(page.get(FEEDS)).isEqualTo(feeds);
         Litter.await("each feed is a byte", () -> watchdog.bytes() == feeds);
+    }
+
+    @Test
+    void withinTheLeadItNeitherFeedsNorLatchesAndARenewalBringsTheFeedingBack() throws Exception {
+        KeeperPage page = startWithATimeoutOfAnHour();
+        page.set(KeeperPage.LEAD, FAR / 2);
+        page.arm(7, page.now() + FAR / 4);
+        page.awaitTicks(2);
+        long feeds = page.get(FEEDS);
+        page.awaitTicks(10);
+        assertThat(page.get(FEEDS)).isEqualTo(feeds);
+        assertThat(page.get(LATCHED)).isZero();
+
+        page.set(EXPIRY, page.now() + FAR);
+        page.awaitFeeds(2);
+    }
+
+    /** Else the watchdog would fire before the expiry. */
+    @Test
+    void leadsByOneTimeoutAtMost() throws Exception {
+        KeeperPage page = startWithATimeoutOfAnHour();
+        page.set(KeeperPage.LEAD, 3 * FAR);
+        page.arm(7, page.now() + 2 * FAR);
+        page.awaitFeeds(3);
+    }
+
+    private KeeperPage startWithATimeoutOfAnHour() throws Exception {
+        FifoWatchdog.read(litter, dir.resolve("fifo"));
+        Process keeper = litter.start(new ProcessBuilder(run.command("fifo", "--timeout-ms", "3600000")));
+        assertThat(keeper.inputReader().readLine()).startsWith("running");
+        KeeperPage page = run.page();
+        page.awaitFeeds(1);
+        return page;
     }
 
     @Test
@@ -215,7 +248,7 @@ class KeeperTest {
         page.arm(7, page.now());
         Litter.await("it latches", () -> page.get(LATCHED) == 7);
         assertThat(page.get(FEEDS)).isZero();
-        assertThat(page.get(FLAGS)).isZero();
+        assertThat(page.get(FLAGS)).isEqualTo(KeeperPage.LEADS);
         assertThat(page.get(KeeperPage.TIMEOUT)).isZero();
         assertThat(page.get(KeeperPage.KIND)).isZero();
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -46,6 +47,8 @@ public final class WatchdogTrials implements AutoCloseable {
             new Trial("orderly-stop-disarms", WatchdogTrials::stops),
             new Trial("nowayout-is-never-stopped", WatchdogTrials::hasNoWayOut),
             new Trial("killed-keeper-resets", WatchdogTrials::isKilled),
+            new Trial("late-feed-and-kill-take-three-timeouts", WatchdogTrials::isKilledAfterALateFeed),
+            new Trial("lead-resets-at-the-expiry", WatchdogTrials::leads),
             new Trial("upgraded-keeper-does-not", WatchdogTrials::isUpgraded),
             new Trial("softdog-needs-consent", WatchdogTrials::isSoftdog),
             new Trial("refused-without-a-way-out-does-not-reset", WatchdogTrials::isSoftdogForGood),
@@ -137,7 +140,7 @@ public final class WatchdogTrials implements AutoCloseable {
     private static void hasNoWayOut(Machine machine) {
         machine.check(DEVICE + " nowayout=1");
         machine.check("keeper");
-        same("open, and without a way out", machine.check("word 96"), "9");
+        same("open, and without a way out", machine.check("word 96"), "25");
         machine.check("store 112 1");
         lives(machine);
         same("sysfs", machine.check("cat /sys/class/watchdog/watchdog0/state"), "active");
@@ -151,6 +154,38 @@ public final class WatchdogTrials implements AutoCloseable {
         machine.check(FAR);
         machine.check("kill -9 $(word 16)");
         bites(machine, PROMISED);
+    }
+
+    /** The keeper passes its check, feeds 0.7 timeouts late, and is killed 0.7 timeouts after that. */
+    private static void isKilledAfterALateFeed(Machine machine) {
+        machine.check(DEVICE);
+        machine.check("(export LD_PRELOAD=/modules/latefeed.so LATE_FEED=/run/late; keeper)");
+        machine.check(FAR);
+        machine.check("pid=$(word 16); touch /run/late; while [ -e /run/late ]; do sleep 0.02; done");
+        long checked = System.nanoTime();
+        machine.check("store 48 0; sleep 1.2; kill -CONT $pid; sleep 1.4; kill -9 $pid");
+        long late = bites(machine, PROMISED) - checked;
+        System.out.printf(Locale.ROOT, "        reset %.1f s after the check, with a timeout of 2 s%n", late / 1e9);
+        holds("two timeouts are too few", late > PROMISED.toNanos());
+        holds("three timeouts are enough", late <= WATCHDOG.multipliedBy(3).toNanos());
+    }
+
+    private static void leads(Machine machine) {
+        machine.check(DEVICE);
+        machine.check("keeper");
+        machine.check("store 208 " + WATCHDOG.toNanos());
+        // Renewed while the watchdog counts down.
+        machine.check("lease 7 3000; sleep 1.6; " + FAR);
+        lives(machine);
+        long before = System.nanoTime();
+        machine.check("lease 7 " + LEASE.toMillis());
+        long after = System.nanoTime();
+        long bite = bites(machine, LEASE.plus(PROMISED));
+        // The shell counts the lease from the keeper's last tick, a quarter of a second ago at most.
+        holds(
+                "no reset before the expiry",
+                bite - before >= LEASE.minusMillis(300).toNanos());
+        holds("reset at the expiry", bite - after <= LEASE.plusMillis(700).toNanos());
     }
 
     private static void isUpgraded(Machine machine) {

@@ -11,6 +11,8 @@ final class ProofMutants {
                 noMargin(),
                 driftIgnored(),
                 oneWatchdogPeriod(),
+                closeFeedIgnored(),
+                leadAssumed(),
                 ageNotCapped(),
                 goneWithoutAnAge(),
                 silentBeforeItWasBorn(),
@@ -52,6 +54,18 @@ final class ProofMutants {
         return Mutant.of("one-watchdog-period", "T_takeover")
                 .shared("config/TakeoverTime.java", "Math.multiplyExact(2L, terms.watchdogNs())", "terms.watchdogNs()")
                 .shownBy("FEED");
+    }
+
+    private static Mutant closeFeedIgnored() {
+        return Mutant.of("close-feed-ignored", "T_takeover")
+                .shared("config/TakeoverTime.java", "long thirdNs = watchdogNs - leadNs;", "long thirdNs = 0;")
+                .shownBy("CLOSE");
+    }
+
+    private static Mutant leadAssumed() {
+        return Mutant.of("lead-assumed", "T_takeover")
+                .core("PublishedTerms.java", "s.watchdog.leads()", "true")
+                .shownBy("CLOSE-OLD");
     }
 
     private static Mutant ageNotCapped() {

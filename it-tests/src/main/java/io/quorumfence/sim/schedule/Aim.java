@@ -34,7 +34,7 @@ public record Aim(Deadline deadline, int host, long offsetNs) {
         OptionalLong due = switch (deadline) {
             case LEASE_END -> at.trueAt(at.tmpfs.leaseEndNs);
             case ACT_END -> at.trueAt(at.keeper.expiryNs());
-            case WATCHDOG -> at.trueAt(at.keeper.expiryNs() + at.keeper.watchdogNs());
+            case WATCHDOG -> at.trueAt(at.keeper.feedEndNs() + at.keeper.watchdogNs());
             case SUSPICION ->
                 afterSilence(cell, at, at.config.deadlines().suspect().toNanos());
             case TAKEOVER -> afterSilence(cell, at, SimCell.takeoverNs(at.config));

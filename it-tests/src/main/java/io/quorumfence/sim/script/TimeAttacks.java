@@ -4,12 +4,14 @@ import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -25,6 +27,9 @@ final class TimeAttacks {
         return List.of(
                 new Attack("FEED", "the keeper feeds once more, late, and the reset takes its time", TimeAttacks::feed),
                 new Attack("DRIFT", "the same, with the clocks at the two edges of their rates", TimeAttacks::drift),
+                new Attack("CLOSE", "the keeper feeds late, and is then killed", () -> killedLate(true)),
+                new Attack("CLOSE-OLD", "the same with a keeper of an earlier release", () -> killedLate(false)),
+                new Attack("COUNTDOWN", "an outage ends while the watchdog counts down", TimeAttacks::countdown),
                 new Attack("TERMS", "nobody knows the terms of a new life, only those of the last", TimeAttacks::terms),
                 new Attack("OLDTERMS", "a storage that the dead host had lost shows its first beat", TimeAttacks::old),
                 new Attack("WEAKER", "some have heard the weaker terms, one only the stronger", TimeAttacks::weaker),
@@ -36,7 +41,7 @@ final class TimeAttacks {
                 new Attack("DEVICE-HEIR", "the same, and then its claimer dies", TimeAttacks::deviceHeir));
     }
 
-    /** A feed may come up to T_wd after the expiry, and a reset takes up to the margin: both are waited for. */
+    /** A feed may come up to T_wd late, and a reset takes up to the margin: both are waited for. */
     private static String feed() {
         for (int seed = 1; seed <= 6; seed++) {
             List<CellConfig> configs = Schedule.configs(3, 1, 1, Profile.FAST.deadlines(), REBOOT, 3, false);
@@ -53,13 +58,61 @@ final class TimeAttacks {
         stage.isolate(3, 1);
         stage.run(3_000);
         SimHost late = stage.h(3);
-        long endNs = late.clock.trueAt(late.tmpfs.leaseEndNs);
+        long endNs = late.clock.trueAt(late.keeper.feedEndNs());
         stage.cell.time.at(endNs - SOON_NS, () -> late.keeper.stop(true));
-        stage.cell.time.at(endNs + 1_450 * SimCell.MILLI, late.keeper::resume);
+        stage.cell.time.at(endNs + 1_900 * SimCell.MILLI, late.keeper::resume);
         stage.run(22_000);
         stage.await(15_000, () -> stage.isProven(3)); // its last beat may have landed late, and begins all anew
         stage.must(stage.isProven(3), "I7", "h3 had promised its end, and is not proven");
         return stage.verdict();
+    }
+
+    /** The close of the device feeds too, so the reset comes three timeouts after the last timely feed. */
+    private static String killedLate(boolean leads) {
+        Deadlines fast = Profile.FAST.deadlines();
+        Deadlines slowDevice = new Deadlines(
+                fast.beat(), fast.suspect(), fast.self(), fast.act(), Duration.ofSeconds(5), fast.margin());
+        List<Deadlines> all = List.of(slowDevice, fast, Profile.NORMAL.deadlines(), Profile.PATIENT.deadlines());
+        for (int seed = 1; seed <= 2 * all.size(); seed++) {
+            Deadlines deadlines = all.get(seed % all.size());
+            Stage stage = new Stage(Schedule.configs(3, 1, 1, deadlines, REBOOT, 3, false), seed);
+            SimHost late = stage.h(3);
+            if (!leads) {
+                late.keeper.ignoreLead();
+                stage.restartAgent(3, 500); // the next agent reads what the keeper does
+            }
+            stage.run(8_000);
+            stage.vmOn(3);
+            stage.isolate(3, 1);
+            stage.run(3_000);
+            long endNs = late.clock.trueAt(late.keeper.feedEndNs());
+            long pauseNs = deadlines.watchdog().toNanos() * 99 / 100 - SOON_NS;
+            stage.cell.time.at(endNs - SOON_NS, () -> late.keeper.stop(true));
+            stage.cell.time.at(endNs + pauseNs, late.keeper::resume);
+            stage.cell.time.at(endNs + 2 * pauseNs, late.keeper::die);
+            stage.must(stage.await(120_000, () -> stage.isProven(3)), "I7", "h3 promised its end, and is not proven");
+            if (!stage.verdict().isEmpty()) {
+                return stage.verdict();
+            }
+        }
+        return "";
+    }
+
+    /** A total outage of 8 s resets nothing, wherever in the beat it begins. */
+    private static String countdown() {
+        for (int phaseMs = 0; phaseMs < 1_000; phaseMs += 125) {
+            Stage stage = new Stage(Schedule.configs(3, 3, 1, Profile.NORMAL.deadlines(), STOP_VMS, 3, false), 1);
+            stage.vmOn(3).run(phaseMs);
+            stage.isolate(3, 1);
+            stage.run(8_000);
+            stage.isolate(3, -1);
+            stage.run(15_000);
+            stage.must(stage.cell.resets == 0 && stage.h(3).tmpfs.joined && !stage.isProven(3), "I5", "h3 was lost");
+            if (!stage.verdict().isEmpty()) {
+                return stage.verdict();
+            }
+        }
+        return "";
     }
 
     /** T_takeover runs on the observer's clock, the lease and the watchdog on the suspect's. */

@@ -7,11 +7,8 @@ import io.quorumfence.config.Reaction;
 import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PlaneId;
-import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StorageId;
-import io.quorumfence.model.Terms;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
@@ -188,32 +185,30 @@ public final class SimCell {
     long endNs(SimHost host) {
         var d = host.config.deadlines();
         long self = Math.max(d.self().toNanos(), oracle.sightings.selfNs(host.index));
-        long span = self + d.act().toNanos() + 2 * d.watchdog().toNanos();
-        return span + span * host.config.rhoPpm() / MILLION + d.margin().toNanos();
+        long span = self
+                + d.act().toNanos()
+                - host.keeper.leadNs()
+                + 3 * d.watchdog().toNanos();
+        long afterNs = Math.max(
+                d.margin().minus(d.watchdog()).toNanos(), host.config.flight().toNanos());
+        return span + span * host.config.rhoPpm() / MILLION + afterNs;
     }
 
     private static final long MILLION = 1_000_000L;
 
     /** From a host's last sign to where time proves it, under a configuration's terms. */
     public static long takeoverNs(CellConfig config) {
-        var d = config.deadlines();
-        long act = config.action() == SelfFenceAction.REBOOT ? 0 : d.act().toNanos();
-        Terms terms = new Terms(
-                config.action(),
-                d.self().toNanos(),
-                act,
-                d.watchdog().toNanos(),
-                WatchdogKind.DEVICE,
-                true,
-                d.suspect().toNanos(),
-                d.margin().toNanos());
-        return TakeoverTime.ns(terms, config.rhoPpm());
+        return TakeoverTime.ns(config);
     }
 
-    /** From the watchdog's firing to the last instruction: the margin less the flight time. */
+    /**
+     * From the watchdog's firing to the last instruction: the margin less the flight time. A keeper that is killed
+     * after a late feed spends one timeout of it (docs/limits.md).
+     */
     long resetNs(SimHost host) {
         long longest = host.config.deadlines().margin().toNanos()
-                - host.config.flight().toNanos();
+                - host.config.flight().toNanos()
+                - (host.keeper.fedTwiceLate() ? host.keeper.watchdogNs() : 0);
         return edgy(Math.max(1, longest * 99 / 100));
     }
 

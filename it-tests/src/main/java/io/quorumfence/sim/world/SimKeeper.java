@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.model.command.LocalCommand;
 
@@ -15,17 +16,24 @@ public final class SimKeeper {
     private final long startNs;
 
     private long expiryNs = LocalCommand.NO_EXPIRY;
+    private boolean leads = true;
     private long counter;
     private long latched;
     private boolean feeding = true;
     private boolean stopped;
+    private boolean killed;
     private boolean feedOwed;
+    /** Feeds since the last timely one: after a pause between check and feed, and at the close of the device. */
+    private int lateFeeds;
     /** It ended the feeding itself, and was not stopped or killed. */
     private boolean byExpiry;
 
     private boolean over;
     private long lastFeedNs;
-    private long generation;
+    /** Number the scheduled look and the scheduled reset; one with an older number is void. */
+    private long looks;
+
+    private long resets;
 
     SimKeeper(SimHost host) {
         this.host = host;
@@ -34,6 +42,28 @@ public final class SimKeeper {
         real = host.config.watchdog() != WatchdogKind.NONE;
         startNs = host.cell.time.nowNs();
         lastFeedNs = startNs;
+    }
+
+    /** Makes it a keeper of an earlier release, which feeds until the expiry. */
+    public void ignoreLead() {
+        leads = false;
+    }
+
+    boolean leads() {
+        return leads;
+    }
+
+    long leadNs() {
+        return real && leads ? Math.min(watchdogNs, TakeoverTime.leadNs(host.config)) : 0;
+    }
+
+    /** When the feeding ends, on the host's clock. */
+    public long feedEndNs() {
+        return expiryNs == LocalCommand.NO_EXPIRY ? expiryNs : expiryNs - leadNs();
+    }
+
+    boolean fedTwiceLate() {
+        return lateFeeds > 1;
     }
 
     public long expiryNs() {
@@ -80,17 +110,15 @@ public final class SimKeeper {
     /** The host went away: nothing here happens any more. */
     void end() {
         over = true;
-        generation++;
     }
 
     /** Two stores of the agent to shared memory. */
     void set(long newCounter, long newExpiryNs) {
-        boolean revived = newCounter > counter && latched > 0 && !feeding;
         boolean sooner = newExpiryNs < expiryNs;
         counter = newCounter;
         expiryNs = newExpiryNs;
-        if ((revived || sooner) && !stopped && !over) {
-            look(++generation);
+        if (!feeding || sooner) {
+            look(++looks);
         }
     }
 
@@ -102,57 +130,65 @@ public final class SimKeeper {
 
     /** What is due by the clock is due at another true time now. */
     void clockChanged() {
-        if (!over && !stopped && feeding) {
-            look(++generation);
-        }
+        look(++looks);
     }
 
-    private long lastTick(long trueNs) {
-        return startNs + (trueNs - startNs) / periodNs * periodNs;
-    }
-
-    /** One tick: feeds on, or latches and leaves the rest to the watchdog. */
-    private void look(long ofGeneration) {
-        if (ofGeneration != generation || over || stopped) {
-            return;
-        }
+    /** The keeper's last tick. It ticks fast around the end of the feeding. */
+    private long lastTick() {
         long now = host.cell.time.nowNs();
+        return isNearFeedEnd() ? now : startNs + (now - startNs) / periodNs * periodNs;
+    }
+
+    private boolean isNearFeedEnd() {
+        return host.clock.read(host.cell.time.nowNs()) + periodNs >= feedEndNs();
+    }
+
+    /** One tick: feeds on, lets the watchdog count down, or latches. */
+    private void look(long number) {
         boolean never = latched > 0 && counter <= latched;
-        if (never) {
+        if (number != looks || over || stopped || never) {
             return;
         }
-        if (host.clock.read(now) < expiryNs) {
+        long ownNs = host.clock.read(host.cell.time.nowNs());
+        if (ownNs < feedEndNs()) {
             feeding = true;
+            killed = false;
             byExpiry = false;
-            lookAtExpiry();
+            lateFeeds = 0;
+            resets++;
+            lookAt(feedEndNs());
             return;
         }
-        lastFeedNs = feeding ? Math.max(lastFeedNs, lastTick(now - 1)) : lastFeedNs;
-        feeding = false;
-        latched = counter;
-        host.note("keeper latches life " + counter);
-        byExpiry = true;
-        fireLater();
-    }
-
-    private void lookAtExpiry() {
-        if (expiryNs == LocalCommand.NO_EXPIRY) {
-            return;
+        if (feeding) {
+            feeding = false;
+            byExpiry = true;
+            feedLast(lastTick());
         }
-        long due = host.clock.trueAt(expiryNs);
-        long tick = lastTick(due) == due ? due : lastTick(due) + periodNs;
-        long mine = ++generation;
-        host.cell.time.at(tick, () -> look(mine));
+        if (ownNs < expiryNs) {
+            lookAt(expiryNs);
+        } else {
+            latched = counter;
+            host.note("keeper latches life " + counter);
+        }
     }
 
-    private void fireLater() {
+    private void lookAt(long ownNs) {
+        long mine = ++looks;
+        if (ownNs != LocalCommand.NO_EXPIRY) {
+            host.cell.time.at(host.clock.trueAt(ownNs), () -> look(mine));
+        }
+    }
+
+    /** The watchdog fires one timeout after this feed, unless another follows. */
+    private void feedLast(long trueNs) {
+        lastFeedNs = Math.max(lastFeedNs, trueNs);
         if (!real) {
             return;
         }
         long at = host.clock.trueAt(host.clock.read(lastFeedNs) + watchdogNs);
-        long mine = ++generation;
+        long mine = ++resets;
         host.cell.time.at(at, () -> {
-            if (mine == generation && !over) {
+            if (mine == resets && !over) {
                 over = true;
                 if (byExpiry) {
                     host.selfActs(host.boots);
@@ -170,15 +206,16 @@ public final class SimKeeper {
             return;
         }
         stopped = true;
+        byExpiry &= latched >= counter; // during the countdown it misses a renewal now
         if (feeding) {
-            long tick = Math.max(startNs, lastTick(host.cell.time.nowNs()));
+            long tick = lastTick();
             feedOwed = betweenCheckAndFeed && tick > startNs;
-            lastFeedNs = Math.max(lastFeedNs, feedOwed ? tick - periodNs : tick);
             feeding = false;
-            fireLater();
+            feedLast(feedOwed && !isNearFeedEnd() ? tick - periodNs : tick);
         }
     }
 
+    /** Goes on after a stop, or is started again after its death. */
     public void resume() {
         if (!stopped || over) {
             return;
@@ -186,32 +223,28 @@ public final class SimKeeper {
         stopped = false;
         if (feedOwed) {
             feedOwed = false;
-            lastFeedNs = host.cell.time.nowNs();
-            fireLater();
+            feedLate();
         }
-        boolean never = latched > 0 && counter <= latched;
-        if (!never) {
-            if (host.clock.read(host.cell.time.nowNs()) >= expiryNs) {
-                latched = counter;
-                host.note("keeper latches life " + counter);
-            } else {
-                feeding = true;
-                generation++;
-                lookAtExpiry();
-            }
-        }
+        look(++looks);
     }
 
-    /** Its death leaves the device open without a farewell: the watchdog runs out. */
+    /** Linux feeds once more when the device closes without a farewell; then the watchdog runs out. */
     public void die() {
         if (over) {
             return;
         }
-        if (feeding) {
-            lastFeedNs = Math.max(lastFeedNs, lastTick(host.cell.time.nowNs()));
-        }
+        byExpiry &= latched >= counter;
         feeding = false;
+        feedOwed = false;
         stopped = true;
-        fireLater();
+        if (!killed) {
+            killed = true;
+            feedLate();
+        }
+    }
+
+    private void feedLate() {
+        lateFeeds++;
+        feedLast(host.cell.time.nowNs());
     }
 }

@@ -116,6 +116,12 @@ public sealed interface LocalObservation extends Observation {
      * @param feeding the keeper is alive and its watchdog is open
      * @param latchedCounter highest incarnation counter it has latched, 0 if none
      * @param watchdogNs the watchdog's real timeout
+     * @param leads the keeper stops feeding before the expiry, by the lead of this agent's configuration
      */
-    record KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs) implements LocalObservation {}
+    record KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs, boolean leads)
+            implements LocalObservation {
+        public KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs) {
+            this(feeding, latchedCounter, watchdogNs, false);
+        }
+    }
 }

@@ -13,6 +13,7 @@ public final class WatchdogStatus {
     private WatchdogReported reported = WatchdogReported.NOTHING;
     private boolean fed;
     private long timeoutNs;
+    private boolean leads;
 
     public WatchdogStatus(AgentContext context) {
         this.context = context;
@@ -23,6 +24,7 @@ public final class WatchdogStatus {
         twin.reported = reported;
         twin.fed = fed;
         twin.timeoutNs = timeoutNs;
+        twin.leads = leads;
         return twin;
     }
 
@@ -39,9 +41,15 @@ public final class WatchdogStatus {
         return timeoutNs;
     }
 
+    /** Whether the keeper stops feeding before the expiry. */
+    public boolean leads() {
+        return leads;
+    }
+
     public void keeperSeen(LocalObservation.KeeperSeen seen) {
         fed = seen.feeding();
         timeoutNs = seen.watchdogNs();
+        leads = seen.leads();
     }
 
     public void report(WatchdogReported now, Out out) {

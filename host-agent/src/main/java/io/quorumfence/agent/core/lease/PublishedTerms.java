@@ -1,6 +1,7 @@
 package io.quorumfence.agent.core.lease;
 
 import io.quorumfence.agent.core.storage.Lane;
+import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Terms;
 import io.quorumfence.model.WatchdogKind;
@@ -24,8 +25,18 @@ final class PublishedTerms {
                 counted ? s.config.watchdog() : WatchdogKind.NONE,
                 counted && promised,
                 suspectNs(s),
-                s.timing.marginNs());
+                marginNs(s, counted));
         return terms.withIdlePromise(!promised && IdlePromise.isPublished(s));
+    }
+
+    /**
+     * Peers keep the longest margin that they have seen. Without a watchdog no proof uses it, so the host then
+     * publishes the one that it expects to have.
+     */
+    private static long marginNs(LeaseState s, boolean counted) {
+        return counted
+                ? TakeoverTime.marginNs(s.config, s.watchdog.timeoutNs(), s.watchdog.leads())
+                : TakeoverTime.marginNs(s.config, s.timing.watchdogNs(), true);
     }
 
     /** Rule 16: at least twice the recent round time, so that a slow lane alone never makes this host a suspect. */

@@ -37,8 +37,10 @@ final class KeeperPage {
     static final int IDENTITY = 160;
     static final int MOVED_NS = 192;
     static final int AWAKE_NS = 200;
+    static final int LEAD_NS = 208;
     static final long FLAG_OPEN = 1;
     static final long FLAG_NOWAYOUT = 8;
+    static final long FLAG_LEADS = 16;
     static final long BOOT_BY_WATCHDOG = 2;
 
     private static final int IDENTITY_SIZE = 32;

@@ -32,6 +32,7 @@ public final class KeeperPort {
     private final long staleNs;
     private long lastStartNs;
     private boolean stopping;
+    private boolean leadAsked;
 
     private KeeperPort(KeeperSpec spec, NanoClock clock, KeeperPage page, KeeperStarter starter) {
         this.spec = spec;
@@ -70,6 +71,12 @@ public final class KeeperPort {
             starter.takeOverAside(words.keeperPid());
         }
         return port;
+    }
+
+    /** Asks the keeper to stop feeding this long before the expiry; {@link #poll} tells whether it obeys. */
+    public void askForLead(long leadNs) {
+        page.store(KeeperPage.LEAD_NS, leadNs);
+        leadAsked = true;
     }
 
     /** What an earlier agent of this boot left, as it stood when the page was opened. */
@@ -135,7 +142,8 @@ public final class KeeperPort {
         return new KeeperSeen(
                 feeding,
                 words.keeperLatched(),
-                Duration.ofMillis(words.watchdogMs()).toNanos());
+                Duration.ofMillis(words.watchdogMs()).toNanos(),
+                leadAsked && page.has(KeeperPage.FLAG_LEADS));
     }
 
     /** What is known of the watchdog itself. */
