@@ -121,7 +121,8 @@ final class Proposer {
             return;
         }
         beginPass();
-        Optional<CellRecord> next = mayWriteFirst && undisturbed && isCurrent() ? requests.changed(decided(), room) : Optional.empty();
+        Optional<CellRecord> next =
+                mayWriteFirst && undisturbed && isCurrent() ? requests.changed(decided(), room) : Optional.empty();
         undisturbed = false;
         if (next.isEmpty()) {
             enter(Mode.READING);

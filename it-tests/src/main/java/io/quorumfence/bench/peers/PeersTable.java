@@ -16,7 +16,9 @@ public final class PeersTable {
                 .append("--:|".repeat(setups.size()))
                 .append('\n');
         for (Fault fault : Fault.values()) {
-            if (fault.isPowerLoss() || setups.stream().anyMatch(setup -> !trials.of(setup, fault).isEmpty())) {
+            if (fault.isPowerLoss()
+                    || setups.stream()
+                            .anyMatch(setup -> !trials.of(setup, fault).isEmpty())) {
                 table.append(row(
                         fault.title(),
                         setups,
@@ -24,7 +26,9 @@ public final class PeersTable {
             }
             if (fault.isPowerLoss()) {
                 table.append(row(
-                        "the same, until qemu starts", setups, setup -> times(trials, setup, fault, Trial::startSeconds)));
+                        "the same, until qemu starts",
+                        setups,
+                        setup -> times(trials, setup, fault, Trial::startSeconds)));
             }
         }
         return table.toString();

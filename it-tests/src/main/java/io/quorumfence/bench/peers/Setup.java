@@ -30,7 +30,8 @@ public enum Setup {
         return switch (this) {
             case QUORUMFENCE, QUORUMFENCE_TUNED -> true;
             case PACEMAKER, PACEMAKER_TUNED -> !fault.lacksBmc();
-            case SBD, SBD_TUNED, SANLOCK, SANLOCK_TUNED -> fault != Fault.POWER_LOSS && fault != Fault.POWER_LOSS_SLOW_STORAGE_NO_BMC;
+            case SBD, SBD_TUNED, SANLOCK, SANLOCK_TUNED ->
+                fault != Fault.POWER_LOSS && fault != Fault.POWER_LOSS_SLOW_STORAGE_NO_BMC;
         };
     }
 

@@ -41,7 +41,10 @@ final class RecordAttacks {
                         "H7", "the only one who knows a version overwrites its block, and pauses", RecordAttacks::h7),
                 new Attack("MUTUAL", "two hosts that suspect each other claim at once", RecordAttacks::mutual),
                 new Attack("DUEL", "a proposer pauses, another decides, the first goes on", RecordAttacks::duel),
-                new Attack("UNREAD", "a version is decided, unpublished, and another host writes first", RecordAttacks::unread),
+                new Attack(
+                        "UNREAD",
+                        "a version is decided, unpublished, and another host writes first",
+                        RecordAttacks::unread),
                 new Attack("H8", "a write of the life before lands after a quick boot", RecordAttacks::h8),
                 new Attack("H19s", "a storage comes back as it was before", RecordAttacks::h19s),
                 new Attack("RESTORED", "a host boots after its only storage was restored", () -> restored(false)),

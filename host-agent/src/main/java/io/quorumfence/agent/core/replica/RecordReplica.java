@@ -1,12 +1,12 @@
 package io.quorumfence.agent.core.replica;
 
-import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.StartupFacts;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.network.NetworkView;
+import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.agent.core.storage.StorageView;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.AgedClaim;
