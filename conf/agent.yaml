@@ -145,8 +145,9 @@ hook:
   # warn     log a refusal, and start the VM anyway
   # enforce  fail the start if the agent refuses or does not answer; accept a migration only from the VM's owner
   mode: off
-  # How long libvirt waits for the agent, 1s to 1m. Too low: starts are refused while storage is slow or the watchdog is
-  # being armed. Too high: if the agent hangs, starts and `virsh list` wait that long. Default: 15s.
+  # How long libvirt waits for the agent, 1s to 1m. With `enforce`, slow storage extends it up to 2m. Too low: starts are
+  # refused while the watchdog is being armed. Too high: if the agent hangs, starts and `virsh list` wait that long.
+  # Default: 15s.
   deadline: 15s
   # Where the agent stores these settings for the hook, which also needs them before the agent has started. Use a local
   # disk. Another path needs `qf-hook --conf PATH`. Default: /var/lib/quorumfence/hook.

@@ -1,7 +1,8 @@
 /* qf-hook: libvirt's hook for qemu. Before a VM's process is begun it asks this host's agent whether it may be.
  *
- * libvirt waits for it with the domain locked, so it ends by its deadline whatever hangs; and where the host enforces,
- * no answer is a no. It refuses starts only: whatever is running it leaves alone. */
+ * libvirt waits for it with the domain locked, so it ends by its deadline whatever hangs. Only the agent can move
+ * that, for slow storage and up to a bound. Where the host enforces, no answer is a no. It refuses starts only:
+ * whatever is running it leaves alone. */
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
@@ -37,6 +38,7 @@ struct outcome {
     bool allowed;
     bool let;      /* root lets this VM start */
     bool spent;    /* and that word is used up for this start */
+    volatile unsigned wait_ms; /* the deadline, as the agent has moved it */
     char glass[256];
     char text[400];
 };
@@ -75,11 +77,34 @@ static void read_answer(const struct hook_conf *conf, char *answer, bool incomin
     }
 }
 
-static void start(const struct hook_conf *conf, bool incoming, int64_t begun_ns, struct outcome *outcome) {
-    char line[160];
+/* An older agent does not know the word "patient", and is asked again without it. */
+static void ask(const struct hook_conf *conf, const char *question, bool incoming, int64_t begun_ns,
+                struct outcome *outcome) {
+    static const char unknown[] = "refuse not-understood";
+    char line[200];
     char answer[512];
     char text[200];
     const char *why = "";
+    int64_t since_ns = begun_ns - AFTER_NS;
+    (void)snprintf(line, sizeof line, "%s patient\n", question);
+    bool answered = agent_await(conf, line, since_ns, &outcome->wait_ms, answer, sizeof answer, &why);
+    if (answered && strncmp(answer, unknown, sizeof unknown - 1) == 0) {
+        (void)snprintf(line, sizeof line, "%s\n", question);
+        answered = agent_await(conf, line, since_ns, &outcome->wait_ms, answer, sizeof answer, &why);
+    }
+    if (answered) {
+        read_answer(conf, answer, incoming, outcome);
+        return;
+    }
+    if (raw_now() - since_ns >= (int64_t)outcome->wait_ms * QF_NS_PER_MS)
+        (void)snprintf(text, sizeof text, "no-answer: %s, within %u ms", why, outcome->wait_ms);
+    else
+        (void)snprintf(text, sizeof text, "no-answer: %s", why);
+    refuse(outcome, text);
+}
+
+static void start(const struct hook_conf *conf, bool incoming, int64_t begun_ns, struct outcome *outcome) {
+    char line[160];
     int64_t deadline_ns = begun_ns + (int64_t)conf->deadline_ms * QF_NS_PER_MS - AFTER_NS;
     if (!xml_uuid(STDIN_FILENO, deadline_ns, outcome->uuid)) {
         outcome->uuid[0] = '\0';
@@ -97,17 +122,12 @@ static void start(const struct hook_conf *conf, bool incoming, int64_t begun_ns,
     remains = remains < 0 ? 1 : remains;
     if (reservation > 0)
         (void)snprintf(line, sizeof line,
-                       "arrival v1 vm=%s reservation=%" PRIu64 " remains=%" PRId64 " asked=%" PRId64 "\n",
+                       "arrival v1 vm=%s reservation=%" PRIu64 " remains=%" PRId64 " asked=%" PRId64,
                        outcome->uuid, reservation, remains, begun_ns);
     else
-        (void)snprintf(line, sizeof line, "start v1 vm=%s incoming=%d remains=%" PRId64 " asked=%" PRId64 "\n",
+        (void)snprintf(line, sizeof line, "start v1 vm=%s incoming=%d remains=%" PRId64 " asked=%" PRId64,
                        outcome->uuid, incoming ? 1 : 0, remains, begun_ns);
-    if (agent_ask(conf, line, deadline_ns, answer, sizeof answer, &why)) {
-        read_answer(conf, answer, incoming, outcome);
-        return;
-    }
-    (void)snprintf(text, sizeof text, "no-answer: %s, within %u ms", why, conf->deadline_ms);
-    refuse(outcome, text);
+    ask(conf, line, incoming, begun_ns, outcome);
 }
 
 static void log_it(int level, const char *what, const char *domain, const struct outcome *outcome) {
@@ -167,6 +187,17 @@ static void release(const struct hook_conf *conf, int64_t begun_ns, struct outco
 
 static bool is(const char *word, const char *other) { return strcmp(word, other) == 0; }
 
+static bool ends_in_time(int worker_fd, int64_t begun_ns, const struct outcome *outcome) {
+    unsigned waited_ms = 0;
+    while (waited_ms < outcome->wait_ms) {
+        waited_ms = outcome->wait_ms;
+        int64_t left = begun_ns + (int64_t)waited_ms * QF_NS_PER_MS - raw_now();
+        if (left > 0 && pidfd_await(worker_fd, (int)(left / QF_NS_PER_MS)))
+            return true;
+    }
+    return false;
+}
+
 static void supervise(const struct hook_conf *conf, char **words, bool asks, int64_t begun_ns,
                       struct outcome *outcome) {
     pid_t self = getpid();
@@ -181,8 +212,7 @@ static void supervise(const struct hook_conf *conf, char **words, bool asks, int
         _exit(EXIT_OK);
     }
     int fd = worker > 0 ? pidfd_of(worker) : -1;
-    int64_t left = begun_ns + (int64_t)conf->deadline_ms * QF_NS_PER_MS - raw_now();
-    if (fd < 0 || left <= 0 || !pidfd_await(fd, (int)(left / QF_NS_PER_MS))) {
+    if (fd < 0 || !ends_in_time(fd, begun_ns, outcome)) {
         if (worker > 0)
             (void)kill(worker, SIGKILL); /* our child, not reaped */
         return;
@@ -220,6 +250,7 @@ static int hook(const char *path, char **words) {
     if (outcome == MAP_FAILED)
         return forgiving ? EXIT_OK : REFUSED;
     refuse(outcome, "no-answer: the deadline has passed");
+    outcome->wait_ms = conf.deadline_ms;
     supervise(&conf, words, asks, begun_ns, outcome);
     if (forgiving || (outcome->told && outcome->allowed))
         return EXIT_OK;

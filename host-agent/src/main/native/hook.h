@@ -43,6 +43,13 @@ int64_t remains_of(const char *uuid, int64_t until_ns);
 bool agent_ask(const struct hook_conf *conf, const char *line, int64_t deadline_ns, char *answer, unsigned room,
                const char **why);
 
+/* The longest that an agent can make the hook wait for slow storage. Hook.LONGEST is the same. */
+#define HOOK_LONGEST_MS 120000U
+
+/* The same for a start. Lines "wait MS" before the answer raise *wait_ms, which counts from since_ns. */
+bool agent_await(const struct hook_conf *conf, const char *line, int64_t since_ns, volatile unsigned *wait_ms,
+                 char *answer, unsigned room, const char **why);
+
 /* Break-glass. Whether root lets this VM start now; what was given as a reason goes into text. */
 bool glass_stands(const struct hook_conf *conf, const char *uuid, char *text, unsigned room);
 

@@ -104,27 +104,58 @@ static int connected(const struct hook_conf *conf, int64_t deadline_ns, const ch
     return fd;
 }
 
-bool agent_ask(const struct hook_conf *conf, const char *line, int64_t deadline_ns, char *answer, unsigned room,
-               const char **why) {
-    size_t used = 0;
+static int asked(const struct hook_conf *conf, const char *line, int64_t deadline_ns, const char **why) {
     int fd = connected(conf, deadline_ns, why);
     if (fd < 0)
-        return false;
+        return -1;
     *why = "the agent does not answer";
     /* The line is far smaller than a socket's buffer: it goes out whole or not at all. */
-    bool whole = send(fd, line, strlen(line), MSG_NOSIGNAL) == (ssize_t)strlen(line);
-    bool ended = false;
-    while (whole && !ended && used < room - 1 && ready(fd, POLLIN, deadline_ns)) {
-        ssize_t n = recv(fd, answer + used, room - 1 - used, 0);
-        if (n > 0)
-            used += (size_t)n;
-        ended = n == 0 || (n < 0 && errno != EINTR && errno != EAGAIN) ||
-                (used > 0 && answer[used - 1] == '\n');
+    if (send(fd, line, strlen(line), MSG_NOSIGNAL) == (ssize_t)strlen(line))
+        return fd;
+    (void)close(fd); /* nothing was asked */
+    return -1;
+}
+
+/* Byte by byte, because another line may follow. */
+static bool read_line(int fd, int64_t deadline_ns, char *line, unsigned room) {
+    size_t used = 0;
+    while (used < room - 1 && ready(fd, POLLIN, deadline_ns)) {
+        ssize_t n = recv(fd, line + used, 1, 0);
+        if (n == 0 || (n < 0 && errno != EINTR && errno != EAGAIN))
+            break;
+        if (n == 1 && line[used] == '\n') {
+            line[used] = '\0';
+            return true;
+        }
+        if (n == 1)
+            used++;
+    }
+    line[used] = '\0';
+    return false;
+}
+
+bool agent_ask(const struct hook_conf *conf, const char *line, int64_t deadline_ns, char *answer, unsigned room,
+               const char **why) {
+    int fd = asked(conf, line, deadline_ns, why);
+    if (fd < 0)
+        return false;
+    bool answered = read_line(fd, deadline_ns, answer, room);
+    (void)close(fd); /* the answer is in, or is not waited for */
+    return answered;
+}
+
+bool agent_await(const struct hook_conf *conf, const char *line, int64_t since_ns, volatile unsigned *wait_ms,
+                 char *answer, unsigned room, const char **why) {
+    int fd = asked(conf, line, since_ns + (int64_t)*wait_ms * QF_NS_PER_MS, why);
+    if (fd < 0)
+        return false;
+    bool answered;
+    uint64_t wanted = 0;
+    while ((answered = read_line(fd, since_ns + (int64_t)*wait_ms * QF_NS_PER_MS, answer, room)) &&
+           strncmp(answer, "wait ", 5) == 0 && word_number(answer + 5, &wanted)) {
+        if (wanted > *wait_ms)
+            *wait_ms = wanted < HOOK_LONGEST_MS ? (unsigned)wanted : HOOK_LONGEST_MS;
     }
     (void)close(fd); /* the answer is in, or is not waited for */
-    answer[used] = '\0';
-    if (used == 0 || answer[used - 1] != '\n')
-        return false;
-    answer[used - 1] = '\0';
-    return true;
+    return answered;
 }

@@ -1,5 +1,5 @@
 ------------------------------- MODULE Direct -------------------------------
-(* Rule 22. Host H grants and redeems the permit of one VM in one change of the record, and its hook then admits one
+(* Rule 23. Host H grants and redeems the permit of one VM in one change of the record, and its hook then admits one
    start under that permit without another change. Anybody may ask the hook at any time, H's agent may restart, an end
    that it has proposed may be decided after that, and a peer may fence H over SSH. Another coordinator places the VM
    on another host whenever the record lets it. *)

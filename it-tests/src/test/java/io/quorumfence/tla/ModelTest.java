@@ -26,6 +26,12 @@ class ModelTest {
     }
 
     @Test
+    void aDirectPermitStartsItsVmOnce() throws Exception {
+        Tlc.Verdict verdict = Tlc.check("DirectOneVm");
+        assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(Tlc.NOTHING);
+    }
+
+    @Test
     void aHostWithoutStorageHandsItsVmOverSafely() throws Exception {
         Tlc.Verdict verdict = Tlc.check("ReportOneVm");
         assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(Tlc.NOTHING);
@@ -63,6 +69,12 @@ class ModelTest {
     static Stream<Arguments> rules() {
         return Stream.of(
                 arguments("LeaseTwoHosts", Set.of("Latch"), "StopsByItself"),
+                arguments("DirectOneVm", Set.of("OwnDecision"), "NeverTwice"),
+                arguments("DirectOneVm", Set.of("StoredBeforeOrdered"), "NeverTwice"),
+                arguments("DirectOneVm", Set.of("AdmitsOnce"), "NeverTwice"),
+                arguments("DirectOneVm", Set.of("BeatOmitsVm"), "NeverTwice"),
+                arguments("DirectOneVm", Set.of("OrderedIsNotIdle"), "NeverTwice"),
+                arguments("DirectOneVm", Set.of("NoRule"), "NeverInOneChange"),
                 arguments("ReportOneVm", Set.of("MarkerSurvives"), "NeverTwice"),
                 arguments("ReportOneVm", Set.of("LastWritesFirst"), "NeverTwice"),
                 arguments("ReportOneVm", Set.of("SeenBeforeGivenUp"), "NeverTwice"),

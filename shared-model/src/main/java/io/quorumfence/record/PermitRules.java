@@ -50,6 +50,20 @@ final class PermitRules {
         return wrong.isPresent() ? wrong.get() : granted(wish, destination, record);
     }
 
+    static ChangeResult grantRedeemed(RecordChange.GrantRedeemed wish, CellRecord record) {
+        RecordChange.GrantPermit grant = wish.grant();
+        ChangeResult granted = grant(grant, record);
+        if (!(granted instanceof Applied applied)) {
+            return granted;
+        }
+        ChangeResult redeemed = redeem(
+                new RecordChange.RedeemPermit(record.nextNumber(), grant.vm(), grant.destination(), wish.life()),
+                applied.next());
+        return redeemed instanceof Applied both
+                ? new Applied(both.next().withVersion(applied.next().version()))
+                : redeemed;
+    }
+
     private static String reserved(String requestId) {
         return "request id '" + requestId + "' begins with " + Permit.START_CLAIM + ", " + Permit.RUN_CLAIM + " or "
                 + Permit.MOVE_CLAIM + ", which the hook reserves; use another request id";

@@ -111,6 +111,14 @@ public sealed interface RecordChange {
         }
     }
 
+    /** The destination grants itself a permit and redeems it. A permit that the request already has stays as it is. */
+    record GrantRedeemed(GrantPermit grant, Incarnation life) implements RecordChange {
+        @Override
+        public ChangeResult applyTo(CellRecord record) {
+            return PermitRules.grantRedeemed(this, record);
+        }
+    }
+
     /** The destination takes its permit, right before the start. */
     record RedeemPermit(long id, VmId vm, HostId destination, Incarnation life) implements RecordChange {
         @Override

@@ -148,6 +148,7 @@ final class Requests {
             if (one.change.isPresent()) {
                 RecordChange change = one.change.get();
                 boolean permits = change instanceof RecordChange.GrantPermit
+                        || change instanceof RecordChange.GrantRedeemed
                         || change instanceof RecordChange.TakeClaim
                         || change instanceof RecordChange.ReserveMove
                         || change instanceof RecordChange.TakeMoved;

@@ -43,6 +43,34 @@ class PermitRulesTest {
     }
 
     @Test
+    void grantsAndRedeemsInOneVersion() {
+        RecordChange wish = new RecordChange.GrantRedeemed(bProven().grantByClaim("r1", B, C), life(1, 1));
+        long before = cell.record().version();
+
+        cell.then(wish);
+
+        assertThat(cell.lastPermit().isHeldBy(C, life(1, 1))).isTrue();
+        assertThat(cell.record().version()).isEqualTo(before + 1);
+        assertThat(wish.applyTo(cell.record())).isInstanceOf(ChangeResult.Already.class);
+    }
+
+    @Test
+    void grantsNothingThatItCannotRedeem() {
+        RecordChange wish = new RecordChange.GrantRedeemed(bProven().grantByClaim("r1", B, C), life(9, 1));
+
+        assertThat(cell.result(wish)).isEqualTo("permit-other-host");
+    }
+
+    @Test
+    void redeemsNoPermitThatAnotherAgentHasGranted() {
+        RecordChange.GrantPermit grant = bProven().grantByClaim("r1", B, C);
+        cell.then(grant);
+
+        assertThat(new RecordChange.GrantRedeemed(grant, life(1, 1)).applyTo(cell.record()))
+                .isInstanceOf(ChangeResult.Already.class);
+    }
+
+    @Test
     void refusesARequestIdOfTheHostsOwnClaims() {
         assertThat(cell.result(cell.grantBySaying("hook-start-1", A, B))).isEqualTo("request-id-reserved");
         assertThat(cell.result(cell.grantBySaying("hook-run-1", A, B))).isEqualTo("request-id-reserved");

@@ -16,6 +16,7 @@ import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -142,12 +143,13 @@ final class LastHost {
     /**
      * Who may have the permit decided: the destination first, then the caller's siblings, then any fit agent. Where the
      * destination's storage is slow, all requests go to the same agent: it decides them in one change of the record,
-     * while several agents would take one change each and overtake each other's ballots.
+     * while several agents would take one change each and overtake each other's ballots. Only the destination
+     * can redeem a direct permit in the change that grants it.
      */
     static List<HostId> grantors(StartRequest request, CellView view) {
         StartQuestion question = request.question();
         List<HostId> order = new ArrayList<>();
-        if (view.isStorageSlow(question.destination())) {
+        if (view.isStorageSlow(question.destination()) && !RecoveryCalls.isDirect(request.id())) {
             view.hosts().stream()
                     .sorted(Comparator.comparing(view::isStorageSlow).thenComparing(host -> host))
                     .forEach(order::add);

@@ -11,6 +11,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.record.CellRecord;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** Questions that the simulator, the status page and tests ask of a state. Any thread; changes nothing. */
 public final class AgentFacts {
@@ -117,6 +118,16 @@ public final class AgentFacts {
     /** Whether the hook is set to enforce, and libvirt calls it. */
     public static boolean hookEnforces(AgentState state) {
         return state.context.asksForEachStart();
+    }
+
+    /** What slow storage adds to the deadline of the starts that wait in the hook. */
+    public static long hookExtraNs(AgentState state) {
+        return state.permits.hookExtraNs();
+    }
+
+    /** Recovery's direct permits under which the hook may still admit a start. */
+    public static Set<Long> unstartedPermits(AgentState state) {
+        return state.permits.unstarted();
     }
 
     public static boolean isSuspect(AgentState state, HostId host) {

@@ -203,8 +203,14 @@ public final class AgentProcess {
                 new BlocklistGuard(config, () -> requireLoop().state(), core, clock::nowNs, local::execute);
         Consumer<Observation> inbox = guard::request;
         RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, inbox, this::requireLoop, local);
-        HookServer hook =
-                new HookServer(config.run(), config.hookFile(), cell.hook(), inbox, recovery::refusal, clock::nowNs);
+        HookServer hook = new HookServer(
+                config.run(),
+                config.hookFile(),
+                cell.hook(),
+                inbox,
+                recovery::refusal,
+                () -> AgentFacts.hookExtraNs(requireLoop().state()),
+                clock::nowNs);
         DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery, local);
         alerts.registerRaised(() -> configAlert);
         alerts.registerRaised(guard::alert);

@@ -63,6 +63,7 @@ final class RecoveryWiring {
                 cell.hosts().stream()
                         .filter(host -> AgentFacts.isSuspect(state, host))
                         .collect(Collectors.toSet()),
-                AgentFacts.hookEnforces(state));
+                AgentFacts.hookEnforces(state),
+                AgentFacts.unstartedPermits(state));
     }
 }

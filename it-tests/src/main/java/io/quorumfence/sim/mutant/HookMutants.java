@@ -20,6 +20,12 @@ final class HookMutants {
                 aLateClaimStays(),
                 anEndIsToldOnce(),
                 anOldWordEndsAClaim(),
+                Mutant.of("the-hook-ignores-slow-storage", "I7")
+                        .core("HookStarts.java", "answerNs() + extraNs", "answerNs()")
+                        .shownBy("starts-at-700ms"),
+                Mutant.of("the-hook-waits-without-a-bound", "I7")
+                        .shared("config/Hook.java", "Math.min(wantedNs,", "Math.max(wantedNs,")
+                        .shownBy("start-on-hung-storage"),
                 Mutant.of("a-hung-libvirt-bars-the-cell", "0201")
                         .core("Permits.java", " || (listed.scanned() && agent.context.asksForEachStart())", "")
                         .shownBy("HUNGLIST"),

@@ -36,6 +36,7 @@ public final class Mutants {
                         MemberMutants.all(),
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
+                        DirectPermitMutants.all(),
                         DefinitionMutants.all(),
                         HealthMutants.all(),
                         BlocklistMutants.all(),

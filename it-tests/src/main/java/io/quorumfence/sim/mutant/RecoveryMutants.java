@@ -36,8 +36,8 @@ final class RecoveryMutants {
                 inCoordinator(
                                 "foreign-permits-unused",
                                 "Launches.java",
-                                "startsWith(RecoveryCalls.REQUEST_PREFIX)",
-                                "startsWith(ownPrefix)")
+                                "if (awaitsOrder(permit, down)) {",
+                                "if (awaitsOrder(permit, down) && permit.requestId().startsWith(ownPrefix)) {")
                         .shownBy("recovery-after-coordinator-death"),
                 inCoordinator(
                                 "failing-host-tried-for-ever",

@@ -76,6 +76,8 @@ public record Attack(String name, String what, Supplier<String> script) {
                         OutageAttacks.all(),
                         BlocklistAttacks.all(),
                         RecoveryAttacks.all(),
+                        FailoverStepAttacks.all(),
+                        DirectPermitAttacks.all(),
                         DegradedHostAttacks.all(),
                         GuestAttacks.all(),
                         CatalogAttacks.all(),

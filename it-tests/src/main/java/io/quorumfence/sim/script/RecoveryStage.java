@@ -30,11 +30,17 @@ final class RecoveryStage {
     final SimPlanner coordinator;
 
     RecoveryStage(int hosts, boolean enforcing, SimOwners.Setup first) {
-        stage = enforcing ? DefaultCell.enforcing(hosts, Profile.FAST, STOP_VMS) : DefaultCell.withSsh(hosts, STOP_VMS);
+        this(
+                enforcing ? DefaultCell.enforcing(hosts, Profile.FAST, STOP_VMS) : DefaultCell.withSsh(hosts, STOP_VMS),
+                first);
+    }
+
+    RecoveryStage(Stage stage, SimOwners.Setup first) {
+        this.stage = stage;
         recovery = new SimRecovery(stage.cell);
         owners = recovery.owners;
         owners.setups = vm -> vm.equals(VM) ? first : SimOwners.Setup.PLAIN;
-        for (int host = 1; host <= hosts; host++) {
+        for (int host = 1; host <= stage.cell.size(); host++) {
             stage.h(host).adopt(vmOf(host));
             stage.h(host).vms.heardEnds = 1;
         }

@@ -2,6 +2,8 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
+import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.config.Hook;
 import io.quorumfence.config.Profile;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.model.VmId;
@@ -40,7 +42,13 @@ final class SlowStorageAttacks {
                         "only one survivor's storage is slow",
                         SlowStorageAttacks::slowPeer),
                 new Attack("lock-is-stuck", "the lock's holder never makes a claim", SlowStorageAttacks::stuckLock),
-                new Attack("starts-at-250ms", "three hosts start a VM each at once", SlowStorageAttacks::starts));
+                new Attack("starts-at-250ms", "three hosts start 20 VMs each by hand", () -> starts(250)),
+                new Attack("starts-at-500ms", "the same at 500 ms", () -> starts(500)),
+                new Attack("starts-at-700ms", "the same at 700 ms", () -> starts(700)),
+                new Attack("starts-at-1s", "the same at 1 s", () -> starts(1_000)),
+                new Attack(
+                        "start-at-1s-older-hook", "the hook gives up before the agent", SlowStorageAttacks::olderHook),
+                new Attack("start-on-hung-storage", "slow storage stops answering", SlowStorageAttacks::hungStart));
     }
 
     private static void slowDown(Stage stage, long latencyMs) {
@@ -135,12 +143,49 @@ final class SlowStorageAttacks {
         return stage.verdict();
     }
 
-    private static String starts() {
+    private static Stage slowAndEnforcing(long latencyMs) {
         Stage stage = DefaultCell.enforcing(3, Profile.NORMAL, STOP_VMS);
-        slowDown(stage, 250);
-        IntStream.rangeClosed(1, 3).forEach(host -> DefaultCell.start(stage, host, DefaultCell.vmOf(host)));
-        boolean all = stage.await(20_000, () -> stage.cell.hosts().stream().noneMatch(host -> host.vms.isEmpty()));
+        stage.cell.hosts().forEach(host -> stage.cell.faults.latency(host.index, latencyMs * SimCell.MILLI));
+        stage.run(5_000 + 10 * latencyMs);
+        return stage;
+    }
+
+    /** No host is armed at first, the starts keep coming during the first decisions, and none is repeated. */
+    private static String starts(long latencyMs) {
+        Stage stage = slowAndEnforcing(latencyMs);
+        for (int vm = 0; vm < 60; vm++) {
+            DefaultCell.start(stage, 1 + vm % 3, new VmId(new UUID(9, vm)));
+            stage.run(latencyMs / 2);
+        }
+        boolean all = stage.await(
+                Hook.LONGEST.toMillis(),
+                () -> stage.cell.hosts().stream()
+                        .allMatch(host -> host.vms.all().size() == 20));
         stage.must(all, "I7", "a start is refused on slow storage");
+        return stage.verdict();
+    }
+
+    /** The ownership that is decided after the refusal must not keep the VM from another host. */
+    private static String olderHook() {
+        Stage stage = slowAndEnforcing(1_500);
+        stage.h(1).vms.hasOlderHook = true;
+        stage.h(1).vms.heardEnds = 1;
+        DefaultCell.start(stage, 1, Stage.VM);
+        stage.run(90_000);
+        stage.must(!stage.vmRunsOn(1), "SCRIPT", "the start was in time");
+        DefaultCell.start(stage, 2, Stage.VM);
+        stage.must(stage.await(60_000, () -> stage.vmRunsOn(2)), "I7", "the refused start still owns the VM");
+        return stage.verdict();
+    }
+
+    private static String hungStart() {
+        Stage stage = slowAndEnforcing(2_000);
+        DefaultCell.start(stage, 1, Stage.VM);
+        stage.hangStorages(1, 1);
+        stage.run(Hook.LONGEST.toMillis() - 5_000);
+        stage.must(AgentFacts.hookExtraNs(stage.cell.agent(stage.h(1).id)) > 0, "SCRIPT", "the start does not wait");
+        stage.run(5_100);
+        stage.must(AgentFacts.hookExtraNs(stage.cell.agent(stage.h(1).id)) == 0, "I7", "the wait has no bound");
         return stage.verdict();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.config.Hook;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.Claim;
@@ -187,7 +188,12 @@ public final class Obstacles {
 
     /** Whether the storage is so slow that the host's hook may refuse any start. */
     static boolean hasShortHookDeadline(SimHost host) {
-        return host.config.hook().isAsked() && host.config.hook().deadline().toNanos() < host.cell.requestsAllowedNs();
+        Hook hook = host.config.hook();
+        long neededNs = host.cell.requestsAllowedNs();
+        // Rounds of less than a quarter of a beat add nothing to the deadline. One has at least two requests.
+        boolean isSlow = 2 * host.cell.faults.latencyNs(host.index)
+                > host.config.deadlines().beat().toNanos() / 4;
+        return hook.isAsked() && hook.deadline().toNanos() + hook.extraNs(isSlow ? Long.MAX_VALUE : 0) < neededNs;
     }
 
     private static Optional<Limit> when(boolean applies, Limit limit) {

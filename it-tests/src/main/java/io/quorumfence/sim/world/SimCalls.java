@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** Questions over HTTP, from peers and gates: at most one answer each, and none after the caller gave up. */
 public final class SimCalls {
@@ -143,6 +144,16 @@ public final class SimCalls {
             long patienceNs,
             Function<ReplyId, RequestObservation> question,
             Consumer<@org.jspecify.annotations.Nullable ReplyCommand> result) {
+        local(host, patienceNs, () -> 0, question, result);
+    }
+
+    /** The same for a caller that is told meanwhile how much longer to wait. */
+    void local(
+            SimHost host,
+            long patienceNs,
+            LongSupplier extraNs,
+            Function<ReplyId, RequestObservation> question,
+            Consumer<@org.jspecify.annotations.Nullable ReplyCommand> result) {
         ReplyId id = new ReplyId(++replies);
         Consumer<@org.jspecify.annotations.Nullable ReplyCommand> once = once(id, result);
         open.put(id, answer -> host.after(cell.upTo(SimCell.MILLI), () -> once.accept(answer)));
@@ -152,7 +163,16 @@ public final class SimCalls {
                 cell.ceph.ask(host, asked);
             }
         });
-        host.after(patienceNs, () -> once.accept(null));
+        host.after(patienceNs, () -> giveUp(host, id, 0, extraNs, () -> once.accept(null)));
+    }
+
+    private void giveUp(SimHost host, ReplyId id, long waitedNs, LongSupplier extraNs, Runnable end) {
+        long totalNs = open.containsKey(id) ? extraNs.getAsLong() : 0;
+        if (totalNs > waitedNs) {
+            host.after(totalNs - waitedNs, () -> giveUp(host, id, totalNs, extraNs, end));
+        } else {
+            end.run();
+        }
     }
 
     /** Whatever comes first, an answer or the end of patience; the rest is not heard any more. */

@@ -110,6 +110,10 @@ public final class SimFaults {
         latencyNs[host] = ns;
     }
 
+    long latencyNs(int host) {
+        return latencyNs[host];
+    }
+
     public long longestLatencyNs() {
         return Arrays.stream(latencyNs).max().orElse(0);
     }

@@ -1,5 +1,7 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
@@ -36,18 +38,28 @@ final class SimHook {
         }
     }
 
+    /** What the agent process that was asked has added to the deadline. */
+    private long extraNs(int process) {
+        AgentState state = host.agent.state();
+        return !host.vms.hasOlderHook && state != null && host.agent.process() == process
+                ? AgentFacts.hookExtraNs(state)
+                : 0;
+    }
+
     /** The hook looks at what SSH fencing left as the last thing. */
     void ask(VmId vm, Function<ReplyId, RequestObservation> question, Consumer<Optional<Long>> result) {
-        host.cell.calls.local(host, host.config.hook().deadline().toNanos(), question, reply -> {
-            if (reply == null
-                    || (reply instanceof ReplyCommand.ReplyRefused no
-                            && no.code().endsWith("-in-time"))) {
-                timedOutNs.put(vm, host.cell.time.nowNs());
-            }
-            result.accept(
-                    reply instanceof ReplyCommand.ReplyAdmitted yes && !host.tmpfs.isShut(host.keeper.latched())
-                            ? Optional.of(yes.claim())
-                            : Optional.empty());
-        });
+        int process = host.agent.process();
+        host.cell.calls.local(
+                host, host.config.hook().deadline().toNanos(), () -> extraNs(process), question, reply -> {
+                    if (reply == null
+                            || (reply instanceof ReplyCommand.ReplyRefused no
+                                    && no.code().endsWith("-in-time"))) {
+                        timedOutNs.put(vm, host.cell.time.nowNs());
+                    }
+                    result.accept(
+                            reply instanceof ReplyCommand.ReplyAdmitted yes && !host.tmpfs.isShut(host.keeper.latched())
+                                    ? Optional.of(yes.claim())
+                                    : Optional.empty());
+                });
     }
 }

@@ -4,8 +4,10 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Automatic recovery in a simulated cell: the VMs' definitions and disks, the agents' cores and the coordinators. */
 public final class SimRecovery {
@@ -22,6 +24,9 @@ public final class SimRecovery {
 
     /** How long an agent dawdles between the check of a start and its redemption. */
     public long redeemPauseNs;
+
+    /** Hosts whose reports say nothing of direct permits, like those of an older agent. */
+    public final Set<SimHost> withoutDirect = new HashSet<>();
 
     final SimImages images = new SimImages();
     final SimMarks marks = new SimMarks(this);

@@ -75,7 +75,8 @@ final class SimRecoveryProcess {
                 host.config.hosts().stream()
                         .filter(peer -> AgentFacts.isSuspect(state, peer))
                         .collect(Collectors.toSet()),
-                AgentFacts.hookEnforces(state));
+                AgentFacts.hookEnforces(state),
+                AgentFacts.unstartedPermits(state));
     }
 
     /** Whether it has the peers' catalogs and, by joining, has read their beats. */
@@ -165,6 +166,7 @@ final class SimRecoveryProcess {
     RecoveryCalls.Report report(RecoveryCalls.Cursor seen) {
         String trouble = core.isAnswering(host.nowNs()) ? "" : "gets no answer from libvirt";
         boolean hasOtherExport = recovery.domains(host).otherExportNs <= host.cell.time.nowNs() - PROBE_NS;
+        RecoveryCalls.Survey survey = core.survey(part -> SimImages.sight(part, hasOtherExport), host.nowNs());
         return new RecoveryCalls.Report(
                 since(seen),
                 new RecoveryCalls.Capacity(
@@ -173,6 +175,8 @@ final class SimRecoveryProcess {
                         HOST_MIB,
                         List.of(),
                         core.mover().underWay(),
-                        core.survey(part -> SimImages.sight(part, hasOtherExport), host.nowNs())));
+                        recovery.withoutDirect.contains(host)
+                                ? new RecoveryCalls.Survey(survey.findings(), survey.shutOff(), survey.vitals())
+                                : survey));
     }
 }

@@ -53,6 +53,9 @@ public final class SimVms {
     /** Qemu fails here at each start. */
     public boolean isQemuBroken;
 
+    /** Its hook never waits beyond the deadline. */
+    public boolean hasOlderHook;
+
     private long starts;
 
     /** VMs of which libvirt never told the hook that they had ended. */

@@ -18,7 +18,15 @@ public final class RecoveryCalls {
     /** Begins the request id of a permit that its destination's agent redeems, uses and ends by itself. */
     public static final String REQUEST_PREFIX = "qf-recovery:";
 
+    /** Ends such an id if the destination may grant and redeem the permit in one change of the record. */
+    public static final String DIRECT_SUFFIX = ":d";
+
     private RecoveryCalls() {}
+
+    /** Whether the coordinator that made this request id also orders the start of a permit that is redeemed. */
+    public static boolean isDirect(String requestId) {
+        return requestId.startsWith(REQUEST_PREFIX) && requestId.endsWith(DIRECT_SUFFIX);
+    }
 
     /** How far a reader has followed the catalog of one agent process. */
     public record Cursor(String process, long sequence) {
@@ -64,11 +72,17 @@ public final class RecoveryCalls {
      * @param findings the parts that have a flaw here
      * @param shutOff names of the VMs that are defined here and do not run; listed only while the host is drained
      * @param vitals null if the agent does not watch them
+     * @param direct true if the agent takes {@link #isDirect direct} requests; null from an older one
      */
     public record Survey(
             List<Finding> findings,
             List<String> shutOff,
-            @Nullable Vitals vitals) {
+            @Nullable Vitals vitals,
+            @Nullable Boolean direct) {
+        public Survey(List<Finding> findings, List<String> shutOff, @Nullable Vitals vitals) {
+            this(findings, shutOff, vitals, null);
+        }
+
         public Survey(List<Finding> findings, List<String> shutOff) {
             this(findings, shutOff, null);
         }

@@ -34,6 +34,11 @@ final class HostFindings {
         flaws.keySet().forEach(key -> flawedNeeds.add(Part.needOf(key)));
     }
 
+    boolean takesDirect() {
+        return capacity.survey() != null
+                && Boolean.TRUE.equals(capacity.survey().direct());
+    }
+
     boolean isOlder() {
         return capacity.survey() == null;
     }

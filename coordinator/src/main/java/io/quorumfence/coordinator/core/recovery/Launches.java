@@ -45,7 +45,7 @@ final class Launches {
                     .vm(permit.vm())
                     .filter(pass.facts::isDown)
                     .filter(entry -> pass.exclusion(entry).isEmpty());
-            if (permit.stage() == PermitStage.GRANTED && permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX)) {
+            if (awaitsOrder(permit, down)) {
                 granted.add(permit.id());
                 launch(pass, permit, down, dropped);
             }
@@ -63,6 +63,15 @@ final class Launches {
         repeatNs.keySet().retainAll(granted);
     }
 
+    /** A direct permit is redeemed from the beginning. Its destination knows whether it has been used. */
+    private static boolean awaitsOrder(PermitView permit, Optional<VmEntry> down) {
+        return permit.stage() == PermitStage.GRANTED
+                ? permit.requestId().startsWith(RecoveryCalls.REQUEST_PREFIX)
+                : RecoveryCalls.isDirect(permit.requestId())
+                        && down.filter(entry -> entry.at().host().equals(permit.lastHost()))
+                                .isPresent();
+    }
+
     private void launch(Pass pass, PermitView permit, Optional<VmEntry> down, Consumer<PermitView> dropped) {
         long sinceNs = usedNs.computeIfAbsent(permit.id(), id -> pass.nowNs);
         if (pass.nowNs < repeatNs.getOrDefault(permit.id(), Long.MIN_VALUE)) {
@@ -72,7 +81,9 @@ final class Launches {
         // Another coordinator may reach a destination that this one does not.
         boolean canJudge = permit.requestId().startsWith(ownPrefix) || pass.reports.containsKey(destination);
         if (canJudge && pass.nowNs - sinceNs > UNUSED_NS) {
+            // Only its destination can end a redeemed permit, and does so by itself.
             pass.facts.having(CellFacts.Health.FIT).stream()
+                    .filter(any -> permit.stage() == PermitStage.GRANTED)
                     .findFirst()
                     .ifPresent(agent -> pass.commands.add(new RecoveryCommand.DropPermit(agent, permit.id())));
             dropped.accept(permit);

@@ -100,6 +100,12 @@ final class Pass {
                 .isPresent();
     }
 
+    boolean takesDirect(HostId host) {
+        return Optional.ofNullable(reports.get(host))
+                .filter(HostFindings::takesDirect)
+                .isPresent();
+    }
+
     /** A host reports no flaw in a part that it has not heard of, and only a start is checked again. */
     boolean knows(HostId host, VmEntry entry) {
         return isOlder(host)

@@ -37,6 +37,8 @@ final class Restarts {
     private final Map<VmId, Attempt> attempts = new TreeMap<>();
     private List<Health> healthSeen = List.of();
     private long requests;
+    /** The one VM for which the gate is asked before the proof while a storage is slow. */
+    private Optional<VmId> early = Optional.empty();
 
     Restarts(CellId cell, String process, boolean namesSiblings) {
         this.cell = cell;
@@ -65,6 +67,7 @@ final class Restarts {
         if (pace.observe(pass)) {
             attempts.values().forEach(attempt -> attempt.cancel(pass));
         }
+        followEarly(pass);
         launches.step(
                 pass,
                 openPermits(pass),
@@ -146,9 +149,7 @@ final class Restarts {
             return outlook(entry, Phase.WAITING, StartOrder.CODE, awaited.get()).to(destination);
         }
         if (!attempt.isPending && attempt.permit == null && attempt.isDue(pass.nowNs)) {
-            // Requests that wait for a proof would all be granted at once.
-            boolean wouldPileUp = pace.isSlow(pass.nowNs) && !pass.facts.isDown(entry);
-            if (wouldPileUp || !pace.take(pass.nowNs)) {
+            if (!hasTurn(pass, entry)) {
                 return outlook(
                                 entry,
                                 Phase.WAITING,
@@ -159,6 +160,28 @@ final class Restarts {
             ask(pass, entry, attempt, destination);
         }
         return outlook(entry, Phase.WAITING, attempt.code, attempt.detail).to(destination);
+    }
+
+    /** Requests that wait for a proof would all be granted at once, so on slow storage only one does. */
+    private boolean hasTurn(Pass pass, VmEntry entry) {
+        if (!pace.isSlow(pass.nowNs) || pass.facts.isDown(entry)) {
+            return pace.take(pass.nowNs);
+        }
+        if (early.isEmpty()) {
+            early = Optional.of(entry.vm());
+            return true;
+        }
+        return false;
+    }
+
+    /** The early request takes its turn when its VM is down. */
+    private void followEarly(Pass pass) {
+        boolean isDown =
+                early.flatMap(pass.catalog::vm).filter(pass.facts::isDown).isPresent();
+        if (isDown) {
+            pace.take(pass.nowNs);
+        }
+        early = early.filter(vm -> !isDown && attempts.containsKey(vm) && attempts.get(vm).isPending);
     }
 
     /** A mount may begin to hang, or an uplink fail, while the request waits for the proof. */
@@ -191,7 +214,8 @@ final class Restarts {
                 cell,
                 pass.catalog.policy(entry).priorityOrDefault());
         if (attempt.request == null || !attempt.request.question().equals(question)) {
-            attempt.request = new RecoveryCommand.AskGate(prefix + ++requests, question);
+            String suffix = pass.takesDirect(destination) ? RecoveryCalls.DIRECT_SUFFIX : "";
+            attempt.request = new RecoveryCommand.AskGate(prefix + ++requests + suffix, question);
         }
         attempt.isPending = true;
         pass.commands.add(attempt.request);

@@ -116,14 +116,22 @@ final class PlannerRig {
 
     /** As if another coordinator had asked for it. */
     void grant(VmEntry vm, HostId destination) {
+        grant(vm, destination, "", PermitStage.GRANTED);
+    }
+
+    void grantDirect(VmEntry vm, HostId destination) {
+        grant(vm, destination, RecoveryCalls.DIRECT_SUFFIX, PermitStage.REDEEMED);
+    }
+
+    private void grant(VmEntry vm, HostId destination, String suffix, PermitStage stage) {
         permits.add(new PermitView(
                 permits.size() + 1,
-                RecoveryCalls.REQUEST_PREFIX + "other:1",
+                RecoveryCalls.REQUEST_PREFIX + "other:1" + suffix,
                 vm.vm(),
                 vm.at().host(),
                 destination,
                 1,
-                PermitStage.GRANTED,
+                stage,
                 "time"));
     }
 

@@ -169,6 +169,26 @@ class PlannerTest {
     }
 
     @Test
+    void asksForOneVmBeforeTheProofWhileStorageIsSlow() {
+        IntStream.range(0, 10).forEach(n -> rig.vm(H1));
+        rig.latencyMs = 2_000;
+        rig.set(H1, Health.SUSPECTED);
+        assertThat(rig.asks(8)).hasSize(1);
+        rig.set(H1, Health.GONE);
+        assertThat(rig.asks(3)).isEmpty();
+        assertThat(rig.asks(2)).hasSize(1);
+    }
+
+    @Test
+    void usesTheOlderOfTwoConflictingDirectPermits() {
+        VmEntry first = rig.vm(H1, 1, APART);
+        rig.grantDirect(first, H3);
+        rig.grantDirect(rig.vm(H1, 1, APART), H3);
+        assertThat(rig.run(10))
+                .containsOnly(new RecoveryCommand.StartVm(H3, new RecoveryCalls.Start(first.vm(), 1, 1)));
+    }
+
+    @Test
     void startsNothingOfAHostThatWasOnlySuspected() {
         VmEntry vm = rig.vm(H1);
         rig.set(H1, Health.SUSPECTED);

@@ -36,24 +36,25 @@ final class GrantRules {
     }
 
     void asked(GrantAsked asked, long nowNs, Out out) {
-        Optional<Refusal> no = refuse(asked, nowNs);
-        if (no.isPresent()) {
-            String code = no.get().code();
-            String detail = no.get().detail();
-            out.event(new JournalEvent.RequestRefused("permit for VM " + asked.vm(), code, detail));
-            out.command(new ReplyCommand.ReplyRefused(asked.reply(), code, detail, true));
-            return;
+        if (passes(asked, nowNs, out)) {
+            agent.replica.submit(
+                    change(asked), new PermitRequest.GrantWanted(asked.reply(), asked.requestId(), asked.vm()), nowNs);
         }
-        agent.replica.submit(
-                new RecordChange.GrantPermit(
-                        asked.requestId(),
-                        asked.vm(),
-                        asked.lastHost(),
-                        asked.destination(),
-                        asked.basis(),
-                        asked.ttlMs()),
-                new PermitRequest.GrantWanted(asked.reply(), asked.requestId(), asked.vm()),
-                nowNs);
+    }
+
+    /** Answers the caller if it does not. */
+    boolean passes(GrantAsked asked, long nowNs, Out out) {
+        Optional<Refusal> refusal = refuse(asked, nowNs);
+        refusal.ifPresent(no -> {
+            out.event(new JournalEvent.RequestRefused("permit for VM " + asked.vm(), no.code(), no.detail()));
+            out.command(new ReplyCommand.ReplyRefused(asked.reply(), no.code(), no.detail(), true));
+        });
+        return refusal.isEmpty();
+    }
+
+    static RecordChange.GrantPermit change(GrantAsked asked) {
+        return new RecordChange.GrantPermit(
+                asked.requestId(), asked.vm(), asked.lastHost(), asked.destination(), asked.basis(), asked.ttlMs());
     }
 
     void granted(PermitRequest.GrantWanted wanted, CellRecord record, Out out) {
@@ -95,7 +96,7 @@ final class GrantRules {
         }
         long sinceNs = permits.of(permit.id()).unusedSinceNs.orElse(nowNs);
         boolean told = permit.stage() == PermitStage.REDEEMED && !permits.isUntold(permit);
-        boolean old = permit.stage() == PermitStage.GRANTED
+        boolean old = permit.stage() == PermitStage.GRANTED || permits.isAt(permit.id(), LocalPermit.Stage.PREPARED)
                 ? nowNs - sinceNs > 2 * agent.detector.suspectNs(permit.lastHost())
                 : told && !permits.awaitsList(permit.id());
         return agent.disks

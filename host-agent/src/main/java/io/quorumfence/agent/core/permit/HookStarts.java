@@ -2,8 +2,6 @@ package io.quorumfence.agent.core.permit;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
-import io.quorumfence.agent.core.base.StandingAlert;
-import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.permit.StartWait.Way;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.HostId;
@@ -15,12 +13,9 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
-import io.quorumfence.model.message.AlertCode;
-import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.observation.EffectObservation;
-import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation.ArrivalAsked;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
 import io.quorumfence.record.CellRecord;
@@ -33,35 +28,42 @@ import java.util.Optional;
 
 /**
  * Answers libvirt's hook: may this VM start here, now? Yes only when this host is armed and the record shows a claim
- * of this life on the VM that was taken for this very start (decision 0052). Everything else is no, and a no changes
- * nothing.
+ * of this life on the VM that was taken for this very start (decision 0052), or a direct permit under which
+ * nothing was admitted yet (rule 23). Everything else is no, and a no changes nothing.
  */
 final class HookStarts {
-    private static final long GLASS_TOLD_NS = 3_600_000 * Timing.MILLI;
-
-    private record Glass(String what, long untilNs) {}
+    /** A start may have to wait for the arming of its host, for the end of its last permit, and for its claim. */
+    private static final int DECISIONS = 3;
 
     private final PermitContext agent;
     private final LocalPermits permits;
     private final GrantRules rules;
     private final VmEnds ends;
     private final Migrations migrations;
+    private final NamedInBeats beats;
 
     private final Map<ReplyId, StartWait> starts = new LinkedHashMap<>();
-    /** Starts that root let pass, and until when they are told as an alert. */
-    private final Map<VmId, Glass> glass = new LinkedHashMap<>();
+    /** What slow storage adds to the deadline. It does not shrink while a start waits. */
+    private long extraNs;
 
-    HookStarts(PermitContext agent, LocalPermits permits, GrantRules rules, VmEnds ends, Migrations migrations) {
+    HookStarts(
+            PermitContext agent,
+            LocalPermits permits,
+            GrantRules rules,
+            VmEnds ends,
+            Migrations migrations,
+            NamedInBeats beats) {
         this.agent = agent;
         this.permits = permits;
         this.rules = rules;
         this.ends = ends;
         this.migrations = migrations;
+        this.beats = beats;
     }
 
     void copyFrom(HookStarts other) {
         starts.putAll(other.starts);
-        glass.putAll(other.glass);
+        extraNs = other.extraNs;
     }
 
     void asked(StartAsked asked, Out out) {
@@ -86,14 +88,22 @@ final class HookStarts {
     }
 
     void progress(long nowNs, Out out) {
-        if (!starts.isEmpty()) {
+        if (starts.isEmpty()) {
+            extraNs = 0;
+        } else {
+            extraNs = Math.max(extraNs, agent.config.hook().extraNs(DECISIONS * agent.lanes.decisionDelayNs()));
             List.copyOf(starts.values()).forEach(wait -> judge(wait, nowNs, out));
         }
         ends.progress(out);
         migrations.expire(this::isArriving, nowNs);
-        if (!glass.isEmpty()) {
-            glass.values().removeIf(forced -> nowNs > forced.untilNs());
-        }
+    }
+
+    long extraNs() {
+        return extraNs;
+    }
+
+    private boolean isLate(StartWait wait, long nowNs) {
+        return nowNs - wait.askedNs() > agent.config.hook().answerNs() + extraNs;
     }
 
     boolean isWaiting() {
@@ -127,7 +137,7 @@ final class HookStarts {
             }
             return;
         }
-        boolean late = nowNs - wait.askedNs() > agent.config.hook().answerNs();
+        boolean late = isLate(wait, nowNs);
         if (agent.local.phase() == HostPhase.LATCHED || agent.local.goesDown()) {
             String why = agent.local.goesDown()
                     ? "host " + agent.self() + " is being shut down"
@@ -174,7 +184,7 @@ final class HookStarts {
         if (decided.lost()) {
             return HostRefusal.NOT_STORED.code();
         }
-        if (nowNs - wait.askedNs() > agent.config.hook().answerNs()) {
+        if (isLate(wait, nowNs)) {
             return HostRefusal.NO_ANSWER_IN_TIME.code();
         }
         if (decided.version() <= agent.replica.storedVersion()) {
@@ -214,6 +224,11 @@ final class HookStarts {
                             () -> starts.put(wait.reply(), wait.asDeciding()));
             return;
         }
+        decideStart(wait, own, record, nowNs, out);
+    }
+
+    private void decideStart(StartWait wait, List<Permit> own, CellRecord record, long nowNs, Out out) {
+        VmId vm = wait.vm();
         Optional<Permit> granted = own.stream()
                 .filter(permit -> permit.stage() == PermitStage.GRANTED
                         && permit.destinationIncarnation().equals(agent.local.requireLife()))
@@ -226,6 +241,14 @@ final class HookStarts {
             if (advice.isEmpty() || agent.replica.heardVersion() <= record.version()) {
                 refuse(wait, held.get().code(), held.get().detail() + advice, out);
             }
+            return;
+        }
+        Optional<Permit> ordered = own.stream()
+                .filter(permit -> permit.isHeldBy(agent.self(), agent.local.requireLife())
+                        && permits.isAt(permit.id(), LocalPermit.Stage.ORDERED))
+                .findFirst();
+        if (ordered.isPresent() && !beats.mayName(vm)) {
+            admit(wait, ordered.get(), record.nextNumber(), out);
             return;
         }
         starts.put(wait.reply(), wait.asDeciding());
@@ -339,7 +362,7 @@ final class HookStarts {
         }
         ends.admitted(wait.vm(), wait.askedNs());
         long question = ends.allow(claim, out);
-        out.event(new JournalEvent.StartAdmitted(wait.vm(), claim.id(), "claim"));
+        out.event(new JournalEvent.StartAdmitted(wait.vm(), claim.id(), claim.isClaim() ? "claim" : "permit"));
         out.command(new ReplyCommand.ReplyAdmitted(wait.reply(), wait.vm(), claim.id(), spentBelow));
         out.command(new LocalCommand.ListVms(question));
     }
@@ -351,21 +374,9 @@ final class HookStarts {
         }
     }
 
-    void glassBroken(LocalObservation.GlassBroken broken, long nowNs, Out out) {
-        glass.put(broken.vm(), new Glass(broken.what(), nowNs + GLASS_TOLD_NS));
-        out.event(new JournalEvent.StartForced(broken.vm(), broken.what()));
-    }
-
     private void refuse(StartWait wait, String code, String detail, Out out) {
         starts.remove(wait.reply());
         out.event(new JournalEvent.StartRefused(wait.vm(), code, detail));
         out.command(new ReplyCommand.ReplyRefused(wait.reply(), code, detail, true));
-    }
-
-    void alerts(List<StandingAlert> alerts) {
-        glass.forEach((vm, forced) -> alerts.add(new StandingAlert(
-                AlertCode.START_FORCED,
-                AlertSubject.of(agent.self(), List.of(vm)),
-                "VM " + vm + " was started on " + agent.self() + " through break-glass: " + forced.what() + ".")));
     }
 }

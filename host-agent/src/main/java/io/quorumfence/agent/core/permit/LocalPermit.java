@@ -8,6 +8,10 @@ final class LocalPermit {
     enum Stage {
         /** No caller has been allowed to start the VM. */
         PENDING,
+        /** This process has granted and redeemed it in one change, and recovery has not asked to use it yet. */
+        PREPARED,
+        /** Recovery has been allowed to start the VM, and the hook may admit one start without a claim. */
+        ORDERED,
         /** A caller may have been allowed to start the VM, perhaps by an earlier agent. The VM was not seen yet. */
         ALLOWED,
         /** The VM was seen running, or the allowed start is known to be over. */
@@ -52,7 +56,7 @@ final class LocalPermit {
     }
 
     boolean wasAllowed() {
-        return stage == Stage.ALLOWED || stage == Stage.USED;
+        return stage == Stage.ORDERED || stage == Stage.ALLOWED || stage == Stage.USED;
     }
 
     /** Whether the first complete list without the VM may end it. */
@@ -60,9 +64,26 @@ final class LocalPermit {
         return stage == Stage.USED || stage == Stage.DROPPED;
     }
 
+    boolean isAt(Stage wanted) {
+        return stage == wanted;
+    }
+
+    void prepare() {
+        if (stage == Stage.PENDING && !ending) {
+            stage = Stage.PREPARED;
+        }
+    }
+
+    /** Recovery's start is over. Any later one takes a claim. */
+    void withdrawOrder() {
+        if (stage == Stage.ORDERED) {
+            stage = Stage.ALLOWED;
+        }
+    }
+
     /** A start may follow now. */
     void allow(long question) {
-        stage = Stage.ALLOWED;
+        stage = stage == Stage.PREPARED ? Stage.ORDERED : Stage.ALLOWED;
         firstList = OptionalLong.of(question);
     }
 

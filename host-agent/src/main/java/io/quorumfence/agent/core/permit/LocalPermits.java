@@ -7,7 +7,9 @@ import io.quorumfence.record.RecordChange;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The {@link LocalPermit} of each permit that concerns this agent. */
 final class LocalPermits {
@@ -40,6 +42,18 @@ final class LocalPermits {
 
     boolean isSpent(long id) {
         return is(id, LocalPermit::isSpent);
+    }
+
+    boolean isAt(long id, LocalPermit.Stage stage) {
+        return is(id, permit -> permit.isAt(stage));
+    }
+
+    /** The direct permits under which the hook may still admit a start. */
+    Set<Long> unstarted() {
+        return byId.values().stream()
+                .filter(permit -> permit.isAt(LocalPermit.Stage.PREPARED) || permit.isAt(LocalPermit.Stage.ORDERED))
+                .map(permit -> permit.id)
+                .collect(Collectors.toSet());
     }
 
     boolean isEnding(long id) {
@@ -87,7 +101,18 @@ final class LocalPermits {
         }
     }
 
+    /** Forgets what says nothing, and permits that the record has dropped. */
     void prune() {
-        byId.values().removeIf(LocalPermit::isBlank);
+        Set<Long> open = agent.replica.ownPermits().stream().map(Permit::id).collect(Collectors.toSet());
+        byId.values().removeIf(permit -> permit.isBlank() || (!open.contains(permit.id) && isDropped(permit)));
+    }
+
+    private boolean isDropped(LocalPermit permit) {
+        return !permit.ending
+                && permit.handover == LocalPermit.Handover.NONE
+                && agent.record()
+                        .filter(record -> permit.id < record.nextNumber()
+                                && record.permit(permit.id).isEmpty())
+                        .isPresent();
     }
 }

@@ -29,6 +29,7 @@ import io.quorumfence.record.RegisterOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides which VM may start on this host, and ends its permit when the VM is gone. */
 public final class Permits implements PermitsView {
@@ -36,9 +37,12 @@ public final class Permits implements PermitsView {
     private final LocalPermits permits;
     private final Reports reports;
     private final GrantRules rules;
+    private final DirectGrants grants;
+    private final NamedInBeats beats;
     private final VmEnds ends;
     private final Redemptions redemptions;
     private final HookStarts hook;
+    private final ForcedStarts forced;
     private final Absences absences;
     private final RunningClaims running;
     private final PermitExpiry expiry;
@@ -49,9 +53,12 @@ public final class Permits implements PermitsView {
         permits = new LocalPermits(agent);
         reports = new Reports(agent, permits);
         rules = new GrantRules(agent, permits, reports);
+        grants = new DirectGrants(agent, permits, rules);
+        beats = new NamedInBeats(agent);
         ends = new VmEnds(agent, permits, reports);
         redemptions = new Redemptions(agent, permits, rules, ends);
-        hook = new HookStarts(agent, permits, rules, ends, new Migrations(agent, permits, rules));
+        hook = new HookStarts(agent, permits, rules, ends, new Migrations(agent, permits, rules), beats);
+        forced = new ForcedStarts(agent);
         absences = new Absences(agent, permits, ends, hook);
         running = new RunningClaims(agent, permits, hook);
         expiry = new PermitExpiry(agent, permits, redemptions);
@@ -118,9 +125,12 @@ public final class Permits implements PermitsView {
                 disks));
         twin.permits.copyFrom(permits);
         twin.reports.copyFrom(reports);
+        twin.grants.copyFrom(grants);
+        twin.beats.copyFrom(beats);
         twin.ends.copyFrom(ends);
         twin.redemptions.copyFrom(redemptions);
         twin.hook.copyFrom(hook);
+        twin.forced.copyFrom(forced);
         twin.absences.copyFrom(absences);
         twin.running.copyFrom(running);
         return twin;
@@ -131,9 +141,11 @@ public final class Permits implements PermitsView {
         expiry.endUnfounded(nowNs);
         if (isGateWaiting()) {
             absences.progress(nowNs, out);
+            grants.progress(nowNs, out);
             redemptions.progress(nowNs, out);
         }
         hook.progress(nowNs, out);
+        forced.progress(nowNs);
         if (agent.config.hook().isAsked()) {
             running.claimRunning(nowNs);
         }
@@ -145,7 +157,7 @@ public final class Permits implements PermitsView {
         if (observation instanceof RequestObservation.AbsenceAsked asked) {
             absences.absenceAsked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.GrantAsked asked) {
-            rules.asked(asked, nowNs, out);
+            grants.asked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.RedeemAsked asked) {
             redemptions.redeemAsked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.StartAsked asked) {
@@ -173,6 +185,7 @@ public final class Permits implements PermitsView {
         } else if (why instanceof PermitRequest.RunWanted wanted) {
             running.runningClaimed(wanted, record, out);
         } else if (why instanceof PermitRequest.GrantWanted wanted) {
+            grants.decided(wanted, record);
             rules.granted(wanted, record, out);
         } else if (why instanceof PermitRequest.RedeemWanted wanted) {
             redemptions.decided(wanted, record, out);
@@ -192,6 +205,7 @@ public final class Permits implements PermitsView {
         } else if (why instanceof PermitRequest.RunWanted wanted) {
             running.runningRefused(wanted, refused, nowNs);
         } else if (why instanceof PermitRequest.GrantWanted wanted) {
+            grants.refused(wanted);
             Replies.refuse(wanted.reply(), refused.code(), refused.detail(), false, out);
         } else if (why instanceof PermitRequest.RedeemWanted wanted) {
             redemptions.refused(wanted, refused, out);
@@ -225,7 +239,7 @@ public final class Permits implements PermitsView {
     }
 
     public void vmsListed(LocalObservation.VmsListed listed, long nowNs, Out out) {
-        agent.inventory.publish(toTell(listed));
+        beats.publish(toTell(listed), nowNs);
         ends.countSights(listed, out);
         absences.listed(listed, nowNs, out);
         ends.listed(listed, redemptions::isRedeemedAgain, nowNs, out);
@@ -270,7 +284,7 @@ public final class Permits implements PermitsView {
     }
 
     public void startForced(LocalObservation.GlassBroken broken, long nowNs, Out out) {
-        hook.glassBroken(broken, nowNs, out);
+        forced.glassBroken(broken, nowNs, out);
     }
 
     /** Goes on with what waited for the last writes of a VM. */
@@ -316,21 +330,35 @@ public final class Permits implements PermitsView {
 
     /** Whether a redemption or the hook waits for an answer. */
     public boolean isStartWaiting() {
-        return hook.isWaiting() || redemptions.isWaiting();
+        return hook.isWaiting() || isRedeeming();
     }
 
     /** Whether such a start waits for the watchdog to be armed. */
     public boolean needsArming() {
-        return redemptions.isWaiting() || hook.needsArming();
+        return isRedeeming() || hook.needsArming();
     }
 
     /** Whether the gate waits for a redemption or for an answer about a VM's absence. */
     public boolean isGateWaiting() {
-        return redemptions.isWaiting() || absences.isWaiting();
+        return isRedeeming() || absences.isWaiting();
+    }
+
+    private boolean isRedeeming() {
+        return redemptions.isWaiting() || grants.isWaiting();
+    }
+
+    /** What slow storage adds to the deadline of the starts that wait in the hook. */
+    public long hookExtraNs() {
+        return hook.extraNs();
+    }
+
+    /** The direct permits under which the hook may still admit a start. */
+    public Set<Long> unstarted() {
+        return permits.unstarted();
     }
 
     public void addAlerts(List<StandingAlert> alerts) {
-        hook.alerts(alerts);
+        forced.alerts(alerts);
         running.alerts(alerts);
     }
 }

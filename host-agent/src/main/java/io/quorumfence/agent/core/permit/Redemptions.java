@@ -136,6 +136,11 @@ final class Redemptions {
                 Replies.refuse(wait.reply(), held.get().code(), held.get().detail(), true, out);
                 return;
             }
+            if (permits.isAt(wait.permit(), LocalPermit.Stage.PREPARED)) {
+                redeems.put(wait.reply(), wait.asStoring(agent.replica.knownVersion()));
+                answerStored(out);
+                return;
+            }
             redeems.put(wait.reply(), wait.asDeciding());
             agent.replica.submit(
                     new RecordChange.RedeemPermit(wait.permit(), wait.vm(), agent.self(), agent.local.requireLife()),
@@ -153,6 +158,7 @@ final class Redemptions {
                 .filter(permit -> permit.id() == asked.permit())
                 .findFirst();
         if (redeemed.isPresent()) {
+            permits.of(asked.permit()).withdrawOrder();
             boolean idle = asked.idle() || permits.isUntold(redeemed.get());
             if (idle) {
                 permits.of(asked.permit()).spend();

@@ -109,7 +109,7 @@ public final class StorageLanes implements StorageView {
         return StorageLatency.BEAT_GAP_ROUNDS * slowRoundNs();
     }
 
-    /** The oldest start among the freshest majority of clean beats. */
+    @Override
     public long cleanMajorityStartNs() {
         long[] starts = new long[lanes.size()];
         for (int i = 0; i < starts.length; i++) {

@@ -27,6 +27,9 @@ public interface StorageView {
     /** Extra time for another host's next beat to be seen here. */
     long sightingDelayNs();
 
+    /** The oldest start among the freshest majority of clean beats. */
+    long cleanMajorityStartNs();
+
     /** Extra time for one change of the record. */
     long decisionDelayNs();
 

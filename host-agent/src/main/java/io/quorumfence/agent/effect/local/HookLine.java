@@ -18,6 +18,9 @@ final class HookLine {
     static final int MAX = 256;
     static final String GLASS = "glass v1";
     static final String SHOW = "show v1";
+    /** Ends a question of a hook that understands {@link #waitLine}. An older agent refuses it, and is asked again. */
+    static final String PATIENT = " patient";
+
     static final String REFUSE = "refuse ";
     static final String NOT_UNDERSTOOD =
             REFUSE + HostRefusal.NOT_UNDERSTOOD.code() + " the hook and the agent are of different releases\n";
@@ -55,6 +58,11 @@ final class HookLine {
                                 Long.parseLong(arrival.group(3)),
                                 Long.parseLong(arrival.group(4))))
                 : Optional.empty();
+    }
+
+    /** Comes before the answer: the hook shall wait this long in all. */
+    static String waitLine(long totalMs) {
+        return "wait " + totalMs + "\n";
     }
 
     /** The VM that a question is about. */

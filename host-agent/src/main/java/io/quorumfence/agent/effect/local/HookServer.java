@@ -56,12 +56,14 @@ public final class HookServer implements AutoCloseable {
     private static final int AT_ONCE = 32;
     private static final String USED = ".used";
     private static final long AGAIN_MS = 1_000;
+    private static final long LOOK_MS = 50;
 
     private final Path run;
     private final Path file;
     private final Hook hook;
     private final Consumer<Observation> inbox;
     private final Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard;
+    private final LongSupplier extraNs;
     private final LongSupplier nowNs;
     private final ReleaseNotes released;
     private final AtomicLong lastId = new AtomicLong();
@@ -91,7 +93,20 @@ public final class HookServer implements AutoCloseable {
             Consumer<Observation> inbox,
             Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
             LongSupplier nowNs) {
+        this(run, file, hook, inbox, guard, () -> 0, nowNs);
+    }
+
+    /** @param extraNs what slow storage adds to the deadline now; must not block */
+    public HookServer(
+            Path run,
+            Path file,
+            Hook hook,
+            Consumer<Observation> inbox,
+            Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
+            LongSupplier extraNs,
+            LongSupplier nowNs) {
         this.guard = guard;
+        this.extraNs = extraNs;
         this.run = run;
         this.file = file;
         this.hook = hook;
@@ -196,11 +211,17 @@ public final class HookServer implements AutoCloseable {
     }
 
     private void answer(SocketChannel call) {
-        long limitMs = hook.deadline().toMillis();
-        var closing = patience.schedule(() -> shut(call), limitMs, TimeUnit.MILLISECONDS);
+        var closing = patience.schedule(() -> shut(call), hook.deadline().toMillis(), TimeUnit.MILLISECONDS);
         try (call) {
             String line = read(call);
-            write(call, line.equals(HookLine.SHOW) ? shown() : reply(line, limitMs));
+            boolean patient = line.endsWith(HookLine.PATIENT);
+            if (patient) {
+                closing.cancel(false); // The few lines that follow fit into the socket's buffer.
+                line = line.substring(0, line.length() - HookLine.PATIENT.length());
+            }
+            write(
+                    call,
+                    line.equals(HookLine.SHOW) ? shown() : reply(line, patient ? Optional.of(call) : Optional.empty()));
         } catch (IOException e) {
             LOG.debug("hook: a call ended early: {}", Causes.of(e));
         } finally {
@@ -212,7 +233,8 @@ public final class HookServer implements AutoCloseable {
         return "answers, host " + hook.mode().name().toLowerCase(Locale.ROOT) + "\n";
     }
 
-    private String reply(String line, long limitMs) {
+    /** @param patient the hook, if it may be told to wait for longer */
+    private String reply(String line, Optional<SocketChannel> patient) throws IOException {
         if (line.equals(HookLine.GLASS)) {
             tellGlass();
             return "told\n";
@@ -237,7 +259,7 @@ public final class HookServer implements AutoCloseable {
         waiting.put(id, call);
         inbox.accept(asked.get());
         try {
-            return noted(asked.get(), HookLine.of(call.get(limitMs, TimeUnit.MILLISECONDS), asked.get()));
+            return noted(asked.get(), HookLine.of(await(call, patient), asked.get()));
         } catch (TimeoutException | ExecutionException e) {
             return noted(asked.get(), HookLine.NO_ANSWER);
         } catch (InterruptedException e) {
@@ -245,6 +267,30 @@ public final class HookServer implements AutoCloseable {
             return HookLine.NO_ANSWER;
         } finally {
             waiting.remove(id);
+        }
+    }
+
+    private ReplyCommand await(CompletableFuture<ReplyCommand> call, Optional<SocketChannel> patient)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        long begunNs = nowNs.getAsLong();
+        long toldS = 0;
+        while (true) {
+            try {
+                return call.get(LOOK_MS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                // Whole seconds, rounded up: the number of lines is bounded, and the core gives up first.
+                long extraS = TimeUnit.NANOSECONDS.toSeconds(extraNs.getAsLong() + TimeUnit.SECONDS.toNanos(1) - 1);
+                if (patient.isPresent() && extraS > toldS) {
+                    toldS = extraS;
+                    write(
+                            patient.get(),
+                            HookLine.waitLine(hook.deadline().plusSeconds(toldS).toMillis()));
+                }
+                if (nowNs.getAsLong() - begunNs
+                        > hook.deadline().plusSeconds(toldS).toNanos()) {
+                    throw e;
+                }
+            }
         }
     }
 

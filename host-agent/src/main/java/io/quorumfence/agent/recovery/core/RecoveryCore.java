@@ -34,6 +34,7 @@ public final class RecoveryCore {
     private final HostChecks checks = new HostChecks();
     private final Guests guests;
     private List<String> shutOff = List.of();
+    private boolean hookEnforces;
     private boolean isAnswering;
     private long answeredNs;
     private long answeringSinceNs;
@@ -117,6 +118,7 @@ public final class RecoveryCore {
         }
         isAnswering = true;
         answeredNs = nowNs;
+        hookEnforces = scan.cell().hookEnforces();
         scan.cell().record().ifPresent(record -> catalog.recordIsAt(record.version()));
         List<HostAction> out = new ArrayList<>();
         stored.scan(scan, jobs, tracker.scan(scan, jobs, out, nowNs), out);
@@ -191,6 +193,7 @@ public final class RecoveryCore {
                         .distinct()
                         .toList(),
                 catalog.entries().isDrained(self) ? shutOff : List.of(),
-                guests.vitals(checks.all(nowNs), nowNs));
+                guests.vitals(checks.all(nowNs), nowNs),
+                hookEnforces);
     }
 }

@@ -52,8 +52,14 @@ public record Scan(
      * What the agent's fencing core knows.
      *
      * @param hookEnforces libvirt starts nothing on this host without asking the agent
+     * @param unstarted direct permits under which the hook may still admit a start. Read them before the hypervisor's
+     *     list, which then shows every start that was admitted under another permit
      */
-    public record Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces) {
+    public record Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces, Set<Long> unstarted) {
+        public Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces) {
+            this(record, suspects, hookEnforces, Set.of());
+        }
+
         public boolean hasJoined(HostId host, UUID bootId) {
             return record.flatMap(known -> known.host(host))
                     .filter(entry -> entry.incarnation().bootId().equals(bootId))

@@ -34,6 +34,8 @@ public final class VmStarter {
     private static final long REDEEM_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** A start that an earlier agent process left in libvirt's queue is listed by then. */
     private static final long INHERITED_NS = TimeUnit.SECONDS.toNanos(10);
+    /** How long a direct permit waits for its order. */
+    private static final long UNORDERED_NS = TimeUnit.SECONDS.toNanos(8);
 
     private static final Pattern IMAGE_LOCK = Pattern.compile("Failed to get (shared )?\"[^\"]+\" lock"
             + "|Failed to lock byte|Lockspace resource .* is locked|Failed to acquire lock");
@@ -58,6 +60,8 @@ public final class VmStarter {
     private final Jobs jobs;
     private final Map<Long, Job> byPermit = new HashMap<>();
     private final TreeSet<Long> taken = new TreeSet<>();
+    /** Since when each direct permit has waited for its order. */
+    private final Map<Long, Long> unorderedNs = new HashMap<>();
 
     VmStarter(
             HostId self, HostCatalog catalog, VmTracker tracker, StoredDefinitions stored, OwnerActs acts, Jobs jobs) {
@@ -75,7 +79,9 @@ public final class VmStarter {
     }
 
     public Receipt order(Start order, Scan.Cell cell) {
-        if (taken.contains(order.permit()) || cell.redeemed(self).containsKey(order.permit())) {
+        boolean isUsed = cell.redeemed(self).containsKey(order.permit())
+                && !cell.unstarted().contains(order.permit());
+        if (taken.contains(order.permit()) || isUsed) {
             return new Receipt(isUnderWay(order), "the permit has been used");
         }
         Bundle.Vm known = catalog.find(order.vm())
@@ -89,12 +95,16 @@ public final class VmStarter {
         if (jobs.starting.size() >= JOBS_MAX || !jobs.starting.add(order.vm())) {
             return new Receipt(false, "other starts are under way");
         }
-        taken.add(order.permit());
+        take(order.permit());
+        byPermit.put(order.permit(), new Job(known.entry(), known.definition()));
+        return Receipt.ACCEPTED;
+    }
+
+    private void take(long permit) {
+        taken.add(permit);
         if (taken.size() > REMEMBERED_MAX) {
             taken.pollFirst();
         }
-        byPermit.put(order.permit(), new Job(known.entry(), known.definition()));
-        return Receipt.ACCEPTED;
     }
 
     /** The adapter has connected to the hypervisor: nothing may wait between the redemption and the start. */
@@ -195,13 +205,24 @@ public final class VmStarter {
      * @param answeringNs for how long the hypervisor has answered without a break
      */
     void endUnused(Scan scan, long answeringNs, List<HostAction> out) {
+        unorderedNs.keySet().retainAll(scan.cell().unstarted());
         scan.cell().redeemed(self).forEach((permit, vm) -> {
-            if (!scan.active().containsKey(vm)
+            if (scan.cell().unstarted().contains(permit)) {
+                endUnordered(permit, scan.begunNs(), out);
+            } else if (!scan.active().containsKey(vm)
                     && !jobs.hasOvertaken(vm, scan)
                     && (taken.contains(permit) || answeringNs >= INHERITED_NS)) {
                 out.add(new HostAction.EndPermit(permit));
             }
         });
+    }
+
+    /** It counts as taken first, so that an order which comes now starts nothing under it. */
+    private void endUnordered(long permit, long nowNs, List<HostAction> out) {
+        if (!taken.contains(permit) && nowNs - unorderedNs.computeIfAbsent(permit, id -> nowNs) > UNORDERED_NS) {
+            take(permit);
+            out.add(new HostAction.EndPermit(permit));
+        }
     }
 
     private boolean isCurrent(Job job) {

@@ -162,7 +162,7 @@ class HookProgramTest {
         Ended ended = start();
 
         assertThat(ended.code()).isEqualTo(1);
-        assertThat(ended.err()).contains("no-answer");
+        assertThat(ended.err()).contains("no-answer").doesNotContain("within");
     }
 
     @Test

@@ -1,0 +1,98 @@
+package io.quorumfence.agent.core.permit;
+
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.observation.RequestObservation.GrantAsked;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.RecordChange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Rule 23: grants and redeems a permit of automatic recovery for this host in one change of the record. Like any
+ * redemption it waits until the host is armed (rule 12).
+ */
+final class DirectGrants {
+    /** A host that is not armed by then grants an ordinary permit, which another host can still end. */
+    private static final long ARMING_NS = 2_000 * Timing.MILLI;
+
+    private record Wait(GrantAsked asked, long sinceNs, boolean deciding) {}
+
+    private final PermitContext agent;
+    private final LocalPermits permits;
+    private final GrantRules rules;
+
+    private final Map<ReplyId, Wait> waits = new LinkedHashMap<>();
+
+    DirectGrants(PermitContext agent, LocalPermits permits, GrantRules rules) {
+        this.agent = agent;
+        this.permits = permits;
+        this.rules = rules;
+    }
+
+    void copyFrom(DirectGrants other) {
+        waits.putAll(other.waits);
+    }
+
+    boolean isWaiting() {
+        return !waits.isEmpty();
+    }
+
+    void asked(GrantAsked asked, long nowNs, Out out) {
+        boolean direct = RecoveryCalls.isDirect(asked.requestId())
+                && asked.destination().equals(agent.self())
+                && agent.context.asksForEachStart();
+        if (!direct) {
+            rules.asked(asked, nowNs, out);
+        } else if (rules.passes(asked, nowNs, out)) {
+            waits.put(asked.reply(), new Wait(asked, nowNs, false));
+        }
+    }
+
+    void progress(long nowNs, Out out) {
+        for (Wait wait : List.copyOf(waits.values())) {
+            if (!wait.deciding()) {
+                submit(wait, nowNs, out);
+            }
+        }
+    }
+
+    private void submit(Wait wait, long nowNs, Out out) {
+        GrantAsked asked = wait.asked();
+        if (!rules.passes(asked, nowNs, out)) {
+            waits.remove(asked.reply());
+        } else if (agent.lease.isArmed() || !agent.policy.canArm()) {
+            waits.put(asked.reply(), new Wait(asked, wait.sinceNs(), true));
+            agent.replica.submit(
+                    new RecordChange.GrantRedeemed(GrantRules.change(asked), agent.local.requireLife()),
+                    new PermitRequest.GrantWanted(asked.reply(), asked.requestId(), asked.vm()),
+                    nowNs);
+        } else if (nowNs - wait.sinceNs() > ARMING_NS + agent.lanes.beatGapNs()) {
+            waits.remove(asked.reply());
+            rules.asked(asked, nowNs, out);
+        }
+    }
+
+    /**
+     * Only this process's own decision prepares a permit. It comes after every end that an earlier process had
+     * proposed, which a mere sight of the record does not.
+     */
+    void decided(PermitRequest.GrantWanted wanted, CellRecord record) {
+        if (waits.remove(wanted.reply()) == null) {
+            return;
+        }
+        for (Permit permit : record.openPermits(wanted.vm())) {
+            if (permit.requestId().equals(wanted.requestId()) && permits.isUntold(permit)) {
+                permits.of(permit.id()).prepare();
+            }
+        }
+    }
+
+    void refused(PermitRequest.GrantWanted wanted) {
+        waits.remove(wanted.reply());
+    }
+}

@@ -1,0 +1,128 @@
+package io.quorumfence.agent.effect.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.config.Hook;
+import io.quorumfence.config.HookMode;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.RequestObservation.StartAsked;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real hook and the real socket on slow storage, and each of them with a played partner of an older release. */
+class HookPatienceTest {
+    private static final VmId VM = VmId.of("5f000000-0000-4000-8000-00000000abcd");
+    private static final Hook HOOK = new Hook(HookMode.ENFORCE, Duration.ofSeconds(2));
+
+    @TempDir
+    private Path dir;
+
+    private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
+
+    private HookServer serve(long extraS) {
+        HookServer server = new HookServer(
+                dir,
+                dir.resolve("hook"),
+                HOOK,
+                seen::add,
+                asked -> Optional.empty(),
+                () -> TimeUnit.SECONDS.toNanos(extraS),
+                System::nanoTime);
+        server.start();
+        Await.until("the socket is there", () -> Files.exists(dir.resolve(HookServer.SOCKET)));
+        return server;
+    }
+
+    private Process start() throws IOException {
+        String program = Natives.program("qf-hook").toString();
+        Process hook = new ProcessBuilder(
+                        program, "--conf", dir.resolve("hook").toString(), "v1", "start", "begin", "-")
+                .start();
+        try (OutputStream xml = hook.getOutputStream()) {
+            xml.write(("<domain><uuid>" + VM + "</uuid></domain>").getBytes(StandardCharsets.UTF_8));
+        }
+        return hook;
+    }
+
+    private static String read(SocketChannel from) throws IOException {
+        return new BufferedReader(Channels.newReader(from, StandardCharsets.UTF_8)).readLine();
+    }
+
+    private static void write(SocketChannel to, String text) throws IOException {
+        to.write(StandardCharsets.UTF_8.encode(text));
+    }
+
+    @Test
+    void slowStorageMovesTheDeadline() throws Exception {
+        try (HookServer server = serve(30)) {
+            Process hook = start();
+            StartAsked asked = (StartAsked) seen.take();
+
+            assertThat(hook.waitFor(3, TimeUnit.SECONDS))
+                    .as("ended by its deadline")
+                    .isFalse();
+            server.accept(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
+            assertThat(hook.waitFor()).isZero();
+        }
+    }
+
+    @Test
+    void theMovedDeadlineEndsTheWait() throws Exception {
+        HookServer server = serve(1);
+        try (server) {
+            Process hook = start();
+
+            assertThat(hook.waitFor()).isEqualTo(1);
+            assertThat(hook.getErrorStream()).asString(StandardCharsets.UTF_8).contains("no-answer");
+        }
+    }
+
+    @Test
+    void anOlderHookGetsNothingButItsAnswer() throws Exception {
+        try (HookServer server = serve(30);
+                SocketChannel hook = SocketChannel.open(UnixDomainSocketAddress.of(dir.resolve(HookServer.SOCKET)))) {
+            write(hook, "start v1 vm=" + VM + " incoming=0 remains=0 asked=1\n");
+            StartAsked asked = (StartAsked) seen.take();
+
+            assertThat(seen.poll(300, TimeUnit.MILLISECONDS)).isNull();
+            server.accept(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));
+            assertThat(read(hook)).isEqualTo("allow 50");
+        }
+    }
+
+    @Test
+    void anOlderAgentIsAskedAgainInItsOwnWords() throws Exception {
+        new HookFile(dir.resolve("hook"), dir, HOOK).keep();
+        try (ServerSocketChannel agent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            agent.bind(UnixDomainSocketAddress.of(dir.resolve(HookServer.SOCKET)));
+            Process hook = start();
+            try (SocketChannel first = agent.accept()) {
+                assertThat(read(first)).endsWith(HookLine.PATIENT);
+                write(first, HookLine.NOT_UNDERSTOOD);
+            }
+            try (SocketChannel second = agent.accept()) {
+                assertThat(read(second)).matches("start v1 vm=" + VM + " incoming=0 remains=\\d+ asked=\\d+");
+                write(second, "allow 50\n");
+            }
+            assertThat(hook.waitFor()).isZero();
+        }
+    }
+}

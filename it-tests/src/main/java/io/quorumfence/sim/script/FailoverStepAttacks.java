@@ -1,0 +1,138 @@
+package io.quorumfence.sim.script;
+
+import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
+import static io.quorumfence.sim.script.DefaultCell.vmOf;
+
+import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Profile;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.sim.world.SimOwners;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Counts the record's versions from a power loss until automatic recovery has started the VM, with default times. */
+final class FailoverStepAttacks {
+    /** The fence claim, its proof, and the permit. */
+    private static final int VERSIONS = 3;
+
+    private static final long LONG_MS = 200_000;
+
+    private final RecoveryStage cell;
+    private final Stage stage;
+
+    private FailoverStepAttacks(int hosts, boolean bmc) {
+        List<CellConfig> configs = DefaultCell.configs(hosts, Profile.NORMAL, STOP_VMS, false).stream()
+                .map(one -> one.hooked(DefaultCell.ENFORCE))
+                .toList();
+        stage = bmc ? PowerAttacks.powered(configs, Duration.ofSeconds(1)) : new Stage(configs, 42);
+        cell = new RecoveryStage(stage, SimOwners.Setup.PLAIN);
+    }
+
+    static List<Attack> all() {
+        return List.of(
+                attack("steps-by-time", "a host without a BMC loses power", 3, false, it -> it.one(0, VERSIONS)),
+                attack("steps-by-time-at-250ms", "the same on slow storage", 3, false, it -> it.one(250, VERSIONS)),
+                attack("steps-by-time-at-1s", "the same at 1 s a request", 3, false, it -> it.one(1_000, VERSIONS)),
+                attack("steps-by-power", "a host with a BMC loses power", 3, true, it -> it.one(0, VERSIONS + 1)),
+                attack("steps-by-power-at-250ms", "the same on slow storage", 3, true, it -> it.one(250, VERSIONS + 1)),
+                attack("steps-to-empty-hosts", "no destination is armed", 3, false, FailoverStepAttacks::empty),
+                attack("steps-of-two-coordinators", "both ask for the VM", 4, false, FailoverStepAttacks::race),
+                attack("steps-beside-older-agents", "one survivor is newer", 3, false, it -> it.older(3, VERSIONS)),
+                attack("steps-to-older-agents", "no survivor is newer", 3, false, it -> it.older(2, VERSIONS + 2)),
+                attack("steps-of-90-vms", "a full host loses power", 4, false, FailoverStepAttacks::many),
+                attack("steps-keep-apart", "two coordinators place a group", 4, false, FailoverStepAttacks::apart));
+    }
+
+    private static Attack attack(
+            String name, String what, int hosts, boolean bmc, Consumer<FailoverStepAttacks> script) {
+        return new Attack(name, what, () -> {
+            FailoverStepAttacks it = new FailoverStepAttacks(hosts, bmc);
+            script.accept(it);
+            return it.stage.verdict();
+        });
+    }
+
+    private void slowDown(long latencyMs) {
+        stage.cell.hosts().forEach(host -> stage.cell.faults.latency(host.index, latencyMs * SimCell.MILLI));
+        stage.run(10_000);
+    }
+
+    private void one(long latencyMs, int versions) {
+        slowDown(latencyMs);
+        long before = stage.record().version();
+        stage.powerOff(1);
+        DefaultCell.mustBeProven(stage, 1, LONG_MS);
+        long provenNs = stage.cell.time.nowNs();
+        cell.within(LONG_MS, () -> cell.runs(RecoveryStage.VM), "the VM does not run");
+        long took = stage.record().version() - before;
+        long startMs = (stage.cell.time.nowNs() - provenNs) / SimCell.MILLI;
+        stage.must(startMs <= 1_500 + 14 * latencyMs, "I7", "the VM starts " + startMs + " ms after the proof");
+        stage.must(took <= versions, "I7", "the failover took " + took + " versions of the record");
+        cell.mustHaveStarted(1, 15_000);
+    }
+
+    private void empty() {
+        stage.h(2).vms.stop(vmOf(2));
+        stage.h(3).vms.stop(vmOf(3));
+        stage.run(90_000);
+        stage.must(!AgentFacts.isArmed(stage.cell.agent(stage.h(2).id)), "SCRIPT", "h2 is still armed");
+        one(250, VERSIONS);
+    }
+
+    private void race() {
+        cell.recovery.startCoordinator();
+        one(250, VERSIONS);
+    }
+
+    /** From this host on, agents report nothing of direct permits. The VM goes to h2. */
+    private void older(int from, int versions) {
+        stage.cell.hosts().subList(from - 1, 3).forEach(cell.recovery.withoutDirect::add);
+        cell.recovery.drain(stage.h(3));
+        stage.h(3).vms.stop(vmOf(3));
+        stage.run(5_000);
+        one(0, versions);
+    }
+
+    private List<VmId> addVms(int count, VmPolicy policy) {
+        List<VmId> vms = IntStream.range(0, count)
+                .mapToObj(vm -> new VmId(new UUID(9, vm)))
+                .toList();
+        vms.forEach(vm -> cell.recovery.guests.policies.put(vm, policy));
+        stage.cell.gated = false;
+        vms.forEach(stage.h(1)::adopt);
+        stage.run(5_000);
+        stage.cell.gated = true;
+        return vms;
+    }
+
+    /** The throttle lets ten VMs start on a host at a time, and those that come together share a version. */
+    private void many() {
+        List<VmId> vms = addVms(89, new VmPolicy(null, null, null, null, null));
+        slowDown(100);
+        stage.powerOff(1);
+        DefaultCell.mustBeProven(stage, 1, LONG_MS);
+        long before = stage.record().version();
+        cell.within(LONG_MS, () -> vms.stream().allMatch(cell::runs), "not all VMs run");
+        long took = stage.record().version() - before;
+        stage.must(took <= 25, "I7", "90 starts took " + took + " versions of the record");
+    }
+
+    private void apart() {
+        List<VmId> vms = addVms(3, new VmPolicy(null, null, null, List.of("db"), null));
+        cell.recovery.startCoordinator();
+        slowDown(100);
+        stage.powerOff(1);
+        cell.within(LONG_MS, () -> vms.stream().allMatch(cell::runs), "not all VMs run");
+        for (SimHost host : stage.cell.hosts()) {
+            long members = vms.stream().filter(host.vms::isRunning).count();
+            stage.must(members <= 1, "APART", host.id + " runs " + members + " VMs of one group");
+        }
+    }
+}
