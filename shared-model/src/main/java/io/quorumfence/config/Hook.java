@@ -12,7 +12,7 @@ public record Hook(HookMode mode, Duration deadline) {
     private static final Duration WAY = Duration.ofMillis(300);
 
     /** The longest that libvirt waits on any storage. {@code qf-hook} has the same bound. */
-    public static final Duration LONGEST = Duration.ofSeconds(120);
+    public static final Duration LONGEST = Duration.ofMinutes(2);
 
     public static final Hook OFF = new Hook(HookMode.OFF, Duration.ofSeconds(15));
 

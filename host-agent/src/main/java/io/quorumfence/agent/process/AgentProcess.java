@@ -219,7 +219,11 @@ public final class AgentProcess {
         recovery.tellNames(names::learn);
         ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local)));
         return new Callers(
-                new AgentApi(apiSettings(tls), sources, inbox, this::latencyMs), hook, recovery, guard, disks);
+                new AgentApi(apiSettings(tls), sources, recovery.watching(inbox), this::latencyMs),
+                hook,
+                recovery,
+                guard,
+                disks);
     }
 
     private void watchHealth(Callers callers) {

@@ -16,6 +16,7 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.ActiveAlert;
 import io.quorumfence.model.message.AlertSubject;
+import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -162,6 +163,16 @@ public final class RecoveryAgent {
     /** Takes the core's replies to recovery and passes the others on. */
     public Consumer<ReplyCommand> before(Consumer<ReplyCommand> others) {
         return permits.before(others);
+    }
+
+    /** Passes the API's requests on, and learns from them which VMs are about to start here. Does not block. */
+    public Consumer<Observation> watching(Consumer<Observation> inbox) {
+        return request -> {
+            inbox.accept(request);
+            if (request instanceof RequestObservation.GrantAsked asked && RecoveryCalls.isDirect(asked.requestId())) {
+                starter.permitAsked(asked);
+            }
+        };
     }
 
     /** Adds recovery's routes to the agent's API. */

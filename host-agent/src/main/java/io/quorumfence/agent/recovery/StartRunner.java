@@ -1,10 +1,12 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.agent.recovery.core.EarlyChecks;
 import io.quorumfence.agent.recovery.core.StartStep;
 import io.quorumfence.agent.recovery.core.VmStarter;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.agent.recovery.host.StartCheck;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.observation.RequestObservation.GrantAsked;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.RecoveryCalls.Start;
 import java.io.IOException;
@@ -26,10 +28,20 @@ final class StartRunner {
 
     private final Host host;
     private final StartCheck checks;
+    /** Used under the lock of the replica. */
+    private final EarlyChecks<FutureTask<StartCheck.Result>> early;
 
     StartRunner(Host host) {
         this.host = host;
         checks = new StartCheck(host.resources());
+        early = new EarlyChecks<>(host.self());
+    }
+
+    /** Returns at once. */
+    void permitAsked(GrantAsked asked) {
+        host.threads()
+                .execute(() ->
+                        host.replica().run(core -> early.asked(asked, core.starter(), this::begin, System.nanoTime())));
     }
 
     Receipt start(Start order) {
@@ -69,7 +81,8 @@ final class StartRunner {
 
     private StartStep take(Start order, StartStep step, Hypervisor.Session session) throws IOException {
         if (step instanceof StartStep.Check check) {
-            StartCheck.Result found = check(check);
+            StartCheck.Result found = await(ask(starter -> early.take(order, starter, System.nanoTime()))
+                    .orElseGet(() -> begin(check)));
             return ask(starter -> starter.checked(order, found.sights(), found.overlay(), System.nanoTime()));
         }
         if (step instanceof StartStep.Redeem redeem) {
@@ -89,10 +102,14 @@ final class StartRunner {
     }
 
     /** The check runs on another thread, which a hung mount may keep. */
-    private StartCheck.Result check(StartStep.Check check) throws IOException {
+    private FutureTask<StartCheck.Result> begin(StartStep.Check check) {
         FutureTask<StartCheck.Result> task =
                 new FutureTask<>(() -> checks.run(host.hypervisor(), check.parts(), check.leftovers(), check.known()));
         host.threads().execute(task);
+        return task;
+    }
+
+    private StartCheck.Result await(FutureTask<StartCheck.Result> task) throws IOException {
         try {
             return task.get(CHECK_S, TimeUnit.SECONDS);
         } catch (TimeoutException e) {

@@ -27,7 +27,8 @@ final class DirectPermitMutants {
                         .core(
                                 "Redemptions.java",
                                 "permits.isAt(wait.permit(), LocalPermit.Stage.PREPARED)",
-                                "agent.record().flatMap(it -> it.permit(wait.permit())).filter(permits::isUntold).isPresent()")
+                                "agent.record().flatMap(it -> it.permit(wait.permit()))"
+                                        + ".filter(permits::isUntold).isPresent()")
                         .shownBy("direct-successor"),
                 edit(
                                 "direct-is-idle",

@@ -61,6 +61,7 @@ final class FailoverStepAttacks {
 
     private void slowDown(long latencyMs) {
         stage.cell.hosts().forEach(host -> stage.cell.faults.latency(host.index, latencyMs * SimCell.MILLI));
+        cell.recovery.checkDelayNs = 8 * latencyMs * SimCell.MILLI;
         stage.run(10_000);
     }
 

@@ -130,12 +130,19 @@ public final class SimCalls {
         boolean sent = to.powered
                 && cell.network.call(from, to.index, () -> {
                     if (to.agent.state() != null) {
-                        cell.ceph.ask(to, question.apply(id));
+                        arrive(to, question.apply(id));
                     }
                 });
         // Refused connections and unreachable networks are told at once, as a rule; silence is waited out.
         long patience = sent || cell.chance(0.5) ? timeoutNs : 5 * SimCell.MILLI;
         cell.time.after(patience, () -> once.accept(null));
+    }
+
+    private void arrive(SimHost at, RequestObservation request) {
+        cell.ceph.ask(at, request);
+        if (cell.recovery != null && request instanceof RequestObservation.GrantAsked asked) {
+            cell.recovery.agent(at).now(process -> process.jobs.permitAsked(asked));
+        }
     }
 
     /** A question from the same host, over no network: the hook's. */

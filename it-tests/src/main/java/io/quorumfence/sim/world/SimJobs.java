@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.recovery.core.EarlyChecks;
 import io.quorumfence.agent.recovery.core.StartStep;
 import io.quorumfence.agent.recovery.core.VmStarter;
 import io.quorumfence.agent.recovery.host.Hypervisor;
@@ -8,8 +9,10 @@ import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.RecoveryCalls.Start;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,9 @@ final class SimJobs {
     private static final long LOOK_NS = 100 * SimCell.MILLI;
     private static final int HANDOVER_LOOKS = 100;
 
+    private record Found(Map<String, Part.Sight> sights, Optional<String> overlay, long doneNs) {}
+
+    private final EarlyChecks<Found> early;
     private final SimRecoveryProcess process;
     private final SimHost host;
     private final SimRecovery recovery;
@@ -29,6 +35,7 @@ final class SimJobs {
         this.process = process;
         this.recovery = recovery;
         host = process.host;
+        early = new EarlyChecks<>(host.id);
         starter = process.core.starter();
     }
 
@@ -42,13 +49,23 @@ final class SimJobs {
         return isAccepted;
     }
 
+    void permitAsked(RequestObservation.GrantAsked asked) {
+        early.asked(asked, starter, this::look, host.nowNs());
+    }
+
+    private Found look(StartStep.Check check) {
+        return new Found(
+                process.scans.sights(check.parts()),
+                recovery.images.overlayOn(host, check.parts(), check.leftovers(), check.known()),
+                host.cell.time.nowNs() + CHECK_NS + recovery.checkDelayNs);
+    }
+
     private void take(Start order, StartStep step) {
         if (step instanceof StartStep.Check check) {
-            process.after(CHECK_NS, () -> {
-                Optional<String> overlay =
-                        recovery.images.overlayOn(host, check.parts(), check.leftovers(), check.known());
-                take(order, starter.checked(order, process.scans.sights(check.parts()), overlay, host.nowNs()));
-            });
+            Found found = early.take(order, starter, host.nowNs()).orElseGet(() -> look(check));
+            process.after(
+                    Math.max(0, found.doneNs() - host.cell.time.nowNs()),
+                    () -> take(order, starter.checked(order, found.sights(), found.overlay(), host.nowNs())));
         } else if (step instanceof StartStep.Redeem redeem) {
             process.after(redeem.afterNs() + recovery.redeemPauseNs, () -> redeem(order));
         } else if (step instanceof StartStep.Start start) {

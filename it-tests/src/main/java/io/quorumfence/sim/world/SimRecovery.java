@@ -22,6 +22,9 @@ public final class SimRecovery {
     /** Starts that recovery handed to libvirt. */
     public int starts;
 
+    /** What slow disks add to the check of a VM's files. */
+    public long checkDelayNs;
+
     /** How long an agent dawdles between the check of a start and its redemption. */
     public long redeemPauseNs;
 

@@ -96,7 +96,8 @@ final class GrantRules {
         }
         long sinceNs = permits.of(permit.id()).unusedSinceNs.orElse(nowNs);
         boolean told = permit.stage() == PermitStage.REDEEMED && !permits.isUntold(permit);
-        boolean old = permit.stage() == PermitStage.GRANTED || permits.isAt(permit.id(), LocalPermit.Stage.PREPARED)
+        boolean unused = permit.stage() == PermitStage.GRANTED || permits.isAt(permit.id(), LocalPermit.Stage.PREPARED);
+        boolean old = unused
                 ? nowNs - sinceNs > 2 * agent.detector.suspectNs(permit.lastHost())
                 : told && !permits.awaitsList(permit.id());
         return agent.disks

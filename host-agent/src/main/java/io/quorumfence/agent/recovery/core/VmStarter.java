@@ -109,13 +109,24 @@ public final class VmStarter {
 
     /** The adapter has connected to the hypervisor: nothing may wait between the redemption and the start. */
     public StartStep begin(Start order) {
-        Machine machine = job(order).entry.machine();
-        return machine == null
-                ? new StartStep.Redeem(0)
-                : new StartStep.Check(
+        return checkOf(entryOf(order)).map(StartStep.class::cast).orElse(new StartStep.Redeem(0));
+    }
+
+    Optional<StartStep.Check> checkOf(VmEntry entry) {
+        return Optional.ofNullable(entry.machine())
+                .map(machine -> new StartStep.Check(
                         machine.parts(),
                         machine.leftovers(),
-                        catalog.entries().diskUsers().needs());
+                        catalog.entries().diskUsers().needs()));
+    }
+
+    VmEntry entryOf(Start order) {
+        return job(order).entry;
+    }
+
+    /** The VM's entry, unless a start of it is under way. */
+    Optional<VmEntry> unordered(VmId vm) {
+        return catalog.entries().vm(vm).filter(entry -> !jobs.starting.contains(vm));
     }
 
     /**

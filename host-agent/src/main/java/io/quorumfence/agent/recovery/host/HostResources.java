@@ -58,6 +58,10 @@ public final class HostResources {
         checksums = new Checksums(threads, changed);
     }
 
+    Executor threads() {
+        return threads;
+    }
+
     public static Memory memory() throws IOException {
         Map<String, Long> kiB = MEMINFO.matcher(Files.readString(Path.of("/proc/meminfo")))
                 .results()

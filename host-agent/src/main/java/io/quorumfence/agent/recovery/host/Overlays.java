@@ -12,10 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the overlay of an external snapshot that its host did not publish before it failed. Thread-safe. */
 final class Overlays {
+    private static final Logger LOG = LoggerFactory.getLogger(Overlays.class);
     /** An overlay is made before qemu flushes the disk below it, and an idle guest does not write it afterwards. */
     private static final long EARLIER_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -46,6 +50,21 @@ final class Overlays {
         }
     }
 
+    /** Begins the listings that {@link #find} needs, so that they overlap with other looks. Returns at once. */
+    void prefetch(Collection<Path> places, long askedNs, Executor threads) {
+        places.forEach(place -> threads.execute(() -> {
+            try {
+                list(place, askedNs);
+            } catch (IOException e) {
+                LOG.debug("{} will be listed again: {}", place, e.getMessage());
+            }
+        }));
+    }
+
+    private Map<Path, Long> list(Path place, long askedNs) throws IOException {
+        return directories.computeIfAbsent(place, any -> new Directory()).list(place, askedNs);
+    }
+
     /**
      * An image that lies on one of the disks and is not older than it, or a recent one that cannot be read.
      * Blocks for as long as the file system does.
@@ -53,14 +72,15 @@ final class Overlays {
      * @param disks the files that the VM would write, by their paths
      * @param places the directories to search
      * @param known images that are accounted for
+     * @param askedNs no listing that began before this counts
      */
     Optional<Path> find(
             Map<String, FileLooks.Look> disks,
             Collection<Path> places,
             Set<String> known,
-            List<Machine.Leftover> leftovers)
+            List<Machine.Leftover> leftovers,
+            long askedNs)
             throws IOException {
-        long askedNs = System.nanoTime();
         Map<Path, Long> sinceNs = new HashMap<>();
         disks.forEach((path, disk) -> {
             sinceNs.put(Path.of(path).normalize(), disk.modifiedNs() - EARLIER_NS);
@@ -69,16 +89,13 @@ final class Overlays {
         long earliestNs = sinceNs.values().stream().reduce(Long.MAX_VALUE, Math::min);
         Map<Path, Long> candidates = new HashMap<>();
         for (Path place : disks.isEmpty() ? List.<Path>of() : places) {
-            directories
-                    .computeIfAbsent(place, any -> new Directory())
-                    .list(place, askedNs)
-                    .forEach((file, modifiedNs) -> {
-                        if (modifiedNs >= earliestNs
-                                && !known.contains(file.toString())
-                                && !leftovers.contains(new Machine.Leftover(file.toString(), modifiedNs))) {
-                            candidates.put(file, modifiedNs);
-                        }
-                    });
+            list(place, askedNs).forEach((file, modifiedNs) -> {
+                if (modifiedNs >= earliestNs
+                        && !known.contains(file.toString())
+                        && !leftovers.contains(new Machine.Leftover(file.toString(), modifiedNs))) {
+                    candidates.put(file, modifiedNs);
+                }
+            });
         }
         return Qcow2.backingFiles(candidates.keySet().stream().sorted().toList()).entrySet().stream()
                 .filter(image -> image.getKey().equals(image.getValue())

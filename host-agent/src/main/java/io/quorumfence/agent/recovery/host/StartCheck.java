@@ -49,6 +49,12 @@ public final class StartCheck {
             HostResources.path(part.need(), place).filter(path -> !isSkipped).ifPresent(path -> paths.put(part, path));
             sights.put(part.need(), part.need().startsWith(DiskXml.VOLUME) ? resources.named(part, place) : probed);
         }
+        long askedNs = System.nanoTime();
+        if (paths.entrySet().stream()
+                .anyMatch(one ->
+                        one.getKey().use().writesDisk() && !one.getValue().startsWith("/dev/"))) {
+            overlays.prefetch(directories(paths, leftovers), askedNs, resources.threads());
+        }
         Map<String, MountProbe.Found> files = look(paths.values().stream());
         Map<String, FileLooks.Look> disks = new HashMap<>();
         paths.forEach((part, path) -> {
@@ -60,7 +66,13 @@ public final class StartCheck {
                 disks.put(path, file.look());
             }
         });
-        return new Result(sights, overlay(paths, disks, leftovers, known));
+        Set<String> accounted =
+                known.stream().flatMap(need -> resources.path(need).stream()).collect(Collectors.toSet());
+        // Only now are the mounts known that the look has set off.
+        Set<Path> directories = directories(paths, leftovers);
+        return new Result(
+                sights,
+                overlays.find(disks, directories, accounted, leftovers, askedNs).map(Path::toString));
     }
 
     private static Map<String, Place> volumes(Hypervisor hypervisor, List<Part> parts) throws IOException {
@@ -76,12 +88,8 @@ public final class StartCheck {
         }
     }
 
-    private Optional<String> overlay(
-            Map<Part, String> paths,
-            Map<String, FileLooks.Look> disks,
-            List<Machine.Leftover> leftovers,
-            Set<String> known)
-            throws IOException {
+    /** Where an overlay of one of the images may lie. */
+    private static Set<Path> directories(Map<Part, String> paths, List<Machine.Leftover> leftovers) throws IOException {
         List<String> images = paths.entrySet().stream()
                 .filter(image -> isImage(image.getKey()))
                 .map(Map.Entry::getValue)
@@ -89,15 +97,12 @@ public final class StartCheck {
         // A server that the VM has left may be off for good.
         Mounts mounts = Mounts.read();
         Set<Mounts.Mount> used = images.stream().map(mounts::of).collect(Collectors.toSet());
-        Set<Path> directories = Stream.concat(
+        return Stream.concat(
                         images.stream(),
                         leftovers.stream().map(Machine.Leftover::path).filter(path -> used.contains(mounts.of(path))))
                 .map(path -> Path.of(path).getParent())
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
-        Set<String> accounted =
-                known.stream().flatMap(need -> resources.path(need).stream()).collect(Collectors.toSet());
-        return overlays.find(disks, directories, accounted, leftovers).map(Path::toString);
     }
 
     /** When each of these images that still exists was last modified. */

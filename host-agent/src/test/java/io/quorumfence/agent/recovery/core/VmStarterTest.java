@@ -7,11 +7,16 @@ import static io.quorumfence.agent.recovery.core.CoreHost.VM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.Rung;
 import io.quorumfence.model.command.ReplyCommand.ReplyRefused;
+import io.quorumfence.model.observation.RequestObservation.GrantAsked;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.record.PermitBasis;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** One start by recovery, from the order to the end of its permit. */
 class VmStarterTest {
     private static final HostAction END_PERMIT = new HostAction.EndPermit(PERMIT);
+
+    private static final PermitBasis PROOF = new PermitBasis.ProvenClaim(new FenceToken(1));
 
     private final CoreHost host = CoreHost.runningTheVm();
     private final VmStarter starter = host.starter;
@@ -49,6 +56,46 @@ class VmStarterTest {
         assertThat(host.started(order)).isEqualTo(new StartStep.Done(""));
         assertThat(starter.order(order, host.cell()).accepted()).isFalse();
         assertThat(starter.isUnderWay(order)).isFalse();
+    }
+
+    private Optional<String> earlyCheck(PermitBasis basis, Runnable meanwhile) {
+        host.crash();
+        EarlyChecks<String> early = new EarlyChecks<>(CoreHost.H1);
+        String request = RecoveryCalls.REQUEST_PREFIX + "1" + RecoveryCalls.DIRECT_SUFFIX;
+        GrantAsked asked = new GrantAsked(new ReplyId(1), request, CoreHost.VM, CoreHost.H1, CoreHost.H1, basis, 1_000);
+        early.asked(asked, starter, check -> "begun", host.nowNs);
+        meanwhile.run();
+        RecoveryCalls.Start order = host.order();
+        starter.order(order, host.cell());
+        Optional<String> taken = early.take(order, starter, host.nowNs);
+        assertThat(early.take(order, starter, host.nowNs)).as("a second time").isEmpty();
+        return taken;
+    }
+
+    @Test
+    void usesTheCheckThatBeganWithTheRequestForThePermit() {
+        assertThat(earlyCheck(PROOF, () -> {})).contains("begun");
+    }
+
+    @Test
+    void checksNothingEarlyWithoutAProof() {
+        PermitBasis word = new PermitBasis.HostSays(CoreHost.H1, new Incarnation(1, CoreHost.BOOT), Rung.HOST_SAYS);
+        assertThat(earlyCheck(word, () -> {})).isEmpty();
+    }
+
+    @Test
+    void checksAgainIfTheEarlyCheckIsOld() {
+        assertThat(earlyCheck(PROOF, () -> host.scanAfter(CoreHost.MINUTE_NS))).isEmpty();
+    }
+
+    @Test
+    void checksAgainIfTheVmHasChangedSince() {
+        assertThat(earlyCheck(
+                        PROOF,
+                        () -> host.core
+                                .catalog()
+                                .count(host.entry(), entry -> entry.failed(CoreHost.H2, VmFailure.Kind.START, "no"))))
+                .isEmpty();
     }
 
     @Test
