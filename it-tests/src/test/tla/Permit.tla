@@ -1,6 +1,7 @@
 ------------------------------- MODULE Permit -------------------------------
-(* The cell record and what hangs on it: joins, claims and their stages, takeover, power with its intent, the shell,
-   rebirth, the boot barrier, and permits from grant to start. One VM. The record is one linearizable value here
+(* The cell record and what hangs on it: joins, claims and their stages, takeover, power with and without an intent,
+   SSH, an operator's confirmation, rebirth, the boot barrier, and permits from grant to start. One VM.
+   The record is one linearizable value here
    (Register.tla shows that), every decision one step. Time is gone: the rung `time` may be climbed only when an armed
    host is dead (Lease.tla shows that), and at any moment when the keeper holds no expiry. *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
@@ -24,11 +25,15 @@ VARIABLES
     said,      \* incarnation of the host whose word "not here" some gate holds, 0 for none
     flying,    \* per claim: whose power command is on its way, or about to be sent by one who is stopped
     shell,     \* per claim: a shell has put the barrier and not yet listed
-    stale      \* a fence ended a VM of another incarnation than its claim's
+    stale,     \* a fence ended a VM of another incarnation than its claim's
+    late,      \* the host lost power under the VM, whose last writes may still land; only with "status" or "operator"
+    status,    \* how often its fence device has reported off in a row, and the incarnation joined at the first query
+    confirmed  \* the incarnation that an operator has confirmed dead, 0 for none
 
 machine == <<up, boot, runs, hook, barrier, arm>>
 record == <<joined, gone, claims, permits>>
-flight == <<said, flying, shell, stale>>
+death == <<late, status, confirmed>>
+flight == <<said, flying, shell, stale, death>>
 vars == <<machine, record, flight>>
 
 Off(rule) == rule \in Removed
@@ -52,20 +57,28 @@ Init ==
     /\ permits = <<[on |-> First, life |-> 1, basis |-> 0, stage |-> "REDEEMED"]>>
     /\ said = [h \in Hosts |-> 0] /\ flying = [k \in 1..MaxClaims |-> {}]
     /\ shell = [k \in 1..MaxClaims |-> FALSE] /\ stale = FALSE
+    /\ late = [h \in Hosts |-> FALSE] /\ status = [h \in Hosts |-> [life |-> 0, offs |-> 0]]
+    /\ confirmed = [h \in Hosts |-> 0]
 
 ---------------------------------------------------------------------------
 (* Machines. *)
 Down(h) == /\ up' = [up EXCEPT ![h] = FALSE] /\ runs' = [runs EXCEPT ![h] = FALSE] /\ hook' = [hook EXCEPT ![h] = 0]
            /\ barrier' = [barrier EXCEPT ![h] = FALSE] /\ arm' = [arm EXCEPT ![h] = "off"]
+           /\ late' = [late EXCEPT ![h] = @ \/ (runs[h] /\ Rungs \cap {"status", "operator"} # {})]
 
-PowerLost(h) == h \notin Steady /\ up[h] /\ Down(h) /\ UNCHANGED <<boot, record, flight>>
+PowerLost(h) == /\ h \notin Steady /\ up[h] /\ Down(h)
+                /\ UNCHANGED <<boot, record, said, flying, shell, stale, status, confirmed>>
+
+LateWriteLands(h) == /\ late[h] /\ late' = [late EXCEPT ![h] = FALSE]
+                     /\ UNCHANGED <<machine, record, said, flying, shell, stale, status, confirmed>>
 
 HostBoots(h) == /\ ~up[h] /\ boot[h] < MaxBoot /\ up' = [up EXCEPT ![h] = TRUE] /\ boot' = [boot EXCEPT ![h] = @ + 1]
                 /\ UNCHANGED <<runs, hook, barrier, arm, record, flight>>
 
 (* A new kernel boot id is the proof that the life before is over: claims on it are proven, its permits end. What a
-   power intent started may still be on its way, so that stays open. *)
+   power intent started may still be on its way, so that stays open. A host waits the flight time after boot. *)
 HostJoined(h) ==
+    /\ ~late[h]
     /\ up[h] /\ joined[h] < boot[h] /\ joined' = [joined EXCEPT ![h] = boot[h]] /\ gone' = [gone EXCEPT ![h] = FALSE]
     /\ claims' = [k \in Claims |-> IF claims[k].stage = "CLAIMED" /\ claims[k].suspect = h
                                    THEN [claims[k] EXCEPT !.stage = "PROVEN", !.level = "HOST_GONE"] ELSE claims[k]]
@@ -95,18 +108,19 @@ ClaimDecided(c, s) ==
                                       stage |-> "CLAIMED", level |-> "NONE"])
     /\ UNCHANGED <<machine, joined, gone, permits, flight>>
 
+(* For any reason: the claimer sees the suspect, is unfit, is in shadow mode or shuts down, or the suspect objects. *)
 ClaimWithdrawn(k) ==
-    /\ claims[k].stage = "CLAIMED" /\ (Works(k) \/ (Member(claims[k].suspect) /\ boot[claims[k].suspect] = claims[k].life))
+    /\ claims[k].stage = "CLAIMED" /\ (Member(claims[k].claimer) \/ Member(claims[k].suspect))
     /\ Stage(k, "WITHDRAWN") /\ UNCHANGED <<machine, joined, gone, permits, flight>>
 
-(* An open intent passes on only when its holder's life is proven to be over, machine and all, and its command has
+(* A peer ends an open intent only when its holder's life is proven to be over, machine and all, and its command has
    had its flight time: a holder that is merely without VMs may still send it. *)
 HolderOver(k) == \E j \in Claims :
     /\ claims[j].stage = "PROVEN" /\ claims[j].suspect = claims[k].claimer /\ claims[k].claimerLife <= claims[j].life
     /\ Off("TwoLevels") \/ (claims[j].level = "HOST_GONE" /\ claims[k].claimer \notin flying[k])
-MayPass(k) == \/ claims[k].stage = "CLAIMED"
-              \/ claims[k].stage = "POWER_INTENT" /\ (HolderOver(k) \/ Off("IntentNotTakenOver"))
+MayPass(k) == claims[k].stage = "CLAIMED" \/ (claims[k].stage = "POWER_INTENT" /\ Off("IntentNotTakenOver"))
 
+(* At any moment: the claimer may be silent, may have restarted, or may hand the claim on itself. *)
 ClaimTakenOver(c, k) ==
     /\ MayPass(k) /\ claims[k].claimer # c /\ Fit(c, claims[k].suspect)
     /\ claims' = [claims EXCEPT ![k].claimer = c, ![k].claimerLife = boot[c]]
@@ -119,9 +133,14 @@ Proven(k, level) ==
 
 Dead(k) == ~up[claims[k].suspect] \/ boot[claims[k].suspect] # claims[k].life
 
+Landed(k) == claims[k].claimer \notin flying[k]
+
+(* A proof by any method ends an intent, so it waits until no power command can land. *)
+MayProve(k) == Open(k) /\ Works(k) /\ (Landed(k) \/ Off("ProofWaitsForOff"))
+
 (* A keeper that holds an expiry has ended the host by then; a host without one is not proven by time. *)
 ByTime(k) ==
-    /\ "time" \in Rungs /\ claims[k].stage = "CLAIMED" /\ Works(k)
+    /\ "time" \in Rungs /\ MayProve(k) /\ ~late[claims[k].suspect]
     /\ Dead(k) \/ (Off("UnarmedIsUnproven") /\ arm[claims[k].suspect] = "off")
     /\ Proven(k, "HOST_GONE") /\ UNCHANGED <<machine, flight>>
 
@@ -130,7 +149,7 @@ FenceBySsh(k) ==
     /\ "ssh" \in Rungs /\ (Steady = {} \/ claims[k].suspect \in Steady) /\ claims[k].stage = "CLAIMED" /\ Works(k) /\ ~shell[k] /\ up[claims[k].suspect]
     /\ shell' = [shell EXCEPT ![k] = TRUE]
     /\ barrier' = [barrier EXCEPT ![claims[k].suspect] = @ \/ (~Off("StartBarrier") /\ ~Dead(k))]
-    /\ UNCHANGED <<up, boot, runs, hook, arm, record, said, flying, stale>>
+    /\ UNCHANGED <<up, boot, runs, hook, arm, record, said, flying, stale, death>>
 
 (* The command runs on the suspect, whatever became of its claimer; the answer counts only for a claim still open. *)
 SshFinished(k) ==
@@ -139,8 +158,8 @@ SshFinished(k) ==
            hit == up[s] /\ (Off("KillByIncarnation") \/ ~Dead(k))
        IN /\ runs' = [runs EXCEPT ![s] = @ /\ ~hit]
           /\ stale' = (stale \/ (hit /\ Dead(k) /\ runs[s]))
-          /\ IF hit /\ claims[k].stage = "CLAIMED" /\ Works(k) THEN Proven(k, "VMS_GONE") ELSE UNCHANGED record
-    /\ UNCHANGED <<up, boot, hook, barrier, arm, said, flying>>
+          /\ IF hit /\ MayProve(k) THEN Proven(k, "VMS_GONE") ELSE UNCHANGED record
+    /\ UNCHANGED <<up, boot, hook, barrier, arm, said, flying, death>>
 
 PowerIntended(k) == /\ "power" \in Rungs /\ claims[k].suspect \notin Steady /\ claims[k].stage = "CLAIMED" /\ Works(k) /\ Stage(k, "POWER_INTENT")
                     /\ UNCHANGED <<machine, joined, gone, permits, flight>>
@@ -148,29 +167,58 @@ PowerIntended(k) == /\ "power" \in Rungs /\ claims[k].suspect \notin Steady /\ c
 (* No incarnation can bind a power command. *)
 RunPower(k) ==
     /\ claims[k].stage = "POWER_INTENT" /\ Works(k) /\ flying' = [flying EXCEPT ![k] = @ \cup {claims[k].claimer}]
-    /\ UNCHANGED <<machine, record, said, shell, stale>>
+    /\ UNCHANGED <<machine, record, said, shell, stale, death>>
 
 PowerLanded(k) ==
     /\ \E c \in flying[k] : flying' = [flying EXCEPT ![k] = @ \ {c}]
     /\ LET s == claims[k].suspect IN
          IF up[s] THEN Down(s) /\ stale' = (stale \/ (boot[s] # claims[k].life /\ runs[s]))
-         ELSE UNCHANGED <<up, runs, hook, barrier, arm, stale>>
-    /\ UNCHANGED <<boot, record, said, shell>>
-
-Landed(k) == claims[k].claimer \notin flying[k]
+         ELSE UNCHANGED <<up, runs, hook, barrier, arm, stale, late>>
+    /\ UNCHANGED <<boot, record, said, shell, status, confirmed>>
 
 (* Off, seen by a second status call, after the fence agent's process and the command's flight time are over. *)
 ByPower(k) ==
     /\ claims[k].stage = "POWER_INTENT" /\ Works(k) /\ Dead(k) /\ (Landed(k) \/ Off("FlightTime"))
+    /\ ~late[claims[k].suspect]
     /\ Proven(k, "HOST_GONE") /\ UNCHANGED <<machine, flight>>
+
+(* A status needs no claim, and any claimer may use it at any later time. It speaks of the incarnation that had joined
+   when it was asked. The second is asked a flight time after the first, so the writes of that incarnation have landed.
+   The host may boot, join and lose power again between the two, or after them. *)
+PowerLooked(h) ==
+    /\ "status" \in Rungs /\ h \notin Steady /\ (~up[h] \/ Off("TrustedDevice"))
+    /\ \/ status' = [status EXCEPT ![h] = [life |-> joined[h], offs |-> 1]]
+       \/ /\ status[h].offs = 1 /\ (late[h] => status[h].life # joined[h])
+          /\ status' = [status EXCEPT ![h].offs = 2]
+    /\ UNCHANGED <<machine, record, said, flying, shell, stale, late, confirmed>>
+
+(* No off was sent, so no intent is needed. *)
+ByStatus(k) ==
+    /\ MayProve(k)
+    /\ LET seen == status[claims[k].suspect]
+       IN /\ seen.offs >= IF Off("SecondStatus") THEN 1 ELSE 2
+          /\ seen.life = claims[k].life \/ Off("StatusOfThisLife")
+    /\ Proven(k, "HOST_GONE") /\ UNCHANGED <<machine, flight>>
+
+DeathConfirmed(h) ==
+    /\ "operator" \in Rungs /\ ~up[h] /\ confirmed' = [confirmed EXCEPT ![h] = joined[h]]
+    /\ UNCHANGED <<machine, record, said, flying, shell, stale, late, status>>
+
+(* A flight time after the confirmation. *)
+ByOperator(k) ==
+    /\ MayProve(k)
+    /\ LET s == claims[k].suspect
+       IN /\ confirmed[s] = claims[k].life \/ (confirmed[s] # 0 /\ Off("ConfirmationOfThisLife"))
+          /\ ~late[s] \/ Off("ConfirmationWaits")
+    /\ Proven(k, "VMS_GONE") /\ UNCHANGED <<machine, flight>>
 
 (* An idle host may be up, and may have armed and started the VM since its last beat. Only the record tells. *)
 ByIdleTime(k) ==
-    /\ "idle" \in Rungs /\ claims[k].stage = "CLAIMED" /\ Works(k)
+    /\ "idle" \in Rungs /\ MayProve(k)
     /\ Off("IdleHoldsNothing") \/ ~\E p \in Permits : permits[p].stage = "REDEEMED" /\ permits[p].on = claims[k].suspect
     /\ Proven(k, "VMS_GONE") /\ UNCHANGED <<machine, flight>>
 
-AbsenceProven(k) == ByTime(k) \/ ByPower(k) \/ ByIdleTime(k)
+AbsenceProven(k) == ByTime(k) \/ ByPower(k) \/ ByStatus(k) \/ ByOperator(k) \/ ByIdleTime(k)
 
 (* ABANDONED is written when no child that could still send is left: children hold the process lock. A join of the
    holder says the same of its old life, after the flight time. *)
@@ -178,6 +226,7 @@ PowerAbandoned(k) ==
     /\ claims[k].stage = "POWER_INTENT"
     /\ \/ Works(k) /\ (Landed(k) \/ Off("ChildHoldsLock"))
        \/ joined[claims[k].claimer] > claims[k].claimerLife /\ (Landed(k) \/ Off("FlightTime"))
+       \/ HolderOver(k)
     /\ Stage(k, "ABANDONED") /\ UNCHANGED <<machine, joined, gone, permits, flight>>
 
 ---------------------------------------------------------------------------
@@ -187,7 +236,7 @@ HostSaid(h) ==
     /\ ~\E p \in Permits : permits[p].stage = "REDEEMED" /\ permits[p].on = h /\ permits[p].life = boot[h]
     /\ said' = [said EXCEPT ![h] = boot[h]]
     /\ barrier' = [barrier EXCEPT ![h] = TRUE]
-    /\ UNCHANGED <<up, boot, runs, hook, arm, record, flying, shell, stale>>
+    /\ UNCHANGED <<up, boot, runs, hook, arm, record, flying, shell, stale, death>>
 
 (* Decision 0202: a host that is shut down without a VM latches and says so in the record, with no claim before it. *)
 GoingDown(h) ==
@@ -294,7 +343,7 @@ VmsListed(h) ==
 Next ==
     \/ \E h \in Hosts : \/ PowerLost(h) \/ HostBoots(h) \/ HostJoined(h) \/ ArmedChanged(h) \/ HostSaid(h) \/ GoingDown(h)
                         \/ GrantAsked(h) \/ ArrivalAsked(h) \/ VmStarted(h) \/ VmStopped(h) \/ VmsListed(h)
-                        \/ StartAsked(h)
+                        \/ StartAsked(h) \/ LateWriteLands(h) \/ PowerLooked(h) \/ DeathConfirmed(h)
                         \/ \E s \in Hosts : ClaimDecided(h, s) \/ VmMoved(s, h)
                         \/ \E k \in Claims : ClaimTakenOver(h, k)
                         \/ \E p \in Permits : RedeemAsked(h, p)
@@ -307,7 +356,9 @@ Same == Permutations(Hosts \ {First})
 
 ---------------------------------------------------------------------------
 (* I1 *)
-NeverTwice == Cardinality({h \in Hosts : runs[h]}) <= 1
+NeverTwice == Cardinality({h \in Hosts : runs[h] \/ late[h]}) <= 1
+(* Where every method claims that the host itself is dead, it is. *)
+ProvenIsDead == \A k \in Claims : claims[k].stage = "PROVEN" => Dead(k)
 (* I4 *)
 OneClaim == \A j, k \in Claims :
     (j # k /\ Standing(j) /\ Standing(k) /\ claims[j].suspect = claims[k].suspect) => claims[j].life # claims[k].life

@@ -42,6 +42,8 @@ class ModelTest {
     @ValueSource(
             strings = {
                 "PermitTakeover",
+                "PermitStatus",
+                "PermitOperator",
                 "PermitTwoHostsShell",
                 "LeaseTwoHostsLong",
                 "LeaseOldKeeper",
@@ -160,8 +162,18 @@ class ModelTest {
                 arguments("TermsThreeStorages", Set.of("NewestHolds"), "ProvenHeldAnExpiry"));
     }
 
+    static Stream<Arguments> rulesOfProofs() {
+        return Stream.of(
+                arguments("PermitTwoHosts", Set.of("ProofWaitsForOff"), "NoStaleKill"),
+                arguments("PermitStatus", Set.of("SecondStatus"), "NeverTwice"),
+                arguments("PermitStatus", Set.of("StatusOfThisLife"), "ProvenIsDead"),
+                arguments("PermitStatus", Set.of("TrustedDevice"), "NeverTwice"),
+                arguments("PermitOperator", Set.of("ConfirmationOfThisLife"), "ProvenIsDead"),
+                arguments("PermitOperator", Set.of("ConfirmationWaits"), "NeverTwice"));
+    }
+
     @ParameterizedTest
-    @MethodSource("rulesThatTakeLonger")
+    @MethodSource({"rulesThatTakeLonger", "rulesOfProofs"})
     @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
     void withoutTheRuleItIsViolatedAfterLonger(String configuration, Set<String> rules, String property)
             throws Exception {

@@ -129,7 +129,7 @@ final class ClaimRules {
                     "fence claim " + wish.token() + " by " + claim.claimer() + " is " + Phrases.words(claim.stage()));
         }
         Proof proof = wish.proof();
-        if (!proves(proof, claim.stage())) {
+        if (!proves(proof)) {
             return new Rejected(
                     StartRefusal.PROOF_VOID,
                     proof.rung().code() + " alone does not prove " + Phrases.words(proof.level()));
@@ -174,12 +174,12 @@ final class ClaimRules {
         return new Applied(draft.next());
     }
 
-    /** Rules 1 and 8: a rung proves its own level at most, and power nothing without an intent decided before it. */
-    private static boolean proves(Proof proof, ClaimStage at) {
+    /** Rule 1: a method proves its own level at most. Power needs no intent here: only sending an off does. */
+    private static boolean proves(Proof proof) {
         return switch (proof.rung()) {
             case HOST_SAYS, SIBLING_SSH, PILL, OPERATOR -> proof.level() == ProofLevel.VMS_GONE;
             case REBORN, TIME -> true;
-            case POWER -> at == ClaimStage.POWER_INTENT && proof.level() == ProofLevel.HOST_GONE;
+            case POWER -> proof.level() == ProofLevel.HOST_GONE;
         };
     }
 

@@ -182,7 +182,7 @@ class ClaimRulesTest {
         "REBORN, HOST_GONE, applied",
         "OPERATOR, HOST_GONE, proof-void",
         "POWER, VMS_GONE, proof-void",
-        "POWER, HOST_GONE, proof-void",
+        "POWER, HOST_GONE, applied",
     })
     void aRungProvesNoMoreThanItCan(Rung rung, ProofLevel level, String result) {
         cell.then(cell.claim(A, B));

@@ -58,16 +58,6 @@ class PowerIntentProperties {
                 throw new AssertionError(wish + " makes " + open + " to " + now);
             }
         }
-        for (Claim claim : after.claims()) {
-            boolean wasOpen = before.claim(claim.token()).map(Claim::isOpen).orElse(true);
-            boolean powered = claim.proof().filter(p -> p.rung() == Rung.POWER).isPresent();
-            boolean intended = before.claim(claim.token())
-                    .filter(old -> old.stage() == ClaimStage.POWER_INTENT)
-                    .isPresent();
-            if (powered && wasOpen && !intended) {
-                throw new AssertionError(wish + " proves by power without an intent: " + claim);
-            }
-        }
     }
 
     private static boolean isGone(CellRecord record, Claim open) {

@@ -90,6 +90,38 @@ class PowerRulesTest {
         assertThat(cell.record().gone()).containsExactly(B);
     }
 
+    /** Earlier releases always record an intent, and so can read what a proof without one leaves. */
+    @Test
+    void aProofWithoutAnIntentLeavesTheSameRecordOneVersionEarlier() {
+        Story direct = Story.ofJoined(4);
+        direct.then(direct.claim(A, B)).then(direct.prove(Rung.POWER, ProofLevel.HOST_GONE));
+        intended().then(cell.prove(Rung.POWER, ProofLevel.HOST_GONE));
+
+        assertThat(direct.record().claims()).isEqualTo(cell.record().claims());
+        assertThat(direct.record().hosts()).isEqualTo(cell.record().hosts());
+        assertThat(direct.record().gone()).containsExactly(B);
+        assertThat(direct.record().version()).isEqualTo(cell.record().version() - 1);
+    }
+
+    @Test
+    void aProofWithoutAnIntentIsRefusedAfterATakeover() {
+        RecordChange late = cell.then(cell.claim(A, B)).prove(Rung.POWER, ProofLevel.HOST_GONE);
+
+        cell.then(cell.takeOver(A, C));
+
+        assertThat(cell.result(late)).isEqualTo("claim-closed");
+    }
+
+    @Test
+    void aProofWithoutAnIntentLeavesAHostAloneThatHasRejoined() {
+        RecordChange late = cell.then(cell.claim(A, B)).prove(Rung.POWER, ProofLevel.HOST_GONE);
+
+        cell.then(new RecordChange.Join(B, life(2, 9)));
+
+        assertThat(cell.result(late)).isEqualTo("already");
+        assertThat(cell.record().gone()).isEmpty();
+    }
+
     @Test
     void itsHoldersNextLifeOnTheSameKernelMayAbandonItAndProveNothing() {
         intended();

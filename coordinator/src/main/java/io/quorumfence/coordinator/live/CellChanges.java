@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -173,9 +172,12 @@ public final class CellChanges {
                     host + " is fenced: " + HostSentences.fencingMethod(String.valueOf(claim.rung())) + ".",
                     List.of(new Evidence(claimer, host, claim.evidence(), null, null)));
         }
-        String stage = claim.stage().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        return new Event(
-                "claim", host, "Fence claim " + claim.token() + " by " + claimer + " on " + host + ": " + stage);
+        String news = switch (claim.stage()) {
+            case CLAIMED -> claimer + " has begun to fence " + host;
+            case POWER_INTENT -> claimer + " is about to power " + host + " off";
+            default -> "Fencing of " + host + " has ended without a proof";
+        };
+        return new Event("claim", host, news + " (fence claim " + claim.token() + ").");
     }
 
     /** During a migration both hosts list the VM, one of them as paused. Only the one that runs it counts. */

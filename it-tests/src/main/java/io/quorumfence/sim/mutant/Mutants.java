@@ -19,6 +19,7 @@ public final class Mutants {
                         SiblingMutants.all(),
                         RecordMutants.all(),
                         PowerMutants.all(),
+                        PowerLossMutants.all(),
                         PermitMutants.all(),
                         HookMutants.all(),
                         MoveMutants.all(),

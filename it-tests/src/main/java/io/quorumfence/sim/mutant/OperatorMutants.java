@@ -30,7 +30,10 @@ final class OperatorMutants {
                         .core("OperatorMethod.java", "promises.mayBeBlocked(true)", "promises.isBlocked()")
                         .shownBy("WORDFORGOTTEN"),
                 Mutant.of("an-act-needs-forgotten-counts", "15")
-                        .core("Declaration.java", "promises.mayBeBlocked(ladder.isKnownDead())", "promises.isBlocked()")
+                        .core(
+                                "Declaration.java",
+                                "promises.mayBeBlocked(ladder.isConfirmedDead())",
+                                "promises.isBlocked()")
                         .shownBy("WORDFORGOTTEN"),
                 Mutant.of("word-before-the-last-write-lands", "0050")
                         .core(

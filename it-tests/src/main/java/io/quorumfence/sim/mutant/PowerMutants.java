@@ -51,7 +51,7 @@ final class PowerMutants {
 
     private static Mutant offWithoutAnIntent() {
         return Mutant.of("off-without-an-intent", "9")
-                .core("PowerMethod.java", "!held && inTime ?", "nowNs < 0 ?")
+                .core("PowerMethod.java", "!held && inTime && !isFoundOff() ?", "nowNs < 0 ?")
                 .core("PowerMethod.java", "if (!held) {", "if (nowNs < 0) {")
                 .shownBy("POWERALIVE");
     }
@@ -71,7 +71,10 @@ final class PowerMutants {
 
     private static Mutant firstStatusProves() {
         return Mutant.of("first-status-proves", "9")
-                .core("PowerMethod.java", "return second && held && sound", "return held")
+                .core(
+                        "OffStatuses.java",
+                        "            beginRow(nowNs);",
+                        "beginRow(nowNs); second = Optional.of(evidence);")
                 .core(
                         "Ladder.java",
                         "power.mayProve(nowNs)",
@@ -115,7 +118,7 @@ final class PowerMutants {
 
     private static Mutant unwitnessed() {
         return Mutant.of("off-of-who-boots", "I5")
-                .core("PowerMethod.java", "return heard || moved;", "return true;")
+                .core("FenceDevices.java", "return heard || moved;", "return true;")
                 .shownBy("POWERBOOT");
     }
 
@@ -135,7 +138,7 @@ final class PowerMutants {
         return Mutant.of("intent-of-who-saw-nothing", "I7")
                 .core(
                         "PowerMethod.java",
-                        "return off ? devices.isBelieved(work.suspect) : hasWitnessed();",
+                        "return off ? devices.isBelieved(work.suspect) : devices.hasWitnessed(work);",
                         "return true;")
                 .shownBy("POWERUNSEEN")
                 .coveredBecause("whoever begins anew hands its claims to a sibling")
@@ -164,10 +167,9 @@ final class PowerMutants {
         return Mutant.of("accepted-is-off", "9")
                 .core(
                         "PowerMethod.java",
-                        "offEnded(done.answer(), nowNs);",
-                        "if (done.answer() != PowerAnswer.NOT_STARTED) { return new Finding.Proven(new"
-                                + " Proof(Rung.POWER, ProofLevel.HOST_GONE, \"accepted\")); } offEnded(done.answer(),"
-                                + " nowNs);")
+                        "statuses.breakRow();",
+                        "statuses.beginRow(-1L << 50); statuses.answered(PowerAnswer.OFF, \"accepted\", nowNs);")
+                .core("Ladder.java", "power.mayProve(nowNs)", "true")
                 .shownBy("POWERIDLE");
     }
 }

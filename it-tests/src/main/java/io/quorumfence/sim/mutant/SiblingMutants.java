@@ -29,7 +29,10 @@ final class SiblingMutants {
                         .core("Declaration.java", "work.wasSeen |=", "work.wasSeen =")
                         .shownBy("SIBLING-FLICKER"),
                 Mutant.of("an-off-behind-a-sign", "0081")
-                        .core("PowerMethod.java", "work.wasSeen", "!s.detector.isSuspected(work.suspect)")
+                        .core(
+                                "PowerMethod.java",
+                                "isEndEnforced() && !work.wasSeen",
+                                "isEndEnforced() && s.detector.isSuspected(work.suspect)")
                         .shownBy("POWER-FLICKER"),
                 Mutant.of("a-word-behind-a-sign", "0081")
                         .core("OperatorMethod.java", "!work.wasSeen", "s.detector.isSuspected(work.suspect)")

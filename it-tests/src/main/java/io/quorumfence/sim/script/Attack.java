@@ -60,6 +60,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         AheadAttacks.all(),
                         PowerAttacks.all(),
                         FenceDeviceAttacks.all(),
+                        PowerLossAttacks.all(),
                         ReactionAttacks.all(),
                         OperatorAttacks.all(),
                         ConfigAttacks.all(),

@@ -9,14 +9,9 @@ import io.quorumfence.config.Profile;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.Proof;
-import io.quorumfence.model.ProofLevel;
-import io.quorumfence.model.Rung;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.WatchdogKind;
-import io.quorumfence.record.ChangeResult;
-import io.quorumfence.record.RecordChange;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
@@ -46,7 +41,8 @@ final class PowerAttacks {
                 new Attack("POWERDISARM", "a holder's reaction is switched off", PowerAttacks::disarmed),
                 new Attack("POWERUNFIT", "the claimer's reaction is switched off", () -> unfit(false)),
                 new Attack("POWERUNFIT-HELD", "the holder's reaction is switched off", () -> unfit(true)),
-                new Attack("POWERSHELL", "a shell proves h3 under an off, its sender is cut off", PowerAttacks::shell),
+                new Attack("POWERSHELL", "a shell proves h3 under an off, its sender is cut off", () -> shell(true)),
+                new Attack("POWERSHELL-LATE", "the same, and the off works late", () -> shell(false)),
                 new Attack("POWERPAUSE", "an agent is paused for half its lease", PowerAttacks::paused),
                 new Attack("POWERLOCK", "a holder's agent restarts, its locks are lost", () -> restart(true)));
     }
@@ -97,9 +93,6 @@ final class PowerAttacks {
         Stage stage = stage(4, REBOOT).vmOn(3);
         stage.cell.bootFloorNs = 300 * SimCell.MILLI;
         stage.isolate(3, 1);
-        stage.await(10_000, () -> stage.isClaimed(3));
-        Claim claimed = stage.claimOn(3).orElseThrow();
-        provesNothing(stage, claimed);
         SimHost holder = intended(stage);
         holder.agent.pause(40_000 * SimCell.MILLI, 0);
         stage.cell.hosts().forEach(host -> stage.cell.power.silent.add(host.id)); // what was begun goes on
@@ -115,21 +108,6 @@ final class PowerAttacks {
         stage.run(3_000);
         stage.must(stage.leaseLives(3), "I5", "h3 lives anew, and was switched off");
         return stage.verdict();
-    }
-
-    private static void provesNothing(Stage stage, Claim claim) {
-        if (claim.stage() != ClaimStage.CLAIMED) {
-            return;
-        }
-        Proof off = new Proof(Rung.POWER, ProofLevel.HOST_GONE, "the command was accepted");
-        ChangeResult result = new RecordChange.Prove(
-                        claim.token(),
-                        claim.claimer(),
-                        claim.claimerIncarnation(),
-                        stage.record().epoch(),
-                        off)
-                .applyTo(stage.record());
-        stage.must(result instanceof ChangeResult.Rejected, "PROOF", "power proves without an intent in the record");
     }
 
     /** Its next kernel joins only when nothing that the last one sent can work any more, and that releases it. */
@@ -249,9 +227,9 @@ final class PowerAttacks {
     }
 
     /** What the shell has verified waits for the end of the off, and by then its claimer may judge nobody. */
-    private static String shell() {
+    private static String shell(boolean idle) {
         Stage stage = logOnly(true);
-        stage.cell.power.idle = 1; // h3 lives on, and its device is of no use
+        stage.cell.power.idle = idle ? 1 : 0; // an idle device lets h3 live on
         stage.cell.power.stallNs = 5_000 * SimCell.MILLI;
         stage.h(3).sshOpen = false;
         stage.isolate(3, 1);
@@ -261,6 +239,7 @@ final class PowerAttacks {
         stage.run(200);
         stage.cell.cutAll(holder, 1);
         stage.must(stage.await(15_000, () -> stage.isProven(3)), "I7", "h3's VM was verified gone, and nobody says so");
+        stage.run(6_000);
         return stage.verdict();
     }
 

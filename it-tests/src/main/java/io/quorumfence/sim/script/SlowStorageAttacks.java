@@ -51,7 +51,7 @@ final class SlowStorageAttacks {
                 new Attack("start-on-hung-storage", "slow storage stops answering", SlowStorageAttacks::hungStart));
     }
 
-    private static void slowDown(Stage stage, long latencyMs) {
+    static void slowDown(Stage stage, long latencyMs) {
         for (SimHost host : stage.cell.hosts()) {
             for (int storage = 0; storage < host.config.storages().size(); storage++) {
                 stage.cell.faults.ioFloor(host.index, storage, latencyMs * SimCell.MILLI);

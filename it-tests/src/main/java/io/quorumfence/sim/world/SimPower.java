@@ -66,6 +66,10 @@ public final class SimPower {
     public long stallNs;
     /** The files by which a process knows of an earlier one's call are lost. */
     public boolean lockLost;
+    /** While set, the answers to queries about silent hosts wait in {@link #heldLooks} for a script to deliver them. */
+    public boolean holdsLooks;
+
+    public final List<Runnable> heldLooks = new ArrayList<>();
     /** When a switched off host is switched on again by somebody; 0 for never. */
     long backNs;
 
@@ -255,12 +259,15 @@ public final class SimPower {
             if (chance(lost)) {
                 return;
             }
-            from.after(
-                    upTo(chance(late) ? 5_000 * SimCell.MILLI : 50 * SimCell.MILLI),
-                    () -> from.agent.run(
-                            process,
-                            () -> from.agent.offer(new EffectObservation.PowerLooked(
-                                    command.host(), command.look(), answer, "simulated " + answer))));
+            Runnable deliver = () -> from.agent.run(
+                    process,
+                    () -> from.agent.offer(new EffectObservation.PowerLooked(
+                            command.host(), command.look(), answer, "simulated " + answer)));
+            if (holdsLooks) {
+                heldLooks.add(deliver);
+            } else {
+                from.after(upTo(chance(late) ? 5_000 * SimCell.MILLI : 50 * SimCell.MILLI), deliver);
+            }
         });
     }
 

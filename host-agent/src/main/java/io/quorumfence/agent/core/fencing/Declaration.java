@@ -271,7 +271,7 @@ final class Declaration {
     }
 
     private void collectPromises(long nowNs, Out out) {
-        if (promises.mayBeBlocked(ladder.isKnownDead()) && promises.isAgreed()) {
+        if (promises.mayBeBlocked(ladder.isConfirmedDead()) && promises.isAgreed()) {
             work.enter(FenceWork.Stage.RAISING, nowNs);
             return;
         }

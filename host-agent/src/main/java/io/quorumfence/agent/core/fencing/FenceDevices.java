@@ -204,6 +204,23 @@ final class FenceDevices {
         return Math.max(newest, peer.lastSignNs());
     }
 
+    /**
+     * Whether this process saw the suspect's incarnation alive. After a blackout every host finds the others silent,
+     * and would otherwise switch off those that are still booting.
+     */
+    boolean hasWitnessed(FenceWork work) {
+        PeerView peer = s.peers.get(work.suspect);
+        boolean heard = peer != null
+                && peer.request() != null
+                && peer.request().incarnation().equals(work.life);
+        boolean moved = s.lanes.all().stream()
+                .map(lane -> lane.sighting(work.suspect))
+                .anyMatch(sighting -> sighting != null
+                        && sighting.moved()
+                        && sighting.latest().incarnation().equals(work.life));
+        return heard || moved;
+    }
+
     boolean isWrong(HostId host) {
         return wrong.contains(host);
     }

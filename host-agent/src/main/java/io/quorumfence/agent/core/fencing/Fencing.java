@@ -121,7 +121,7 @@ public final class Fencing implements FencingView {
                 toMethod(done.work(), ladder -> ladder.ssh.finished(done, nowNs, out), nowNs, out);
             }
         } else if (observation instanceof EffectObservation.PowerAnswered done) {
-            toMethod(done.work(), ladder -> ladder.power.answered(done, nowNs, out), nowNs, out);
+            declarations.deliver(done.work(), d -> d.ladder.power.answered(done, nowNs, out));
         } else if (observation instanceof EffectObservation.PowerEnded ended) {
             intents.ended(ended, nowNs);
             declarations.withToken(ended.token()).ifPresent(d -> d.ladder.power.processesEnded(nowNs));
@@ -129,6 +129,7 @@ public final class Fencing implements FencingView {
             known.devices.checked(checked, nowNs);
         } else if (observation instanceof EffectObservation.PowerLooked looked) {
             known.devices.looked(looked, nowNs);
+            declarations.on(looked.host()).ifPresent(d -> d.ladder.power.looked(looked, nowNs));
         }
     }
 

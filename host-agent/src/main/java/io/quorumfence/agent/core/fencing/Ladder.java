@@ -31,6 +31,8 @@ final class Ladder {
 
     /** An SSH proof that waits until no off is under way. Unlike the others, it is found only once. */
     private Finding deferred = Finding.NOTHING_NEW;
+    /** The stage at which the last proof was found. */
+    private FenceWork.Stage provenAt = FenceWork.Stage.CLIMBING;
 
     Ladder(FencingContext s, FencingState known, FenceWork work, Promises promises) {
         this.s = s;
@@ -50,12 +52,18 @@ final class Ladder {
         ssh.copyFrom(from.ssh);
         power.copyFrom(from.power);
         deferred = from.deferred;
+        provenAt = from.provenAt;
     }
 
     /** Runs the methods that need neither mail nor promises. True when one has proven the claim. */
     boolean tryEarly(long nowNs, Out out) {
-        power.askEarly(nowNs, out);
-        return accept(pill.check(), nowNs, out);
+        power.watch(nowNs, out);
+        Finding off = power.check();
+        // A claimer that is cut off would not hear a suspect whose device reports another host's power.
+        boolean sure = isProof(off)
+                && (intent.isHeld()
+                        || known.witnesses.unfit(work.suspect, nowNs).isEmpty());
+        return (sure && accept(off, nowNs, out)) || accept(pill.check(), nowNs, out);
     }
 
     /** From now on the suspect cannot renew its lease, and all methods run. */
@@ -120,6 +128,7 @@ final class Ladder {
     }
 
     private void prove(Proof proof, long nowNs) {
+        provenAt = work.stage;
         work.enter(FenceWork.Stage.PROVING, nowNs);
         long epoch = s.record().orElseThrow().epoch();
         s.replica.submit(
@@ -128,10 +137,11 @@ final class Ladder {
                 nowNs);
     }
 
-    /** The methods judge anew, under the epoch in force. */
+    /** The methods judge anew, under the epoch in force. Steps that an early proof skipped are still owed. */
     void proofRefused(RegisterOutcome.Refused refused, long nowNs) {
         work.detail = refused.code() + ": " + refused.detail();
-        begin(nowNs);
+        work.enter(provenAt, nowNs);
+        promises.forgetQuestions();
     }
 
     /** Gives the claim up, unless another method may still prove it. */
@@ -160,18 +170,17 @@ final class Ladder {
     }
 
     /**
-     * Whether the claimer may stop the suspect's renewals and fence it. While the lease may run, only a fence device
-     * that says off, an operator or the setting for early fencing allows that.
+     * Whether the claimer may stop the suspect's renewals and fence it. While the lease may run, only an operator
+     * or the setting for early fencing allows that.
      */
     boolean mayFence(long nowNs) {
         return (!s.config.ladder().waitsForLease() && known.storm.mayHurt(work, nowNs))
-                || isKnownDead()
+                || isConfirmedDead()
                 || isLeaseOver(nowNs);
     }
 
-    /** Whether a fence device or an operator says that the suspect is dead. */
-    boolean isKnownDead() {
-        return power.saysOff() || operator.isConfirmed();
+    boolean isConfirmedDead() {
+        return operator.isConfirmed();
     }
 
     private boolean isLeaseOver(long nowNs) {

@@ -18,6 +18,8 @@ final class PowerCalls {
     private PowerAction action = PowerAction.STATUS;
     private long deadlineNs;
     private boolean endAsked;
+    /** The status query that was made before the claim had a token; 0 for none. Its answer may never come. */
+    private long look;
 
     PowerCalls(FenceWork work) {
         this.work = work;
@@ -29,9 +31,27 @@ final class PowerCalls {
         action = from.action;
         deadlineNs = from.deadlineNs;
         endAsked = from.endAsked;
+        look = from.look;
+    }
+
+    void look(long number, Out out) {
+        look = number;
+        out.command(new LocalCommand.LookAtPower(work.suspect, number));
+    }
+
+    /** True when this is the answer to the newest query. */
+    boolean looked(EffectObservation.PowerLooked looked) {
+        boolean awaited = isLooking() && looked.look() == look;
+        look = awaited ? 0 : look;
+        return awaited;
+    }
+
+    boolean isLooking() {
+        return look != 0;
     }
 
     void run(PowerAction next, long notAfterNs, long untilNs, Out out) {
+        look = 0;
         running = true;
         action = next;
         deadlineNs = untilNs;

@@ -2,7 +2,6 @@ package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.agent.core.network.PeerView;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.model.PowerAction;
 import io.quorumfence.model.PowerAnswer;
@@ -14,12 +13,13 @@ import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RegisterOutcome;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Power fencing. An off cannot be bound to an incarnation of the suspect, so the order is: own keeper armed, intent
- * decided, record read, off, a status that says off, the flight time, a second status, proof (rules 1, 8, 9). Any other
- * answer proves nothing.
+ * Power fencing. Two statuses that say off, a flight time apart, are the proof. A host that has lost its power needs
+ * nothing else. A host that has power is switched off first. An off cannot be bound to an incarnation, so it follows
+ * three steps: own keeper armed, intent decided, record read (rules 1, 8, 9).
  */
 final class PowerMethod {
     /**
@@ -44,19 +44,19 @@ final class PowerMethod {
             "power fencing waits: this agent has not seen the host alive since it started, so the host "
                     + "may be booting";
     private static final String UNBOUND = "power fencing needs a working watchdog on this host";
+    private static final String OVERTAKEN = "power fencing is not needed: the watchdog deadline is about to pass";
 
     private final FencingContext s;
     private final FenceWork work;
     private final FenceDevices devices;
     private final OwnIntent intent;
     private final PowerCalls calls;
+    private final OffStatuses statuses;
 
     /** Offs that were begun. */
     private int offs;
     /** When the last off's processes were known to be gone. */
     private long offEndNs = Timing.NEVER;
-    /** When the first of an unbroken row of statuses said off. */
-    private long offSeenNs = Timing.NEVER;
     /** The next call is a status: an off has ended, and only a status tells what came of it. */
     private boolean statusDue;
     /** No call or proposal begins before. */
@@ -72,39 +72,63 @@ final class PowerMethod {
         this.devices = devices;
         this.intent = intent;
         calls = new PowerCalls(work);
+        statuses = new OffStatuses(s.timing.powerFlightNs());
     }
 
     void copyFrom(PowerMethod from) {
         intent.copyFrom(from.intent);
         calls.copyFrom(from.calls);
+        statuses.copyFrom(from.statuses);
         offs = from.offs;
         offEndNs = from.offEndNs;
-        offSeenNs = from.offSeenNs;
         statusDue = from.statusDue;
         nextNs = from.nextNs;
         offNextNs = from.offNextNs;
         detail = from.detail;
     }
 
-    /** A status touches nothing, so it is asked as soon as the claim is decided. */
-    void askEarly(long nowNs, Out out) {
-        boolean first = calls.count() == 0 && work.token != null;
+    /** Asks for the statuses that need no intent. They touch nothing, so they wait for neither mail nor promises. */
+    void watch(long nowNs, Out out) {
         FenceLadder.Rungs rungs = s.config.ladder().of(work.suspect);
-        if (first && rungs.powered() && rungs.power().after().isZero() && offSeenNs == Timing.NEVER) {
-            OptionalLong off = devices.offSince(work.suspect, work.life);
-            if (off.isPresent()) {
-                offSeenNs = off.getAsLong();
-                return;
+        boolean claimed = work.stage == FenceWork.Stage.CLAIMING || work.awaitsProof();
+        if (!claimed || !rungs.powered() || !rungs.power().after().isZero() || intent.isHeld()) {
+            return;
+        }
+        if (!statuses.hasBegun()) {
+            devices.offSince(work.suspect, work.life).ifPresent(statuses::beginRow);
+        }
+        boolean first = calls.count() == 0 && !statuses.wasOff();
+        boolean again =
+                isFoundOff() && statuses.evidence().isEmpty() && nowNs >= Math.max(statuses.secondDueNs(), nextNs);
+        if (work.token != null) {
+            if ((first || again) && !calls.isRunning()) {
+                askStatus(nowNs, out);
             }
-            askStatus(nowNs, out);
+        } else if (s.lanes.slowRoundNs() > 0 && (again || !statuses.hasBegun()) && !calls.isLooking()) {
+            // On slow storage the claim may take longer than both statuses.
+            statuses.asked(nowNs);
+            calls.look(s.nextId(), out);
         }
     }
 
-    /** @param mayCut whether a suspect that still has power may lose it now */
+    /** Without an off from this host, only a device that has reported the running suspect as on is trusted. */
+    Finding check() {
+        boolean sound = offs > 0 ? !devices.isWrong(work.suspect) : devices.isBelieved(work.suspect) && !work.wasSeen;
+        Optional<String> evidence = statuses.evidence();
+        return evidence.isPresent() && sound && work.awaitsProof()
+                ? new Finding.Proven(new Proof(Rung.POWER, ProofLevel.HOST_GONE, evidence.get()))
+                : Finding.NOTHING_NEW;
+    }
+
+    /**
+     * Switches off a suspect that may still have power.
+     *
+     * @param mayCut whether its lease is over and the storm guard allows it
+     */
     Finding progress(boolean mayCut, Rivals rivals, long nowNs, Out out) {
         boolean inTime = s.config.ladder().of(work.suspect).power().holdsAt(nowNs - work.climbedNs) && isDue(mayCut);
         boolean held = intent.isHeld();
-        Finding finding = !held && inTime ? intend(rivals, nowNs) : Finding.NOTHING_NEW;
+        Finding finding = !held && inTime && !isFoundOff() ? intend(rivals, nowNs) : Finding.NOTHING_NEW;
         if (calls.isRunning()) {
             calls.endIfOverdue(nowNs, out);
             return finding;
@@ -114,8 +138,8 @@ final class PowerMethod {
         }
         if (statusDue) {
             askStatus(nowNs, out);
-        } else if (offSeenNs > Timing.NEVER) {
-            if (nowNs >= Math.max(secondStatusNs(), nextNs)) {
+        } else if (statuses.isOff()) {
+            if (nowNs >= Math.max(statuses.secondDueNs(), nextNs)) {
                 askStatus(nowNs, out);
             }
         } else if (nowNs >= nextNs) {
@@ -128,13 +152,13 @@ final class PowerMethod {
         return finding;
     }
 
-    /** A paused host may withdraw the claim while its lease lasts. One that is off cannot, so it is not waited for. */
+    /** A paused host may withdraw the claim while its lease lasts, but not after an intent. */
     private boolean isDue(boolean mayCut) {
         if (devices.isWrong(work.suspect)) {
             detail = "power fencing is not used: the fence device reports a running host as off";
             return false;
         }
-        return saysOff() || mayCut;
+        return mayCut;
     }
 
     private Finding intend(Rivals rivals, long nowNs) {
@@ -145,8 +169,14 @@ final class PowerMethod {
         if (!mayGoOn()) {
             return blind();
         }
+        // An intent is recorded only for an off that will be sent.
+        if (offDeadlineNs(rivals.time(), nowNs + s.lanes.beatGapNs()).isEmpty()) {
+            intent.stopWanting();
+            detail = OVERTAKEN;
+            return Finding.NOTHING_NEW;
+        }
         intent.want();
-        if (nowNs >= nextNs) {
+        if (nowNs >= nextNs && !calls.isRunning()) {
             intent.proposeOnceArmed(nowNs);
         }
         return Finding.NOTHING_NEW;
@@ -163,18 +193,20 @@ final class PowerMethod {
         return isConfigured() && !mayGoOn() ? blind() : Finding.NOTHING_NEW;
     }
 
-    /** Whether an intent can come to anything: the device says off already, or an off may be sent. */
+    /** Whether power fencing can come to anything: the device says off already, or an off may be sent. */
     private boolean mayGoOn() {
-        boolean off = offSeenNs > Timing.NEVER;
-        return off ? devices.isBelieved(work.suspect) : hasWitnessed();
+        boolean off = statuses.isOff();
+        return off ? devices.isBelieved(work.suspect) : devices.hasWitnessed(work);
     }
 
     /** This host knows too little of the suspect or its device. A peer that saw the suspect alive may do more. */
     private Finding blind() {
-        detail = offSeenNs > Timing.NEVER
+        detail = statuses.isOff()
                 ? "power fencing: the fence device reports off, but never reported on while the host was running"
                 : UNWITNESSED;
-        return !hasWitnessed() && !s.hasSsh(work.suspect) ? new Finding.Unusable(UNWITNESSED) : Finding.NOTHING_NEW;
+        return !devices.hasWitnessed(work) && !s.hasSsh(work.suspect)
+                ? new Finding.Unusable(UNWITNESSED)
+                : Finding.NOTHING_NEW;
     }
 
     /** This host's self-fencing is off, so it sends no off, and must not keep the claim from a peer that would. */
@@ -195,7 +227,7 @@ final class PowerMethod {
     }
 
     private Finding switchOff(Rivals rivals, long nowNs, Out out) {
-        if (!hasWitnessed()) {
+        if (!devices.hasWitnessed(work)) {
             detail = UNWITNESSED;
         } else if (!rivals.proven() && !s.policy.canArm()) {
             return unbound(rivals); // self-fencing was switched off since the intent
@@ -211,42 +243,32 @@ final class PowerMethod {
             detail = "power fencing is not needed: " + work.suspect + " has rejoined";
             return;
         }
-        long deadline = nowNs + timeoutNs();
-        if (time.possible()) {
-            deadline = Math.min(deadline, time.opensNs() - s.timing.powerFlightNs() - SLACK_NS);
-            if (deadline - nowNs < WORTH_NS) {
-                detail = "power fencing is not needed: the watchdog deadline is about to pass";
-                return;
-            }
+        OptionalLong deadlineNs = offDeadlineNs(time, nowNs);
+        if (deadlineNs.isEmpty()) {
+            detail = OVERTAKEN;
+            return;
         }
         // The process that calls the device checks this limit as its last step.
         OptionalLong notAfterNs = intent.offNotAfterNs(nowNs);
         if (notAfterNs.isPresent()) {
             offs++;
             out.event(new JournalEvent.PowerAsked(work.requireToken(), work.suspect, calls.count() + 1));
-            calls.run(PowerAction.OFF, notAfterNs.getAsLong(), deadline, out);
+            calls.run(PowerAction.OFF, notAfterNs.getAsLong(), deadlineNs.getAsLong(), out);
         }
     }
 
-    /**
-     * Whether this process saw the suspect's incarnation alive. After a blackout every host finds the others silent,
-     * and would otherwise switch off those that are still booting.
-     */
-    private boolean hasWitnessed() {
-        PeerView peer = s.peers.get(work.suspect);
-        boolean heard = peer != null
-                && peer.request() != null
-                && peer.request().incarnation().equals(work.life);
-        boolean moved = s.lanes.all().stream()
-                .map(lane -> lane.sighting(work.suspect))
-                .anyMatch(sighting -> sighting != null
-                        && sighting.moved()
-                        && sighting.latest().incarnation().equals(work.life));
-        return heard || moved;
+    /** When an off that begins then has to end; empty when the time proof leaves it too little time. */
+    private OptionalLong offDeadlineNs(WatchdogDeadline time, long beginNs) {
+        if (!time.possible()) {
+            return OptionalLong.of(beginNs + timeoutNs());
+        }
+        long endNs = Math.min(beginNs + timeoutNs(), time.opensNs() - s.timing.powerFlightNs() - SLACK_NS);
+        return endNs - beginNs < WORTH_NS ? OptionalLong.empty() : OptionalLong.of(endNs);
     }
 
     private void askStatus(long nowNs, Out out) {
         statusDue = false;
+        statuses.asked(nowNs);
         calls.run(PowerAction.STATUS, nowNs, nowNs + timeoutNs(), out);
     }
 
@@ -254,18 +276,24 @@ final class PowerMethod {
         return s.config.ladder().powerTimeout().toNanos();
     }
 
-    Finding answered(EffectObservation.PowerAnswered done, long nowNs, Out out) {
+    void answered(EffectObservation.PowerAnswered done, long nowNs, Out out) {
         if (!calls.answered(done)) {
-            return Finding.NOTHING_NEW;
+            return;
         }
         detail = "power: " + done.evidence();
         out.event(new JournalEvent.PowerTried(
                 work.requireToken(), work.suspect, done.action(), done.answer(), done.evidence()));
         if (done.action() == PowerAction.OFF) {
             offEnded(done.answer(), nowNs);
-            return Finding.NOTHING_NEW;
+        } else {
+            statusEnded(done.answer(), done.evidence(), nowNs);
         }
-        return statusEnded(done, nowNs);
+    }
+
+    void looked(EffectObservation.PowerLooked looked, long nowNs) {
+        if (calls.looked(looked)) {
+            statusEnded(looked.answer(), looked.detail(), nowNs);
+        }
     }
 
     /** No process of this claim is left. */
@@ -285,33 +313,18 @@ final class PowerMethod {
         // Accepted or not, only a status tells what came of it, and the command may still be on its way.
         offEndNs = nowNs;
         offNextNs = nowNs + Math.min(OFF_AGAIN_MAX_NS, AGAIN_NS << Math.min(DOUBLINGS_MAX, offs));
-        offSeenNs = Timing.NEVER;
+        statuses.breakRow();
         statusDue = true;
     }
 
-    private Finding statusEnded(EffectObservation.PowerAnswered done, long nowNs) {
-        if (done.answer() == PowerAnswer.ON) {
+    private void statusEnded(PowerAnswer answer, String evidence, long nowNs) {
+        if (answer == PowerAnswer.ON) {
             devices.forget(work.suspect);
         }
-        if (done.answer() != PowerAnswer.OFF) {
-            offSeenNs = Timing.NEVER;
-            nextNs = work.isClimbing() ? nowNs + AGAIN_NS : nowNs;
-            return Finding.NOTHING_NEW;
+        statuses.answered(answer, evidence, nowNs);
+        if (!statuses.isOff() || statuses.evidence().isPresent()) {
+            nextNs = work.isClimbing() || statuses.wasOff() ? nowNs + AGAIN_NS : nowNs;
         }
-        boolean second = offSeenNs > Timing.NEVER && nowNs >= secondStatusNs();
-        if (offSeenNs == Timing.NEVER) {
-            offSeenNs = nowNs;
-        }
-        boolean held = work.isClimbing() && intent.isHeld();
-        boolean sound = !devices.isWrong(work.suspect) && (offs > 0 || devices.isBelieved(work.suspect));
-        nextNs = second ? nowNs + AGAIN_NS : nextNs;
-        return second && held && sound
-                ? new Finding.Proven(new Proof(Rung.POWER, ProofLevel.HOST_GONE, done.evidence()))
-                : Finding.NOTHING_NEW;
-    }
-
-    private long secondStatusNs() {
-        return Math.max(offSeenNs, offEndNs) + s.timing.powerFlightNs();
     }
 
     /** Whether no off of this claim can still reach the suspect. A proof ends the intent, so it waits for that. */
@@ -323,9 +336,9 @@ final class PowerMethod {
         return s.config.ladder().of(work.suspect).powered();
     }
 
-    /** Whether a trusted device reported off at the last status. */
-    boolean saysOff() {
-        return offSeenNs > Timing.NEVER && devices.isBelieved(work.suspect);
+    /** Whether a trusted device has reported off, and not on since. Such a host needs no off. */
+    private boolean isFoundOff() {
+        return statuses.wasOff() && devices.isBelieved(work.suspect);
     }
 
     boolean isCalling() {

@@ -109,7 +109,7 @@ final class Promises {
      * The same as {@link #isBlocked}, but only under the epochs that the record still knows and in which the suspect
      * did not count alone. That is enough for SSH and power, which prove what they find, but not for the time proof.
      *
-     * @param knownDead an operator or a fence device says that the suspect is dead, so the epoch in force is enough
+     * @param knownDead an operator says that the suspect is dead, so the epoch in force is enough
      */
     boolean mayBeBlocked(boolean knownDead) {
         CellRecord record = s.record().orElseThrow();

@@ -92,10 +92,12 @@ final class WatchdogDeadlines {
     private static String unenforced(SelfFenceAction action) {
         return "action-not-enforced: "
                 + switch (action) {
-                    case SHADOW -> "no permit by time; mode is shadow";
-                    case DISARMED -> "no permit by time; its reaction is switched off";
-                    case COOLDOWN -> "no permit by time now; it is in its self-fencing cooldown";
-                    default -> "no permit by time ever; selfFence.action is " + action.word();
+                    case SHADOW -> "waiting cannot prove its VMs stopped; mode is shadow";
+                    case DISARMED -> "waiting cannot prove its VMs stopped; its reaction is switched off";
+                    case COOLDOWN -> "waiting cannot prove its VMs stopped; it is in its self-fencing cooldown";
+                    default ->
+                        "waiting cannot prove its VMs stopped, so there is no permit by time ever; selfFence.action is "
+                                + action.word();
                 };
     }
 }
