@@ -47,7 +47,7 @@ final class GuestShutdownCheck {
                         CHECK,
                         "saves VMs when the host shuts down (ON_SHUTDOWN=" + action
                                 + (set.isEmpty() ? " by default" : "")
-                                + "); recovery takes a save for the owner's stop and restarts none of them",
+                                + "); they stay down until the host is back",
                         "set ON_SHUTDOWN=shutdown in " + settings);
     }
 

@@ -165,7 +165,7 @@ public final class AgentProcess {
         callers.start();
         watchHealth(callers);
         CertificateWatch.start(config.security(), cell.host(), inbox);
-        LastLines.after(() -> OrderlyEnd.leave(config, agent));
+        LastLines.after(() -> OrderlyEnd.leave(config, agent, callers.recovery()));
         if (cell.reaction().standIn()) {
             port.watch(natives.resolve("qf-stand-in"), inbox);
         }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.process;
 
+import io.quorumfence.agent.recovery.RecoveryAgent;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.shell.AgentLoop;
@@ -12,7 +13,9 @@ final class OrderlyEnd {
     /** In the run directory: qf-down makes it before it ends the agent. */
     private static final String GOING_DOWN = "going-down";
 
-    /** Less than qf-down is waited for. */
+    private static final long PUBLISH_MS = 5_000;
+
+    /** With {@link #PUBLISH_MS}, less than qf-down is waited for. */
     private static final long GO_DOWN_MS = 10_000;
 
     private OrderlyEnd() {}
@@ -21,12 +24,14 @@ final class OrderlyEnd {
      * If the host is being shut down, its peers learn that it has ended, and neither claim it nor count on it. After
      * any other end the stand-in takes over, as after a crash.
      */
-    static void leave(AgentConfig config, AgentLoop agent) {
+    static void leave(AgentConfig config, AgentLoop agent, RecoveryAgent recovery) {
         if (!config.run().resolve(GOING_DOWN).toFile().delete()) {
             return;
         }
-        agent.offer(new LocalObservation.GoingDown());
         try {
+            // Once the host has left, a VM whose save is not known would be booted elsewhere.
+            recovery.awaitPublished(PUBLISH_MS);
+            agent.offer(new LocalObservation.GoingDown());
             for (long ms = 0; ms < GO_DOWN_MS && !AgentFacts.isDown(agent.state()); ms += LOOK_MS) {
                 Thread.sleep(LOOK_MS);
             }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.ForcedEnds;
@@ -75,6 +76,20 @@ final class HostWatch implements Runnable {
         return replica.await(core -> scannedFromNs - askedNs > 0, limitMs);
     }
 
+    /**
+     * Blocks until a scan from after this call is in the catalog and every peer has that, or for the limit. Any other
+     * thread.
+     */
+    void awaitPublished(long limitMs) throws InterruptedException {
+        long askedNs = System.nanoTime();
+        events.release();
+        while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNs) < limitMs
+                && !replica.call(core -> scannedFromNs - askedNs > 0
+                        && core.catalog().marks().equals(BeatMarks.NONE))) {
+            Thread.sleep(20);
+        }
+    }
+
     void look() {
         try {
             Scan scan = scan();
@@ -121,7 +136,7 @@ final class HostWatch implements Runnable {
         Map<VmId, Scan.Ending> ended = new HashMap<>();
         expected.forEach((vm, name) -> {
             if (!active.containsKey(vm)) {
-                ended.put(vm, ending(vm, name));
+                ended.put(vm, ending(vm, name, Optional.ofNullable(stored.get(vm))));
             }
         });
         return new Scan(begunNs, cell, active, stored, described, ended);
@@ -140,11 +155,12 @@ final class HostWatch implements Runnable {
                         new Scan.Described(found, resources.identify(found.parts()), chains.leftovers(vm, found)));
     }
 
-    private Scan.Ending ending(VmId vm, String name) {
+    private Scan.Ending ending(VmId vm, String name, Optional<Hypervisor.Stored> stored) {
         Optional<Hypervisor.End> end = hypervisor.endOf(vm, name);
         boolean isFenced = forced.isFenced(vm);
-        boolean mayBeShutdown =
-                !isFenced && end.filter(how -> how != Hypervisor.End.MOVED).isPresent();
+        boolean isSaved = stored.filter(Hypervisor.Stored::saved).isPresent();
+        boolean mayBeShutdown = !isFenced
+                && end.filter(how -> isSaved || how != Hypervisor.End.MOVED).isPresent();
         return new Scan.Ending(end, isFenced, mayBeShutdown && forced.checkShutdown());
     }
 }

@@ -140,6 +140,13 @@ public final class RecoveryAgent {
         health.start(what);
     }
 
+    /** Blocks until the peers know how this host's VMs have ended, for at most the limit. */
+    public void awaitPublished(long limitMs) throws InterruptedException {
+        if (isEnabled.get()) {
+            watch.awaitPublished(limitMs);
+        }
+    }
+
     /** What this host's beats shall say about its catalog. Does not block. */
     public BeatMarks marks() {
         return replica.marks();

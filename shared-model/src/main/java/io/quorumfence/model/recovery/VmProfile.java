@@ -22,6 +22,8 @@ public record VmProfile(
         String pinned,
         boolean startsAtBoot,
         List<String> warnings) {
+    private static final String SAVED = "its memory was saved there when the host shut down";
+
     public VmProfile {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(policy, "policy");
@@ -39,8 +41,20 @@ public record VmProfile(
         return new VmProfile(name, memoryMiB, needs, policy, bestEffort, pinned, true, warnings);
     }
 
+    /** Saved while its host shut down. Every release leaves a VM that starts at boot on its own host. */
+    public VmProfile saved() {
+        return new VmProfile(name, memoryMiB, needs, policy, bestEffort, SAVED, true, warnings);
+    }
+
+    public boolean resumes() {
+        return pinned.equals(SAVED);
+    }
+
     /** Why it restarts on its own host only. Naming hosts in its policy lifts only {@code pinned}. */
     public Optional<String> tie(VmPolicy inForce) {
+        if (resumes()) {
+            return Optional.of(SAVED);
+        }
         if (startsAtBoot) {
             return Optional.of("autostart or libvirt-guests may start it there again, and hook.mode is not enforce");
         }

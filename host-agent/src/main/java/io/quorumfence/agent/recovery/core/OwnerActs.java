@@ -102,7 +102,7 @@ final class OwnerActs {
                 entry.edit(),
                 entry.at(),
                 entry.state(),
-                entry.profile().startsAtBoot() && !isAct ? profile.startingAtBoot() : profile,
+                isAct ? profile : tiedAsBefore(profile, entry.profile()),
                 entry.crashes(),
                 List.of(),
                 machine);
@@ -112,6 +112,13 @@ final class OwnerActs {
         } else {
             catalog.publishEdit(next, definition);
         }
+    }
+
+    private static VmProfile tiedAsBefore(VmProfile edited, VmProfile before) {
+        if (before.resumes()) {
+            return edited.saved();
+        }
+        return before.startsAtBoot() ? edited.startingAtBoot() : edited;
     }
 
     /** A disk counts as shared only if the VM has run with it so. */

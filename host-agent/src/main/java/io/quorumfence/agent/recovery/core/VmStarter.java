@@ -187,7 +187,8 @@ public final class VmStarter {
                 stored.find(order.vm()).map(LocalCopy::digest).orElse(""),
                 stored.isKept(job.entry, job.definition),
                 job.entry.at().host().equals(self),
-                Set.copyOf(job.ejected));
+                Set.copyOf(job.ejected),
+                job.entry.profile().resumes() && job.entry.at().host().equals(self));
         stored.storing(job.entry, job.definition);
         return new StartStep.Start(launch);
     }

@@ -62,7 +62,7 @@ final class VmTracker {
         Map<VmId, State> states = new TreeMap<>();
         scan.ended().forEach((vm, ending) -> {
             if (!jobs.hasOvertaken(vm, scan)) {
-                stateAfter(vm, ending, nowNs).ifPresent(state -> states.put(vm, state));
+                stateAfter(vm, ending, isSavedWithHost(scan, vm), nowNs).ifPresent(state -> states.put(vm, state));
             }
         });
         states.forEach((vm, state) -> ended(scan, vm, state, out));
@@ -155,10 +155,17 @@ final class VmTracker {
         }
     }
 
-    private Optional<State> stateAfter(VmId vm, Scan.Ending ending, long nowNs) {
+    /** That is what libvirt-guests does with ON_SHUTDOWN=suspend. */
+    private static boolean isSavedWithHost(Scan scan, VmId vm) {
+        Scan.Ending ending = scan.ended().get(vm);
+        Hypervisor.Stored stored = scan.stored().get(vm);
+        return ending != null && ending.hostShutsDown() && stored != null && stored.saved();
+    }
+
+    private Optional<State> stateAfter(VmId vm, Scan.Ending ending, boolean isSavedWithHost, long nowNs) {
         Hypervisor.End end = ending.end().orElse(null);
         if (end == Hypervisor.End.MOVED) {
-            return Optional.of(State.STOPPED);
+            return Optional.of(isSavedWithHost ? State.LOST : State.STOPPED);
         }
         if (ending.fenced()) {
             return Optional.of(State.LOST);
@@ -178,7 +185,9 @@ final class VmTracker {
         catalog.find(vm).filter(known -> runsHere(known.entry())).ifPresent(known -> {
             VmEntry entry = known.entry().ended(state);
             Scan.Ending ending = scan.ended().getOrDefault(vm, new Scan.Ending(Optional.empty(), false, false));
-            if (state == State.LOST
+            if (state == State.LOST && isSavedWithHost(scan, vm)) {
+                entry = entry.redefined(entry.profile().saved());
+            } else if (state == State.LOST
                     && !ending.fenced()
                     && scan.stored().containsKey(vm)
                     && !scan.cell().hookEnforces()) {

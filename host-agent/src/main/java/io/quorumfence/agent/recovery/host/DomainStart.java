@@ -50,6 +50,14 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
         if (!isAsExpected(launch.vm(), launch.stored())) {
             throw new Hypervisor.NotReady("the VM was just started or edited on this host");
         }
+        if (launch.keepsStored()
+                && with(connection, launch.vm(), domain -> domain.hasManagedSaveImage() == 1)
+                        .orElse(false)) {
+            if (launch.resumes()) {
+                return resume(launch.vm());
+            }
+            setSavedImageAside(launch.vm());
+        }
         boolean defines = !launch.keepsStored() && !definition.persistent().isEmpty();
         Optional<Definition> replaced = launch.keepsStored() ? Optional.empty() : remove(launch.vm(), launch.stored());
         FirmwareInstall installed = new FirmwareInstall();
@@ -63,6 +71,21 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
             undo(launch.vm(), installed, defines, replaced);
             throw e;
         }
+    }
+
+    private long resume(VmId vm) throws LibvirtException, IOException {
+        with(connection, vm, Domain::create);
+        return with(connection, vm, Domain::getID).orElseThrow(() -> new IOException("the VM was just undefined"));
+    }
+
+    /** libvirt would keep it through this run, and the next {@code virsh start} would restore it over newer disks. */
+    private void setSavedImageAside(VmId vm) throws LibvirtException, IOException {
+        with(connection, vm, domain -> {
+            Path backup = backups.keep(vm, DomainReader.storedXml(domain), Definition.Extras.NONE);
+            Backups.takeSavedImage(domain.getName(), backup);
+            LOG.info("the saved image of VM {} is now in {}", vm, backup);
+            return domain.managedSaveRemove();
+        });
     }
 
     /** Returns libvirt's reasons for what it refused. */

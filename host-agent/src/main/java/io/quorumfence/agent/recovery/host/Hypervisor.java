@@ -50,6 +50,7 @@ public interface Hypervisor {
      * @param keepsStored leave that definition as it is. Otherwise it is backed up and replaced
      * @param keepsFirmware the VM last ran here, so the host's own firmware state is the newest
      * @param ejected the needs of removable media to leave out
+     * @param resumes this host's saved image of the VM is its latest state, so it starts from that
      */
     record Launch(
             VmId vm,
@@ -57,7 +58,18 @@ public interface Hypervisor {
             String stored,
             boolean keepsStored,
             boolean keepsFirmware,
-            Set<String> ejected) {}
+            Set<String> ejected,
+            boolean resumes) {
+        public Launch(
+                VmId vm,
+                Definition definition,
+                String stored,
+                boolean keepsStored,
+                boolean keepsFirmware,
+                Set<String> ejected) {
+            this(vm, definition, stored, keepsStored, keepsFirmware, ejected, false);
+        }
+    }
 
     /**
      * Where the hypervisor has something.

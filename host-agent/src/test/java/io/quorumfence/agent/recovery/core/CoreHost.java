@@ -42,6 +42,7 @@ final class CoreHost {
     Definition definition = new Definition("<domain/>", "", false, Definition.Extras.NONE);
     Scan.Ending ending = new Scan.Ending(Optional.empty(), false, false);
     boolean hookEnforces;
+    boolean hasSavedImage;
     long nowNs;
 
     private final HostId self;
@@ -94,7 +95,7 @@ final class CoreHost {
                 nowNs,
                 cell(),
                 active == null ? Map.of() : Map.of(VM, active),
-                digest.isEmpty() ? Map.of() : Map.of(VM, new Hypervisor.Stored("v1", digest, List.of(), false)),
+                digest.isEmpty() ? Map.of() : Map.of(VM, new Hypervisor.Stored("v1", digest, List.of(), hasSavedImage)),
                 active != null && active.settled()
                         ? Map.of(VM, new Scan.Described(found, Map.of(), List.of()))
                         : Map.of(),

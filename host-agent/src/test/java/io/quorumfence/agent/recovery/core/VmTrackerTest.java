@@ -49,6 +49,19 @@ class VmTrackerTest {
         assertThat(host.entry().profile().startsAtBoot()).isEqualTo(isTied);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true, LOST", "false, true, STOPPED", "true, false, STOPPED"})
+    void aVmThatIsSavedAsItsHostShutsDownWaitsForThatHost(boolean shutsDown, boolean hasImage, State expected) {
+        host.hookEnforces = true;
+        host.definition = new Definition("<domain/>", "<domain/>", false);
+        host.scan();
+        host.hasSavedImage = hasImage;
+        host.end(End.MOVED, false, shutsDown);
+        assertThat(host.entry().state()).isEqualTo(expected);
+        assertThat(host.entry().profile().resumes()).isEqualTo(expected == State.LOST);
+        assertThat(host.entry().profile().startsAtBoot()).isEqualTo(expected == State.LOST);
+    }
+
     @Test
     void forgetsCrashesAfterALongRun() {
         host.crash();

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import org.libvirt.Domain;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -97,6 +98,27 @@ class LibvirtHypervisorTest {
         } finally {
             owner.domainLookupByName("recovered").undefine();
             owner.domainLookupByName("recovered").destroy();
+            owner.close();
+        }
+    }
+
+    @Test
+    void resumesAVmFromItsSavedImage(@TempDir Path backups) throws Exception {
+        Hypervisor hypervisor = new LibvirtHypervisor("test:///default", () -> true, () -> {}, backups, List.of());
+        Connect owner = LibvirtConnection.open("test:///default");
+        Domain domain = owner.domainDefineXML(XML);
+        try (Hypervisor.Session session = hypervisor.connect()) {
+            domain.create();
+            domain.managedSave();
+            hypervisor.list();
+            String digest = requireNonNull(hypervisor.stored().get(VM)).digest();
+            Definition other = new Definition("<not-used/>", XML, false);
+            assertThat(session.start(new Hypervisor.Launch(VM, other, digest, true, true, Set.of(), true)))
+                    .isEqualTo(owner.domainLookupByName("recovered").getID());
+            assertThat(domain.hasManagedSaveImage()).isZero();
+        } finally {
+            domain.destroy();
+            domain.undefine();
             owner.close();
         }
     }
