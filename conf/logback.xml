@@ -10,20 +10,25 @@
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{0} - %msg%replace( %kvp){'^ $', ''}%n</pattern>
     </encoder>
   </appender>
+  <!-- For systemd, whose units set QF_LOG=journal. The journal adds the time, and reads <N> as the priority. -->
+  <appender name="journal" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder>
+      <pattern>&lt;%replace(%replace(%replace(%replace(%level){'ERROR', '3'}){'WARN', '4'}){'INFO', '6'}){'DEBUG|TRACE', '7'}&gt;%logger{0} - %replace(%msg){'\R\s*', ' '}%replace( %kvp){'^ $', ''}%n</pattern>
+    </encoder>
+  </appender>
   <!-- The log may lie on a disk that hangs. Nobody waits for it: lines that have no room are lost. -->
   <appender name="patient" class="ch.qos.logback.classic.AsyncAppender">
     <queueSize>2000</queueSize>
     <discardingThreshold>0</discardingThreshold>
     <neverBlock>true</neverBlock>
     <maxFlushTime>400</maxFlushTime>
-    <appender-ref ref="console"/>
+    <appender-ref ref="${QF_LOG:-console}"/>
   </appender>
-  <logger name="com.hazelcast" level="WARN"/>
-  <!-- When a host fails, these repeat with stack traces what the agent says itself. No decision rests on them. -->
-  <logger name="com.hazelcast.spi.impl.operationservice" level="ERROR"/>
-  <logger name="com.hazelcast.spi.impl.operationexecutor.slowoperationdetector" level="ERROR"/>
-  <logger name="com.hazelcast.internal.cluster.impl.ClusterHeartbeatManager" level="ERROR"/>
-  <logger name="com.hazelcast.internal.partition" level="ERROR"/>
+  <!-- When a host fails or restarts, its warnings repeat with stack traces what the agent says itself. -->
+  <logger name="com.hazelcast" level="ERROR"/>
+  <!-- It repeats "Connection reset" as an error whenever a peer restarts. The failed call is reported by its caller. -->
+  <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="net.schmizz" level="ERROR"/>
   <root level="INFO">

@@ -5,6 +5,10 @@ import io.quorumfence.agent.api.MemberTls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +42,7 @@ public final class CellCluster {
     private volatile @Nullable ClusterNode joined;
     private volatile boolean started;
     private volatile boolean closing;
+    private String lastFailure = "";
 
     /** A member without TLS, which anybody who reaches its port can join. The agent does not use it. */
     public CellCluster(ClusterSettings settings) {
@@ -128,15 +133,26 @@ public final class CellCluster {
         }
     }
 
-    private void join() throws GeneralSecurityException {
+    private void join() throws GeneralSecurityException, IOException {
+        requireAddress();
         ClusterNode node = ClusterNode.join(settings, tls);
         joined = node;
+        lastFailure = "";
         LOG.info(
                 "joined the Hazelcast cluster of cell {} on {}:{}, with {} members",
                 settings.cell(),
                 settings.own(),
                 settings.port(),
                 node.hazelcast().getCluster().getMembers().size());
+    }
+
+    /** Hazelcast would report a missing address as a port in use. */
+    private void requireAddress() throws IOException {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(settings.own(), 0));
+        } catch (BindException e) {
+            throw new IOException("this host does not have that address yet", e);
+        }
     }
 
     private void leave() {
@@ -148,13 +164,17 @@ public final class CellCluster {
     }
 
     private void failed(Throwable cause) {
-        LOG.warn(
-                "cannot join the Hazelcast cluster of cell {} on {}:{}: {}; retrying in {} ms",
-                settings.cell(),
-                settings.own(),
-                settings.port(),
-                String.valueOf(cause.getMessage()).replaceAll("\\p{Cntrl}+", " "),
-                RETRY_MS);
+        String why = String.valueOf(cause.getMessage()).replaceAll("\\p{Cntrl}+", " ");
+        if (!why.equals(lastFailure)) {
+            lastFailure = why;
+            LOG.warn(
+                    "cannot join the Hazelcast cluster of cell {} on {}:{}: {}; retrying every {} ms",
+                    settings.cell(),
+                    settings.own(),
+                    settings.port(),
+                    why,
+                    RETRY_MS);
+        }
     }
 
     private static Thread threadOf(Runnable task) {
