@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -31,6 +32,7 @@ struct keeper_options {
     const char *timeout;
     bool daemon;
     bool take_over;
+    bool supervised; /* by a unit that starts it again after every other end than EXIT_STOPPED */
     struct keeper_watchdog watchdog;
 };
 
@@ -186,7 +188,7 @@ static int run(struct keeper_options *options, struct keeper_page *page, int rea
         (void)close(ready); /* the starter has its byte, or is gone */
     }
     keeper_loop(page, &options->watchdog, &door);
-    return EXIT_OK;
+    return options->supervised && atomic_load(&page->shm->keeper_pid) == 0 ? EXIT_STOPPED : EXIT_OK;
 }
 
 /* In the grandchild: a session of its own, no terminal, init for a parent. Nothing that ends the agent, its process
@@ -238,6 +240,8 @@ int main(int argc, char **argv) {
     const char *why = "";
     memset(&options, 0, sizeof options);
     options.watchdog.fd = -1;
+    /* Not an option, because the hosts' drop-ins replace the unit's command line. */
+    options.supervised = getenv("QF_KEEPER_SUPERVISED") != NULL;
     if (!descriptors_clean() || !keeper_ignore_signals() || chdir("/") != 0) {
         say("qf-keeper", "cannot start: %s", strerror(errno));
         return EXIT_UNAVAILABLE;
@@ -255,6 +259,9 @@ int main(int argc, char **argv) {
     switch (keeper_shm_claim(options.shm, &page, &pid, &why)) {
     case KEEPER_CLAIMED: return options.daemon ? run_as_daemon(&options, &page) : run(&options, &page, -1);
     case KEEPER_RUNNING:
+        options.take_over = options.supervised;
+        if (options.take_over)
+            return run(&options, &page, -1);
         if (printf("already running pid %" PRIu64 "\n", pid) < 0 || fflush(stdout) != 0)
             return EXIT_UNAVAILABLE;
         return EXIT_OK;

@@ -31,7 +31,7 @@ run() { # HOST COMMAND...
     local pid
     # shellcheck disable=SC1091
     . "$LAB/lab.env"
-    pid=$(find "$CGROUP/$1" -path '*/init.scope/cgroup.procs' -exec sed 's:.*:/proc/&/status:' {} + 2>/dev/null |
+    pid=$(find "$CGROUP/$1" -path '*/init.scope/cgroup.procs' -exec cat {} + 2>/dev/null | sed 's:.*:/proc/&/status:' |
         xargs grep -hsP '^NSpid:.*\t1$' /dev/null | cut -f2) || true
     [ -n "$pid" ] || { echo "$1 is off" >&2 && exit 255; }
     exec setsid --wait nsenter --target "$pid" --mount --uts --ipc --net --pid --root --wd \

@@ -79,7 +79,7 @@ boot() {
 keep_priority() {
     local group
     while sleep 1; do
-        for group in /proc/[0-9]*/autogroup; do echo -6 >"$group" || true; done 2>/dev/null
+        for group in /proc/[0-9]*/autogroup; do echo -10 >"$group" || true; done 2>/dev/null
     done
 }
 

@@ -54,6 +54,11 @@ class InstallGuideTest {
     void theCellIsHealthyAndNoVmWasTouched() {
         cell.awaitHealthy();
         cell.host(1).run("qf hook status");
+        cell.onEach(host -> {
+            host.assertHelpersAreInTheirUnits();
+            host.await("test -s /var/lib/quorumfence/agent.jsa");
+            assertThat(host.run("systemctl --failed --no-legend")).isEmpty();
+        });
         assertThat(cell.qemuPids()).hasSize(3).isEqualTo(vms);
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -69,6 +70,22 @@ record SystemdHost(Path lab, String name) {
         attempt("systemctl reboot");
         await("[ $(" + bootId + ") != " + before + " ]");
         awaitBoot();
+    }
+
+    /** Shuts down in order. */
+    void shutDown() {
+        attempt("systemctl poweroff");
+        LiveCell.await(() -> !isOn(), AWAIT, name + " does not shut down");
+        powerOff();
+    }
+
+    /** The keeper and the stand-in run the installed programs, as the main processes of their own units. */
+    void assertHelpersAreInTheirUnits() {
+        for (String helper : List.of("keeper", "stand-in")) {
+            String pid = "$(systemctl show --property MainPID --value quorumfence-" + helper + ")";
+            await("[ \"$(pgrep -x qf-%2$s)\" = %1$s ] && [ /proc/%1$s/exe -ef /usr/libexec/quorumfence/qf-%2$s ]"
+                    .formatted(pid, helper));
+        }
     }
 
     /** Gives a host that is off a new system disk. */

@@ -1,8 +1,8 @@
 package io.quorumfence.agent.process;
 
-import io.quorumfence.agent.recovery.RecoveryAgent;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.core.AgentFacts;
+import io.quorumfence.agent.recovery.RecoveryAgent;
 import io.quorumfence.agent.shell.AgentLoop;
 import io.quorumfence.model.observation.LocalObservation;
 

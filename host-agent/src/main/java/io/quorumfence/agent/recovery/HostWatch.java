@@ -1,12 +1,12 @@
 package io.quorumfence.agent.recovery;
 
-import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
 import java.util.HashMap;
@@ -84,8 +84,8 @@ final class HostWatch implements Runnable {
         long askedNs = System.nanoTime();
         events.release();
         while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNs) < limitMs
-                && !replica.call(core -> scannedFromNs - askedNs > 0
-                        && core.catalog().marks().equals(BeatMarks.NONE))) {
+                && !replica.call(core ->
+                        scannedFromNs - askedNs > 0 && core.catalog().marks().equals(BeatMarks.NONE))) {
             Thread.sleep(20);
         }
     }

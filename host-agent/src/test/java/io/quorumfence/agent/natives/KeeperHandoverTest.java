@@ -48,6 +48,22 @@ class KeeperHandoverTest {
         assertThat(watchdog.last()).as("no byte of it was a farewell").isEqualTo('.');
     }
 
+    /** Its unit starts it again after exit code 0, so that it takes over from a keeper that the agent has started. */
+    @Test
+    void aSupervisedKeeperTakesOverByItselfAndTellsAStopFromAHandover() throws Exception {
+        Process unsupervised = run.start("fifo");
+        ProcessBuilder unit = new ProcessBuilder(run.command("fifo"));
+        unit.environment().put("QF_KEEPER_SUPERVISED", "1");
+        Process first = litter.start(unit);
+        assertThat(first.inputReader().readLine()).startsWith("running");
+        assertThat(unsupervised.waitFor()).isZero();
+        Process second = litter.start(unit);
+        assertThat(second.inputReader().readLine()).startsWith("running");
+        assertThat(first.waitFor()).isZero();
+        run.page().set(KeeperPage.STOP, 1);
+        assertThat(second.waitFor()).isEqualTo(75);
+    }
+
     /** The longest gap is counted over the hand-overs; the watchdog of profile fast waits for 2 s. */
     @Test
     void onTheFastestProfileNoHandoverComesNearTheWatchdogsTime() throws Exception {

@@ -48,7 +48,7 @@ public enum AlertCode implements Message {
     HOOK_NOT_IN_FORCE(
             "hook-not-in-force",
             "hook.mode is enforce, but libvirt may start VMs without asking the agent.",
-            "Keep exactly one hook in /etc/libvirt/hooks, of the agent's release, and restart libvirtd."),
+            "Keep exactly one hook in /etc/libvirt/hooks, of the agent's release, and restart libvirt."),
     HOST_DEGRADED(
             "host-degraded",
             "The health command says avoid or drain.",

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery.host;
 
-import org.libvirt.Domain;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.libvirt.Connect;
+import org.libvirt.Domain;
 
 /** Against libvirt's own parser and formatter, through its test driver. */
 class LibvirtHypervisorTest {
