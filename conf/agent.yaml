@@ -268,8 +268,8 @@ ssh:
   # busy host counts as unreachable. Too high: a silent host is tried less often. Default: 1500ms; 3s in profile patient.
   connectTimeout: 1500ms
   # Limit from login to the complete answer, 4s to 1m; the fence helper needs up to 4s. If you raise the timeouts,
-  # 2 * connectTimeout + commandTimeout must not exceed the watchdog deadline. Only the next SSH attempt waits for it,
-  # because fencing methods run in parallel. Default: 6s; 10s in profile patient.
+  # 2 * connectTimeout + commandTimeout must not exceed the watchdog deadline plus deadlines.watchdog. Only the next SSH
+  # attempt waits for it, because fencing methods run in parallel. Default: 6s; 10s in profile patient.
   commandTimeout: 6s
   # off  peers fence a silent host only after its lease, so an outage shorter than the lease minus two beats stops no VM
   # on   peers stop its VMs over SSH after deadlines.suspect: failover is faster, but a short outage can stop VMs

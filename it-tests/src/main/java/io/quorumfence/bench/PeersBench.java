@@ -35,9 +35,9 @@ final class PeersBench implements Callable<Integer> {
             names = "--faults",
             split = ",",
             paramLabel = "FAULT",
-            description =
-                    "power-loss, power-loss-no-bmc, power-loss-slow-storage, "
-                            + "power-loss-slow-storage-no-bmc, management-cut, packet-loss, storage-stall or total-outage; default: all.")
+            description = "power-loss, power-loss-no-bmc, power-loss-slow-storage, "
+                    + "power-loss-slow-storage-no-bmc, management-cut, packet-loss, storage-stall "
+                    + "or total-outage; default: all.")
     private List<String> faultNames = List.of();
 
     @Option(names = "--runs", defaultValue = "5", description = "Runs of each; default ${DEFAULT-VALUE}")

@@ -6,7 +6,8 @@ import io.quorumfence.model.WatchdogKind;
 
 /**
  * How long an observer waits after the last sign of a host before time alone proves its end (safety.md, time rung):
- * {@code (T_self + T_act + 2 * T_wd) * (1 + rho) / (1 - rho) + margin}, with the margin that the host publishes. Pure; any thread.
+ * {@code (T_self + T_act + 2 * T_wd) * (1 + rho) / (1 - rho) + margin}, with the margin that the host publishes.
+ * Pure; any thread.
  */
 public final class TakeoverTime {
     /** A span no host waits out; small enough that a clock reading added to it does not overflow. */

@@ -18,47 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Single steps of the register that a schedule reaches only now and then. */
-class RegisterTest {
-    private static final HostId A = new HostId("a");
-    private static final HostId B = new HostId("b");
-    private static final StorageId S1 = new StorageId("s1");
-    private static final StorageId S2 = new StorageId("s2");
-    private static final StorageId S3 = new StorageId("s3");
-    private static final CellRecord FIRST = CellRecord.first(new CellId("cell"), List.of(A, B), List.of(S1, S2, S3));
-    private static final RecordChange JOIN = new RecordChange.Join(A, new Incarnation(1, new UUID(0, 1)));
-    private static final RecordChange JOIN_OF_B = new RecordChange.Join(B, new Incarnation(1, new UUID(0, 2)));
-
-    private final Register register = register(0, List.of(S1, S2, S3));
-    private final Map<HostId, Slot<BallotBlock>> blocks =
-            new HashMap<>(Map.of(A, Slot.of(BallotBlock.of(FIRST)), B, Slot.of(BallotBlock.of(FIRST))));
-
-    private static Register register(int index, List<StorageId> storages) {
-        return new Register(A, index == 0 ? List.of(A, B) : List.of(B, A), storages, BlockRoom.unknown(block -> 0));
-    }
-
-    private static CellRecord next(CellRecord record, RecordChange change) {
-        return ((ChangeResult.Applied) change.applyTo(record)).next();
-    }
-
-    private RegisterWant want(StorageId storage) {
-        return register.want(storage).orElseThrow();
-    }
-
-    /** The lane does what it was asked: it lands the block, then reads all. */
-    private void answer(StorageId storage, RegisterWant want, long nowNs) {
-        if (want instanceof RegisterWant.Round round) {
-            blocks.put(A, Slot.of(round.block()));
-        }
-        register.laneRead(storage, want.generation(), Map.copyOf(blocks), nowNs);
-    }
-
-    private void answerBoth(long nowNs) {
-        RegisterWant one = want(S1);
-        RegisterWant two = want(S2);
-        answer(S1, one, nowNs);
-        answer(S2, two, nowNs);
-    }
-
+class RegisterTest extends RegisterFixture {
     @Test
     void aReadGoesOnUntilItShowsWhatWasHeardOf() {
         register.heardOf(2);
@@ -131,70 +91,6 @@ class RegisterTest {
             assertThat(asked.stream().filter(line -> line.startsWith(storage + " ")))
                     .containsExactly(storage + " Read", storage + " Round", storage + " Round", storage + " Round");
         });
-    }
-
-    @Test
-    void theHostThatDecidedLastNeedsOneRoundForItsNextChange() {
-        decideAndPublishTheJoin();
-        register.submit(8, JOIN_OF_B, 5);
-        answerBoth(5);
-
-        assertThat(register.takeOutcomes())
-                .containsExactly(new RegisterOutcome.Decided(8, next(next(FIRST, JOIN), JOIN_OF_B)));
-    }
-
-    @Test
-    void aPreparedBallotThatWasOvertakenDecidesNothing() {
-        decideAndPublishTheJoin();
-        blocks.put(B, Slot.of(new BallotBlock(next(FIRST, JOIN), new Ballot(2, 1), Ballot.ZERO, Optional.empty())));
-        register.submit(8, JOIN_OF_B, 5);
-        answerBoth(5);
-
-        assertThat(register.takeOutcomes()).isEmpty();
-        assertThat(register.knownVersion()).isEqualTo(2);
-    }
-
-    @Test
-    void aHostThatKnowsTheRecordNeedsTwoRoundsAlsoBesideAPreparedBallot() {
-        blocks.put(B, Slot.of(new BallotBlock(FIRST, new Ballot(1, 1), Ballot.ZERO, Optional.empty())));
-        register.read(1, 0);
-        answerBoth(0);
-        CellRecord second = next(FIRST, JOIN_OF_B);
-        blocks.put(B, Slot.of(new BallotBlock(second, new Ballot(1, 1), Ballot.ZERO, Optional.empty())));
-        register.shown(second, 1);
-        register.mayWriteFirst(true);
-        register.submit(7, JOIN, 1);
-        answerBoth(2);
-        answerBoth(3);
-
-        assertThat(register.takeOutcomes()).endsWith(new RegisterOutcome.Decided(7, next(second, JOIN)));
-    }
-
-    @Test
-    void aPreparedHostReadsFirstWhenItHasHeardOfANewerVersion() {
-        decideAndPublishTheJoin();
-        register.heardOf(3);
-        register.submit(8, JOIN_OF_B, 5);
-
-        assertThat(want(S1)).isInstanceOf(RegisterWant.Read.class);
-    }
-
-    @Test
-    void aHostWithoutHeartbeatsReadsFirst() {
-        decideAndPublishTheJoin();
-        register.mayWriteFirst(false);
-        register.submit(8, JOIN_OF_B, 5);
-
-        assertThat(want(S1)).isInstanceOf(RegisterWant.Read.class);
-    }
-
-    private void decideAndPublishTheJoin() {
-        register.mayWriteFirst(true);
-        register.submit(7, JOIN, 0);
-        for (int round = 1; round <= 4; round++) {
-            answerBoth(round);
-        }
-        assertThat(register.takeOutcomes()).hasSize(1);
     }
 
     @Test

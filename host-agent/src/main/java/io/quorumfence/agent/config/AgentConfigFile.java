@@ -140,10 +140,11 @@ public final class AgentConfigFile {
         fence.deeds().lostAfter().ifPresent(lost -> CellRules.lostAfter("selfFence.lostAfter", lost, plain));
         CellRules.check(plain.climbing(power.ladder()), loopback);
         TimeBudget budget = DeadlineRules.check(plain.climbing(power.ladder()), profile);
+        Duration sshLimit = budget.takeover().plus(plain.deadlines().watchdog());
         SshSection sshSection = top.in(
                 "ssh",
                 section -> new SshSection(
-                        ssh(section, profile, budget, own), section.choice("early", false, SelfFenceSection.SWITCH)));
+                        ssh(section, profile, sshLimit, own), section.choice("early", false, SelfFenceSection.SWITCH)));
         AgentConfig.Ssh ssh = sshSection.client();
         CellConfig cell = plain.climbing(power.ladder().shelling(ssh.attempt()).waitingForLease(!sshSection.early()));
         AgentConfig config = new AgentConfig(
@@ -306,7 +307,7 @@ public final class AgentConfigFile {
     private record SshSection(AgentConfig.Ssh client, boolean early) {}
 
     /** Where disks are slow to let go of a VM (the patient profile's storages), so is its death. */
-    private static AgentConfig.Ssh ssh(YamlSection s, Profile profile, TimeBudget budget, ProfileSection own) {
+    private static AgentConfig.Ssh ssh(YamlSection s, Profile profile, Duration limit, ProfileSection own) {
         boolean patient = profile == Profile.PATIENT;
         Duration connect = Duration.ofMillis(patient ? 3_000 : 1_500);
         Duration command = Duration.ofSeconds(patient ? 10 : 6);
@@ -319,12 +320,13 @@ public final class AgentConfigFile {
         }
         Duration attempt = ssh.connectTimeout().multipliedBy(2).plus(ssh.commandTimeout());
         boolean longer = attempt.compareTo(connect.multipliedBy(2).plus(command)) > 0;
-        if (longer && attempt.compareTo(budget.takeover()) > 0) {
+        if (longer && attempt.compareTo(limit) > 0) {
             throw s.wrong(
                     "commandTimeout",
                     "2 * " + s.at("connectTimeout") + " + " + s.at("commandTimeout")
-                            + " must not exceed the watchdog deadline, but " + DurationText.of(attempt) + " > "
-                            + DurationText.of(budget.takeover()) + ": fencing by time would finish first");
+                            + " must not exceed the watchdog deadline plus deadlines.watchdog, but "
+                            + DurationText.of(attempt) + " > " + DurationText.of(limit)
+                            + ": fencing by time would finish first");
         }
         return ssh;
     }

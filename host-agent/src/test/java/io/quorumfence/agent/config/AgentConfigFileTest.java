@@ -137,6 +137,12 @@ class AgentConfigFileTest {
     }
 
     @Test
+    void theLongestSshTimeoutOfEarlierReleasesLoads() {
+        assertThat(read(MINIMAL + "ssh: {commandTimeout: 25047ms}\n").ssh().commandTimeout())
+                .hasMillis(25_047);
+    }
+
+    @Test
     void oneDeadlineReplacesThePresetsAndALongerBudgetIsSaid() {
         AgentConfig config = read(MINIMAL.replace("kind: none", "kind: fifo-lab, device: /run/dog")
                 + "profile: fast\ndeadlines: {self: 12s}\n");
@@ -145,7 +151,7 @@ class AgentConfigFileTest {
                 .isEqualTo(Profile.FAST.deadlines().beat());
         assertThat(config.watchdogPath()).contains(Path.of("/run/dog"));
         assertThat(config.notices())
-                .containsExactly("deadlines: a failover by time takes up to 22s; with profile fast alone it takes 15s");
+                .containsExactly("deadlines: a failover by time takes up to 20s; with profile fast alone it takes 15s");
     }
 
     @Test
@@ -264,8 +270,8 @@ class AgentConfigFileTest {
                 Arguments.of(
                         "ssh: {commandTimeout: 40s}",
                         "ssh.commandTimeout: 2 * ssh.connectTimeout + ssh.commandTimeout must not exceed"
-                                + " the watchdog deadline, "
-                                + "but 43s > 28047ms: fencing by time would finish first"),
+                                + " the watchdog deadline plus deadlines.watchdog, "
+                                + "but 43s > 29047ms: fencing by time would finish first"),
                 Arguments.of(
                         "storm: {limit: 2}",
                         "storm.limit: 2 is out of range, 0 (a third of the hosts) to 1: at least one "

@@ -30,8 +30,8 @@ final class PublishedTerms {
     }
 
     /**
-     * Peers keep the longest margin that they have seen. Without a watchdog no proof uses it, so the host then
-     * publishes the one that it expects to have.
+     * Peers use the longest margin among the last beats on all storages. Without a watchdog no proof uses it, so the
+     * host then publishes the one that it expects to have.
      */
     private static long marginNs(LeaseState s, boolean counted) {
         return counted
