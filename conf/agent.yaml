@@ -22,7 +22,7 @@ profile: normal
 
 # Each key overrides the profile. The agent refuses values that contradict each other, and logs the resulting failover
 # time when it starts. A silent host with an armed watchdog counts as stopped after the watchdog deadline:
-# self + act + 2 * watchdog + margin.
+# 24s by default; `qf-agent config explain` prints it.
 deadlines:
   # Heartbeat interval, 50ms to 10s. Too low: more load on storages and network, and a heartbeat may still be under way
   # when the next is due. Too high: all other deadlines must grow with it.

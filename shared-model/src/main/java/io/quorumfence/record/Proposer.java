@@ -259,13 +259,13 @@ final class Proposer {
         adopt(value);
         requests.answerableFrom(value.version());
         requests.settle(value);
-        pace.rest();
-        if (isCurrent()) {
+        if (mayWriteFirst && isCurrent()) {
+            pace.rest();
             beginPass();
             own.enterNext();
             phaseOne(null);
         } else {
-            nextPass(nowNs);
+            endPass(nowNs);
         }
     }
 }

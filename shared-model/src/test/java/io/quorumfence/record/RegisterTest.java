@@ -101,7 +101,7 @@ class RegisterTest extends RegisterFixture {
         answerBoth(3);
 
         for (StorageId storage : List.of(S1, S2, S3)) {
-            assertThat(((RegisterWant.Round) want(storage)).block().decided()).isEqualTo(next(FIRST, JOIN));
+            assertThat(((RegisterWant.Round) want(storage)).block()).isEqualTo(BallotBlock.of(next(FIRST, JOIN)));
             assertThat(register.want(storage)).isEmpty();
         }
     }

@@ -155,4 +155,9 @@ public final class AgentState {
     ArmingDemand armingDemand() {
         return new ArmingDemand(permits.needsArming(), disks.holdsWrites(), fencing.isPowerFencing());
     }
+
+    /** Makes every change of the record begin with a read, as in earlier releases, whose journals then replay. */
+    public void alwaysReadFirst() {
+        replica.alwaysReadFirst();
+    }
 }

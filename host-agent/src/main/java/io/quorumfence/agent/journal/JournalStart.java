@@ -7,5 +7,10 @@ import io.quorumfence.config.CellConfig;
  * Everything the core of one process began with. It holds no secret: keys are in files that it does not name.
  *
  * @param facts what tmpfs, shared memory and the kernel told
+ * @param writesFirst whether a change of the record may begin without a read; false in journals of earlier releases
  */
-public record JournalStart(CellConfig config, BootFacts facts) {}
+public record JournalStart(CellConfig config, BootFacts facts, boolean writesFirst) {
+    public JournalStart(CellConfig config, BootFacts facts) {
+        this(config, facts, true);
+    }
+}

@@ -113,6 +113,9 @@ public final class Replay {
         end = null;
         host = start.config().host().value();
         state = new AgentState(start.config(), start.facts());
+        if (!start.writesFirst()) {
+            state.alwaysReadFirst();
+        }
         processes++;
     }
 

@@ -59,6 +59,7 @@ public final class RecordReplica implements RecordClient {
 
     private Capacity capacity = Capacity.UNKNOWN;
     private boolean recordRead;
+    private boolean readsFirst;
 
     private long appliedVersion;
     /** The newest of them that is surely on tmpfs. */
@@ -111,6 +112,7 @@ public final class RecordReplica implements RecordClient {
         twin.pending.putAll(pending);
         twin.capacity = capacity;
         twin.recordRead = recordRead;
+        twin.readsFirst = readsFirst;
         twin.appliedVersion = appliedVersion;
         twin.storedVersion = storedVersion;
         twin.storedEpoch = storedEpoch;
@@ -315,12 +317,17 @@ public final class RecordReplica implements RecordClient {
         register.shown(record, nowNs);
     }
 
+    /** Makes every change of the record begin with a read. */
+    public void alwaysReadFirst() {
+        readsFirst = true;
+    }
+
     public void tick(long nowNs) {
         boolean beats = false;
         for (Lane lane : lanes.all()) {
             beats |= lane.serves(timing.suspectNs(), nowNs);
         }
-        register.mayWriteFirst(beats);
+        register.mayWriteFirst(beats && !readsFirst);
         register.tick(nowNs);
     }
 
