@@ -58,7 +58,7 @@ class CoreComponentsLawTest {
      * as {@code LeaseView}. Every component has the context.
      */
     private static final Map<String, Set<String>> HOLDERS = Map.ofEntries(
-            entry("StorageLanes", Set.of("replica", "host", "lease", "fencing")),
+            entry("StorageLanes", Set.of("replica", "host", "lease", "fencing", "membership")),
             entry("Peers", Set.of("witness")),
             entry("LocalHost", Set.of("selffence", "membership")),
             entry("WatchdogStatus", Set.of("lease")),

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ModelTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"LeaseTwoHosts", "PermitTwoHosts", "RegisterOneStorage", "CountsThreeHosts"})
+    @ValueSource(
+            strings = {"LeaseTwoHosts", "PermitTwoHosts", "RegisterOneStorage", "CountsThreeHosts", "StoragesSwapped"})
     void holds(String configuration) throws Exception {
         Tlc.Verdict verdict = Tlc.check(configuration);
         System.out.println(configuration + ": " + verdict.states() + " distinct states");
@@ -50,6 +51,8 @@ class ModelTest {
                 "LeaseThreeHosts",
                 "WitnessThreeStorages",
                 "WitnessTwoClaims",
+                "StoragesGrown",
+                "StoragesReplaced",
                 "RegisterRestored",
                 "RegisterThreeStorages",
                 "RegisterRestart",
@@ -71,6 +74,15 @@ class ModelTest {
     static Stream<Arguments> rules() {
         return Stream.of(
                 arguments("LeaseTwoHosts", Set.of("Latch"), "StopsByItself"),
+                arguments("StoragesSwapped", Set.of("ClosedIsLast"), "OneRecord"),
+                arguments("StoragesSwapped", Set.of("SealedFirst"), "NothingAfterLastSeen"),
+                arguments("StoragesSwapped", Set.of("SealThenBeats"), "NothingAfterLastSeen"),
+                arguments("StoragesSwapped", Set.of("SealNamesTheNextVersion"), "NothingAfterLastSeen"),
+                arguments("StoragesSwapped", Set.of("OnlyOpenStoragesRenew"), "NothingAfterLastSeen"),
+                arguments("StoragesSwapped", Set.of("LastBeatsCopied"), "NothingAfterLastSeen"),
+                arguments("StoragesSwapped", Set.of("UsedIsNotFormatted"), "NoVoteLost"),
+                arguments("StoragesGrown", Set.of("PublishedFirst"), "NoVoteLost"),
+                arguments("StoragesReplaced", Set.of("AddedAnswersFirst"), "NothingAfterLastSeen"),
                 arguments("DirectOneVm", Set.of("OwnDecision"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("StoredBeforeOrdered"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("AdmitsOnce"), "NeverTwice"),

@@ -8,6 +8,13 @@ package io.quorumfence.model;
  */
 public record MailEntry(
         HostId claimer, HostId suspect, long suspectCounter, FenceToken token, MailStage stage, long recordVersion) {
+    /** The counter of a seal, which ends the renewals on a closed storage (rule 22). */
+    public static final long EVERY_INCARNATION = Long.MAX_VALUE;
+
+    /** Whether this is a seal. Its version may not be decided yet; the one before is. */
+    public boolean sealsStorage() {
+        return suspectCounter == EVERY_INCARNATION;
+    }
 
     /** Whether the entry speaks of this incarnation: a claim on (S, c) binds every i up to c, none above (rule 3). */
     public boolean binds(Incarnation incarnation) {

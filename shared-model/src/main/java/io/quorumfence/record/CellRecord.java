@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  * @param version 1 is what {@code storage-init} wrote; every decision adds one
  * @param membership version of the member and storage lists (rule 14)
  * @param members configured hosts; the position is the host index
+ * @param storages as stored; read it with {@link StorageList}
  * @param goneHistory the gone sets of the last epochs, oldest first, never empty; the last is in force
  * @param nextNumber next fence token or permit id; only grows
  * @param exemptions VMs that are not protected, each once

@@ -1,8 +1,13 @@
 package io.quorumfence.record;
 
 import io.quorumfence.model.Slot;
+import io.quorumfence.model.StorageId;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Whether this host is configured with the members and storages of the newest record that it has seen (rule 14). */
@@ -11,6 +16,10 @@ final class MembershipCheck {
     private @Nullable String obstacle;
     /** The newest version that the obstacle, or its absence, was judged on. */
     private long judgedVersion;
+    /** The storages that this version adds, if it is a closed record. */
+    private List<StorageId> added = List.of();
+    /** The storages that have shown a picture. */
+    private final Set<StorageId> answered = new HashSet<>();
 
     MembershipCheck(Seat seat) {
         this.seat = seat;
@@ -20,6 +29,8 @@ final class MembershipCheck {
         seat = from.seat;
         obstacle = from.obstacle;
         judgedVersion = from.judgedVersion;
+        added = from.added;
+        answered.addAll(from.answered);
     }
 
     Optional<String> obstacle() {
@@ -36,6 +47,23 @@ final class MembershipCheck {
         }
     }
 
+    /** The newest record of these blocks that has left this host's storages behind, if it is news (rule 22). */
+    Optional<CellRecord> successor(Collection<Slot<BallotBlock>> blocks, long knownVersion) {
+        CellRecord newest = null;
+        for (Slot<BallotBlock> slot : blocks) {
+            CellRecord record = slot.value().map(BallotBlock::decided).orElse(null);
+            long best = newest == null ? knownVersion : newest.version();
+            newest = record != null && record.version() > best && seat.isLeftBehindBy(record) ? record : newest;
+        }
+        return Optional.ofNullable(newest);
+    }
+
+    /** An added storage becomes readable only after the closed ones were sealed. Nothing counts before (rule 22). */
+    boolean mayOpen(StorageId answering) {
+        answered.add(answering);
+        return added.isEmpty() || !Collections.disjoint(added, answered);
+    }
+
     /** A candidate may have been chosen: if it takes in a host whose votes are not read here, nothing counts. */
     boolean fits(Picture picture) {
         boolean fits = judge(picture.newest());
@@ -50,6 +78,7 @@ final class MembershipCheck {
         if (record.version() > judgedVersion) {
             judgedVersion = record.version();
             obstacle = seat.whyUnfit(record).orElse(null);
+            added = StorageList.of(record).added();
         }
         return obstacle == null;
     }

@@ -4,7 +4,9 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Proof;
+import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -212,6 +214,22 @@ public sealed interface RecordChange {
         @Override
         public ChangeResult applyTo(CellRecord record) {
             return ClaimRules.ended(this, record);
+        }
+    }
+
+    /**
+     * The present quorum storages decide nothing after this version; the next ones do (rule 22).
+     *
+     * @param places see {@link StorageList.Change}
+     */
+    record CloseStorages(List<StorageId> next, StorageId places) implements RecordChange {
+        public CloseStorages {
+            next = List.copyOf(next);
+        }
+
+        @Override
+        public ChangeResult applyTo(CellRecord record) {
+            return StorageRules.close(this, record);
         }
     }
 

@@ -69,7 +69,7 @@ public final class Register {
         if (known().isPresent() || proposer.poll.generation() != Poll.NOBODY_ASKS) {
             throw new IllegalStateException("the register of " + seat.self() + " is seeded after it began");
         }
-        if (membership.judge(stored)) {
+        if (membership.judge(stored) || seat.isLeftBehindBy(stored)) {
             proposer.adopt(stored);
         }
     }
@@ -138,9 +138,9 @@ public final class Register {
         return membership.obstacle();
     }
 
-    /** Whether this host is configured with the storages of a record, and with its members before any others. */
+    /** Whether this host has the record's storages, or earlier ones, and its members before any others. */
     public boolean isFor(CellRecord record) {
-        return seat.fits(record);
+        return seat.fits(record) || seat.isLeftBehindBy(record);
     }
 
     /** Asks for a change to be decided; answered by an outcome with the same number. */
@@ -183,7 +183,7 @@ public final class Register {
         if (!seat.storages().contains(storage) || writes.isDropped(storage)) {
             return Optional.empty();
         }
-        if (!proposer.isAsking()) {
+        if (!proposer.isAsking() || (obstacle().isPresent() && toTell.contains(storage))) {
             return toTell.contains(storage) ? Optional.of(round(storage, Poll.NOBODY_ASKS)) : Optional.empty();
         }
         if (!proposer.poll.ask(storage)) {
@@ -212,8 +212,9 @@ public final class Register {
      */
     public void laneRead(StorageId storage, long ofGeneration, Map<HostId, Slot<BallotBlock>> blocks, long nowNs) {
         writes.acknowledged(storage);
+        follow(storage, blocks, nowNs);
         Optional<Picture> picture = verified(storage, blocks);
-        if (picture.isEmpty()) {
+        if (picture.isEmpty() || !membership.mayOpen(storage)) {
             proposer.poll.failed(storage, ofGeneration);
             return;
         }
@@ -222,13 +223,24 @@ public final class Register {
         boolean counts = !voteIsOver && proposer.isAsking() && proposer.poll.counts(ofGeneration);
         if (counts && proposer.answered(storage, picture.get().all(), nowNs)) {
             toTell.addAll(seat.storages());
+            membership.judge(proposer.decided());
         }
     }
 
     /** A record that another host calls decided, by whatever way; it answers no question (decision 0194). */
     public void shown(CellRecord there, long nowNs) {
-        if (membership.judge(there)) {
+        if (membership.judge(there) || seat.isLeftBehindBy(there)) {
             proposer.learn(there, nowNs);
+        }
+    }
+
+    /** Rule 22: a host on closed storages learns what it sees, and publishes the closed record where it has not. */
+    private void follow(StorageId storage, Map<HostId, Slot<BallotBlock>> blocks, long nowNs) {
+        membership.successor(blocks.values(), knownVersion()).ifPresent(record -> shown(record, nowNs));
+        if (known().filter(StorageList::isClosed).filter(seat::isLeftBehindBy).isPresent()) {
+            Picture.own(seat.self(), blocks)
+                    .filter(mine -> mine.decided().version() < knownVersion())
+                    .ifPresent(mine -> toTell.add(storage));
         }
     }
 

@@ -97,6 +97,10 @@ final class Requests {
     }
 
     private boolean answered(long request, Waiting one, CellRecord record) {
+        // A closed record is no answer: the request waits, and on the new storages it opens the record (rule 22).
+        if (StorageList.isClosed(record) && !(one.change.orElse(null) instanceof RecordChange.CloseStorages)) {
+            return false;
+        }
         if (one.change.isEmpty()) {
             return outcomes.add(new RegisterOutcome.ReadDone(request, record));
         }
@@ -131,6 +135,9 @@ final class Requests {
     }
 
     private static Optional<CellRecord> fitting(List<RecordChange> changes, CellRecord base, BlockRoom room) {
+        if (StorageList.isClosed(base)) {
+            return Optional.of(StorageRules.opened(base));
+        }
         for (int most = changes.size(); most > 0; most /= 2) {
             CellRecord next = folded(base, changes.subList(0, most));
             if (room.takes(base, next)) {
@@ -162,7 +169,7 @@ final class Requests {
     private static CellRecord folded(CellRecord base, List<RecordChange> changes) {
         CellRecord next = base;
         for (RecordChange change : changes) {
-            if (change.applyTo(next) instanceof ChangeResult.Applied applied) {
+            if (!StorageList.isClosed(next) && change.applyTo(next) instanceof ChangeResult.Applied applied) {
                 next = applied.next();
             }
         }

@@ -34,14 +34,23 @@ record Seat(HostId self, List<HostId> hosts, Set<StorageId> storages) {
 
     /** Whether this host counts with the record's members and storages. */
     boolean fits(CellRecord record) {
-        List<StorageId> theirs = record.storages();
-        return storages.size() == theirs.size() && storages.containsAll(theirs) && covers(record);
+        return StorageList.of(record).names(storages) && covers(record);
+    }
+
+    /** Whether the cell has changed to other storages than this host's. It learns such a record, and votes no more. */
+    boolean isLeftBehindBy(CellRecord record) {
+        StorageList list = StorageList.of(record);
+        return !list.names(storages)
+                && storages.stream().allMatch(list::hasUsed)
+                && covers(record)
+                && record.members().contains(self);
     }
 
     /** Two hosts with one index, or with different storages in mind, would decide past each other (rule 14). */
     Optional<String> whyUnfit(CellRecord record) {
         if (!fits(record)) {
-            return Optional.of("The cell record (version " + record.version() + ") has storages " + record.storages()
+            return Optional.of("The cell record (version " + record.version() + ") has storages "
+                    + StorageList.of(record).current()
                     + " and members " + record.members() + ", but " + self + " is configured with storages "
                     + storages.stream().sorted().toList() + " and members " + hosts);
         }

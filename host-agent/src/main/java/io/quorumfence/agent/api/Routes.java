@@ -19,6 +19,7 @@ import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.PlatformHandler;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -56,6 +57,13 @@ final class Routes {
         reads(router);
         gateCalls(router);
         peerCalls(router);
+        for (String path : List.of(StorageCalls.CLOSE_PATH, StorageCalls.RECORD_PATH)) {
+            peer(
+                    router,
+                    path,
+                    (request, body) -> waiting.ask(
+                            request, gateDeadline.get(), StorageCalls.question(path, body), GateCalls::record));
+        }
         sources.calls()
                 .forEach(call -> post(router, call.path(), call.right(), (request, body) -> call.serve(request)));
         for (int status : ROUTER_STATUSES) {
@@ -216,7 +224,8 @@ final class Routes {
     }
 
     private void post(Router router, String path, Right right, BiConsumer<RoutingContext, JsonObject> handler) {
-        long limit = BODY_MAX + (path.equals(PeerJson.PROMISE_PATH) ? PeerJson.RECORD_MAX : 0);
+        boolean hasRecord = path.equals(PeerJson.PROMISE_PATH) || path.equals(StorageCalls.RECORD_PATH);
+        long limit = BODY_MAX + (hasRecord ? PeerJson.RECORD_MAX : 0);
         router.route(HttpMethod.POST, path)
                 .consumes("application/json")
                 // Before the body is read, and of the kind that the router lets stand there.

@@ -30,7 +30,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code qf cell} commands that work over ssh, and the hidden commands that they run on the hosts. */
-@Command(name = "cell", mixinStandardHelpOptions = true, description = "Sets up and changes a cell over SSH.")
+@Command(
+        name = "cell",
+        subcommands = CellStoragesCommand.class,
+        mixinStandardHelpOptions = true,
+        description = "Sets up and changes a cell over SSH.")
 public final class CellSetupCommand {
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -104,7 +108,7 @@ public final class CellSetupCommand {
             name = "apply",
             mixinStandardHelpOptions = true,
             description = {
-                "Makes the running cell match its file: hosts, settings, mode, coordinators, certificates and tokens.",
+                "Makes the cell match its file: hosts, storages, settings, coordinators, certificates and tokens.",
                 "It shows the differences, changes one host at a time and can be repeated. VMs keep running."
             },
             footer = {"", "Exit codes: 0 it matches; 1 something is left to do; 69 a step failed; 78 refused."})

@@ -15,6 +15,7 @@ import io.quorumfence.agent.core.lease.ArmingDemand;
 import io.quorumfence.agent.core.lease.Lease;
 import io.quorumfence.agent.core.membership.Joining;
 import io.quorumfence.agent.core.membership.Membership;
+import io.quorumfence.agent.core.membership.StorageChange;
 import io.quorumfence.agent.core.network.Peers;
 import io.quorumfence.agent.core.permit.Permits;
 import io.quorumfence.agent.core.reaction.SelfFencePolicy;
@@ -60,6 +61,7 @@ public final class AgentState {
     final Pill pill;
     final Membership membership;
     final Joining joining;
+    final StorageChange storageChange;
     final Alerting alerting;
 
     /** The state of a process that has just started. */
@@ -102,6 +104,7 @@ public final class AgentState {
         membership = new Membership(context, lanes, replica, local, inventory, lease, fencing, permits, latch);
         joining = new Joining(
                 context, replica, local, quarantine, policy, lease, witness, fencing, latch, pill, membership);
+        storageChange = new StorageChange(context, lanes, replica, lease, detector);
         alerting = new Alerting(policy);
     }
 
@@ -144,6 +147,7 @@ public final class AgentState {
         membership = from.membership.copy(context, lanes, replica, local, inventory, lease, fencing, permits, latch);
         joining = from.joining.copy(
                 context, replica, local, quarantine, policy, lease, witness, fencing, latch, pill, membership);
+        storageChange = from.storageChange.copy(context, lanes, replica, lease, detector);
         alerting = from.alerting.copy(policy);
     }
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -116,8 +117,11 @@ public final class Alerts {
                     s.context.self()
                             + " lost its lease and is fencing itself. It can rejoin once its VMs are stopped."));
         }
+        Optional<StandingAlert> changed = s.storageChange.alert();
+        changed.ifPresent(alerts::add);
         s.replica
                 .obstacle()
+                .filter(why -> changed.isEmpty())
                 .ifPresent(why -> alerts.add(new StandingAlert(
                         AlertCode.RECORD_MISFIT,
                         s.context.self(),

@@ -3,7 +3,7 @@ package io.quorumfence.agent.core;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.storage.Lane;
 
-/** Gives each idle lane its next operation: beat, mail, ballot, scan, in that order. */
+/** Gives each idle lane its next operation: beat, mail, ballot, seal, scan, in that order. */
 final class LaneScheduler {
     private LaneScheduler() {}
 
@@ -22,7 +22,8 @@ final class LaneScheduler {
         boolean beatFirst = beatDue && !(lane.mayPostponeBeat(owed) && s.lease.mayBeatWait(lane, nowNs));
         if (!beatFirst
                 && ((mayWrite && s.fencing.useLane(lane, nowNs, out))
-                        || s.ballots.useLane(lane, mayWrite, nowNs, out))) {
+                        || s.ballots.useLane(lane, mayWrite, nowNs, out)
+                        || (mayWrite && s.storageChange.useLane(lane, nowNs, out)))) {
             return;
         }
         if (beatDue) {

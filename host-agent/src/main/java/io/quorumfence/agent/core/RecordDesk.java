@@ -4,6 +4,7 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.fencing.FenceRequest;
 import io.quorumfence.agent.core.membership.JoinWanted;
 import io.quorumfence.agent.core.membership.MemberRequest;
+import io.quorumfence.agent.core.membership.StoragesWanted;
 import io.quorumfence.agent.core.permit.PermitRequest;
 import io.quorumfence.agent.core.replica.Pending;
 import io.quorumfence.agent.core.vmclass.ClassRequest;
@@ -22,6 +23,13 @@ final class RecordDesk {
 
     static void asked(AgentState s, RequestObservation.RecordAsked asked, long nowNs) {
         s.replica.read(new RecordWanted(asked.reply()), nowNs);
+    }
+
+    static void shown(AgentState s, RequestObservation.RecordShown shown, long nowNs, Out out) {
+        if (shown.record().cell().equals(s.context.config().cell())) {
+            s.replica.shown(shown.record(), nowNs);
+        }
+        out.command(new ReplyCommand.ReplyRecord(shown.reply(), s.replica.knownVersion()));
     }
 
     static void settle(AgentState s, long nowNs, Out out) {
@@ -47,6 +55,7 @@ final class RecordDesk {
     private static void apply(AgentState s, long nowNs, Out out) {
         s.replica.applyNewer(nowNs, out).ifPresent(record -> {
             s.membership.recordApplied(record);
+            s.storageChange.recordApplied(record, nowNs);
             s.witness.recordApplied(record, out);
             s.latch.recordApplied(record, nowNs, out);
             s.fencing.recordApplied(record, out);
@@ -60,6 +69,8 @@ final class RecordDesk {
             s.permits.answered(request, outcome, nowNs, out);
         } else if (why instanceof ClassRequest request) {
             s.classes.answered(request, outcome, out);
+        } else if (why instanceof StoragesWanted wanted) {
+            s.storageChange.answered(wanted, outcome, out);
         } else if (why instanceof MemberRequest request) {
             s.membership.answered(request, outcome, out);
         } else if (why instanceof JoinWanted && outcome instanceof RegisterOutcome.Decided decided) {

@@ -24,6 +24,10 @@ final class RequestDesk {
             s.classes.asked(asked, nowNs, out);
         } else if (observation instanceof RequestObservation.MemberAsked asked) {
             s.membership.asked(asked, nowNs, out);
+        } else if (observation instanceof RequestObservation.StoragesAsked asked) {
+            s.storageChange.asked(asked, nowNs, out);
+        } else if (observation instanceof RequestObservation.RecordShown shown) {
+            RecordDesk.shown(s, shown, nowNs, out);
         } else if (observation instanceof RequestObservation.RecordAsked asked) {
             RecordDesk.asked(s, asked, nowNs);
         } else if (observation instanceof RequestObservation.ReactionAsked asked) {

@@ -65,7 +65,7 @@ final class StorageDesk {
         readBeats(s, lane, done.beats(), done.io());
         s.lanes.readMail(lane, done.mail());
         for (MailEntry entry : lane.mail()) {
-            s.replica.shownBy(entry.claimer(), entry.recordVersion(), nowNs);
+            s.replica.shownBy(entry.claimer(), entry.recordVersion() - (entry.sealsStorage() ? 1 : 0), nowNs);
         }
         s.lease.beatWritten(lane, nowNs);
         s.pill.landed(lane);
@@ -73,6 +73,10 @@ final class StorageDesk {
 
     private static void mailWritten(
             AgentState s, Lane lane, StorageObservation.MailRoundDone done, long nowNs, Out out) {
+        if (lane.purpose() == Lane.Purpose.SEAL) {
+            s.storageChange.sealWritten(lane);
+            return;
+        }
         Optional<Sighting> before =
                 done.suspectBeat().value().flatMap(beat -> Optional.ofNullable(lane.sighting(beat.host())));
         done.suspectBeat()

@@ -6,6 +6,7 @@ import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.HostRefusal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -82,23 +83,28 @@ public final class AgentPages implements AutoCloseable {
 
     /** Asks this host's agent for a change, and throws a {@link StartException} with its reason if it refuses. */
     public void post(String path, JsonObject body) {
+        JsonObject answer = ask(path, body);
+        if (answer.containsKey("code")) {
+            throw StartException.unavailable(answer.getString("detail"));
+        }
+    }
+
+    /** The same, but a refusal is returned, as an answer with {@code code} and {@code detail}. */
+    public JsonObject ask(String path, JsonObject body) {
         HostId host = config.cell().host();
         int port = config.ports().http();
         SocketAddress address =
                 SocketAddress.inetSocketAddress(port, addresses(host).get(0));
-        Optional<String> refusal = client.request(HttpMethod.POST, address, port, host.value(), path)
+        return client.request(HttpMethod.POST, address, port, host.value(), path)
                 .timeout(CHANGE_LIMIT_MS)
                 .sendJsonObject(body)
-                .map(answer -> answer.statusCode() == 200
-                        ? Optional.<String>empty()
-                        : Optional.of(answer.bodyAsJsonObject().getString("detail", answer.statusMessage())))
-                .otherwise(e -> Optional.of("the agent does not answer: " + e.getMessage()))
+                .map(HttpResponse::bodyAsJsonObject)
+                .otherwise(e -> new JsonObject()
+                        .put("code", HostRefusal.NO_ANSWER_IN_TIME.code())
+                        .put("detail", "the agent does not answer: " + e.getMessage()))
                 .toCompletionStage()
                 .toCompletableFuture()
                 .join();
-        if (refusal.isPresent()) {
-            throw StartException.unavailable(refusal.get());
-        }
     }
 
     private List<String> addresses(HostId host) {

@@ -26,6 +26,7 @@ import io.quorumfence.model.event.JournalEvent.RequestRefused;
 import io.quorumfence.model.event.JournalEvent.SelfFenceEnded;
 import io.quorumfence.model.event.JournalEvent.SelfFenceStarted;
 import io.quorumfence.model.event.JournalEvent.StorageDropped;
+import io.quorumfence.model.event.JournalEvent.StoragesClosed;
 import io.quorumfence.model.event.JournalEvent.WatchdogFound;
 import io.quorumfence.model.event.JournalEvent.WatchdogMissing;
 import io.quorumfence.model.event.JournalEvent.WouldHave;
@@ -66,6 +67,9 @@ final class HostSentences {
         table.add(
                 MemberDecided.class,
                 e -> info("{} changed the membership of {} to {}{}.", e.by(), e.host(), e.state(), because(e.why())));
+        table.add(
+                StoragesClosed.class,
+                e -> info("The cell changes its quorum storages to {}; failover pauses meanwhile.", e.next()));
         table.add(HostLeft.class, e -> info("{} has left the cell.", e.host()));
         table.add(RequestRefused.class, HostSentences::refused);
         table.add(

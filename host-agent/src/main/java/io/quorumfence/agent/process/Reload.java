@@ -5,7 +5,9 @@ import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.StorageId;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import io.quorumfence.wire.MacKeys;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +84,7 @@ public final class Reload {
     public static Optional<String> misfit(CellConfig next, CellConfig inForce, Seen seen) {
         if (!next.cell().equals(inForce.cell())
                 || !next.host().equals(inForce.host())
-                || !next.storageIds().equals(inForce.storageIds())) {
+                || !(next.storageIds().equals(inForce.storageIds()) || isNamed(next.storageIds(), seen.record()))) {
             return Optional.of("cell, host or storages differ from those of the running agent");
         }
         List<HostId> hosts = next.hosts();
@@ -101,6 +103,13 @@ public final class Reload {
                 .findFirst()
                 .map(member -> "members marks " + member.host()
                         + " as removed, but the cell record does not; first run qf cell remove-host " + member.host());
+    }
+
+    /** Whether the cell has changed to these storages, or has just closed them (rule 22). */
+    private static boolean isNamed(List<StorageId> storages, Optional<CellRecord> record) {
+        return record.map(StorageList::of)
+                .filter(list -> list.names(storages) || list.hasClosed(storages))
+                .isPresent();
     }
 
     private static boolean isOut(HostId host, Optional<CellRecord> record) {

@@ -9,12 +9,45 @@ import java.util.List;
 public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
     /** Returns whether the cell matches afterwards, or would after a dry run. */
     public boolean run(ApplyOptions options) throws IOException {
-        CellState state = CellState.of(cell, KeyState.of(keys), shell);
+        CellState state = survey();
+        boolean changed = new StorageSteps(state).isUnfinished();
+        if (changed) {
+            Plan first = new Plan();
+            Reachability.check(state, first);
+            new StorageSteps(state).plan(first);
+            carryOut(first, state);
+            if (steps.dryRun()) {
+                steps.finish("");
+                return true;
+            }
+            state = survey();
+        }
         Plan plan = plan(state, options, Instant.now());
+        CellFile resolved = carryOut(plan, state);
+        changed |= !plan.steps().isEmpty();
+        if (changed && !steps.dryRun()) {
+            CoordinatorSetup.awaitQuiet(resolved, shell, steps);
+        }
+        section("Left to do:", plan.leftOver());
+        if (plan.leftOver().isEmpty() && !changed) {
+            steps.say("Cell " + cell.cell() + " matches its file. Nothing to do.");
+        } else {
+            steps.finish("Cell " + cell.cell() + " matches its file"
+                    + (plan.leftOver().isEmpty() ? "." : ", except for the above."));
+        }
+        return plan.leftOver().isEmpty();
+    }
+
+    private CellState survey() throws IOException {
+        return StorageSteps.identified(CellState.of(cell, KeyState.of(keys), shell));
+    }
+
+    /** Shows the plan and runs it. Returns the cell file as the steps have read it. */
+    private CellFile carryOut(Plan plan, CellState state) throws IOException {
         section("Differences from the cell file:", plan.differences());
         Steps.refuseIfAny(plan.refusals());
         section("Note:", plan.notes());
-        CellFile resolved = cell.withCoordinators(new CoordinatorSteps(state).wanted());
+        CellFile resolved = state.file().withCoordinators(new CoordinatorSteps(state).wanted());
         Plan.Tools tools = new Plan.Tools(resolved, keys, shell, steps);
         for (Plan.Step step : plan.steps()) {
             try {
@@ -24,17 +57,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
                 throw e;
             }
         }
-        if (!plan.steps().isEmpty() && !steps.dryRun()) {
-            CoordinatorSetup.awaitQuiet(resolved, shell, steps);
-        }
-        section("Left to do:", plan.leftOver());
-        if (plan.leftOver().isEmpty() && plan.steps().isEmpty()) {
-            steps.say("Cell " + cell.cell() + " matches its file. Nothing to do.");
-        } else {
-            steps.finish("Cell " + cell.cell() + " matches its file"
-                    + (plan.leftOver().isEmpty() ? "." : ", except for the above."));
-        }
-        return plan.leftOver().isEmpty();
+        return resolved;
     }
 
     /** Pure. The order of these calls is the order of the steps. */

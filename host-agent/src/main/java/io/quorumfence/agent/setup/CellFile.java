@@ -166,6 +166,10 @@ public record CellFile(
         return new CellFile(cell, hosts, storages, capacity, chosen, port, recovery, agent, options);
     }
 
+    CellFile withStorages(List<Map<String, ?>> entries) {
+        return new CellFile(cell, hosts, entries, capacity, coordinators, port, recovery, agent, options);
+    }
+
     /** Where the coordinators reach a host, and callers a coordinator: on the first plane. */
     String address(Host host) {
         return Objects.requireNonNull(host.addresses.get(planes().get(0)));

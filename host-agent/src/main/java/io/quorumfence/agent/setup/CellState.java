@@ -64,7 +64,8 @@ record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, 
                 .max(Comparator.<HostState, Boolean>comparing(
                                 host -> host.view().filter(AgentView::joined).isPresent())
                         .thenComparing(host ->
-                                host.view().map(AgentView::recordVersion).orElse(-1L)))
+                                host.view().map(AgentView::recordVersion).orElse(-1L))
+                        .thenComparing(host -> !StorageSteps.isLeftBehind(host)))
                 .orElseThrow(() -> new StartException("nothing was changed: no host has an agent.yaml of cell "
                         + file.cell() + ". For a new cell, run qf cell init"
                         + String.join(

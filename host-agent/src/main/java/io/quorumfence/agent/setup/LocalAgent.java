@@ -88,6 +88,8 @@ public final class LocalAgent {
                 .filter(storage -> storage.getValue("lastOkAgeMs") != null)
                 .count();
         if (!status.getJsonObject("lease").getBoolean("live")
+                || AgentPages.objects(status, "alerts").stream()
+                        .anyMatch(alert -> AlertCode.STORAGES_CHANGED.code().equals(alert.getString("code")))
                 || answering < Quorum.majority(config.cell().storages().size())) {
             return Optional.of("the agent has not joined; alerts: "
                     + AgentPages.objects(status, "alerts").stream()

@@ -41,11 +41,14 @@ final class Reachability {
                 .filter(host -> state.standing(host.name()).orElseThrow() != AgentView.Standing.REMOVED);
         Stream.concat(state.staying().stream(), leaving)
                 .filter(host -> !host.hasCurrentAgent() && life(state, host) != Life.OFF)
-                .forEach(
-                        host -> plan.refuse(change + " needs a current agent on " + host.name() + ": " + remedy(host)));
+                .forEach(host -> plan.refuse(lacksAgent(host, change)));
         state.unreachable().stream()
                 .filter(host -> life(state, host) == Life.SILENT)
                 .forEach(host -> plan.refuse(change + " must wait for " + host.name() + ", " + silent(host)));
+    }
+
+    static String lacksAgent(HostState host, String change) {
+        return change + " needs a current agent on " + host.name() + ": " + remedy(host);
     }
 
     static String silent(HostState host) {

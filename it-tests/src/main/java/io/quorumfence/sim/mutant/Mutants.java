@@ -35,6 +35,7 @@ public final class Mutants {
                         StorageMutants.ofLastWrites(),
                         CloudStackMutants.all(),
                         MemberMutants.all(),
+                        StorageChangeMutants.all(),
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
                         DirectPermitMutants.all(),

@@ -66,6 +66,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         ConfigAttacks.all(),
                         ClassAttacks.all(),
                         StorageAttacks.all(),
+                        StorageChangeAttacks.all(),
                         DiskAttacks.all(),
                         ReportAttacks.all(),
                         MemberAttacks.all(),

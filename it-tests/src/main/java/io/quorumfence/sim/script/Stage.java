@@ -47,7 +47,11 @@ public final class Stage {
     }
 
     Stage(List<CellConfig> configs, long seed, boolean standIns) {
-        cell = new SimCell(configs, seed + ROLL.get(), PRINTS.get());
+        this(configs, seed, standIns, 0);
+    }
+
+    Stage(List<CellConfig> configs, long seed, boolean standIns, int spareStorages) {
+        cell = new SimCell(configs, seed + ROLL.get(), PRINTS.get(), spareStorages);
         cell.standIns = standIns;
         cell.tickNs = 25 * SimCell.MILLI;
         cell.ssh.lost = 0;

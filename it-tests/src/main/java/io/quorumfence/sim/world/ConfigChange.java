@@ -68,9 +68,14 @@ public enum ConfigChange {
         return with(config, members, config.storages());
     }
 
-    /** The same host with one storage, and that another one. */
-    static CellConfig on(CellConfig config, StorageId storage) {
-        return with(config, config.members(), List.of(new StorageSpec(storage, "/none", Optional.empty())));
+    /** The same host with other storages. */
+    static CellConfig on(CellConfig config, List<StorageId> storages) {
+        return with(
+                config,
+                config.members(),
+                storages.stream()
+                        .map(id -> new StorageSpec(id, "/none", Optional.empty()))
+                        .toList());
     }
 
     private static CellConfig with(CellConfig config, List<Member> members, List<StorageSpec> storages) {

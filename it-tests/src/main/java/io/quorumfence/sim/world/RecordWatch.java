@@ -9,10 +9,13 @@ import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
+import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -77,6 +80,12 @@ final class RecordWatch {
     private void news(@Nullable CellRecord before, CellRecord now) {
         if (before != null && now.nextNumber() < before.nextNumber()) {
             oracle.broken("I4", "numbers fall from " + before.nextNumber() + " to " + now.nextNumber());
+        }
+        if (before != null && !before.storages().equals(now.storages())) {
+            List<StorageId> named = StorageList.of(now).current();
+            oracle.sightings.countOn(cell.storages().stream()
+                    .filter(one -> named.contains(one.id))
+                    .toList());
         }
         for (Claim claim : now.claims()) {
             Optional<Claim> old = before == null ? Optional.empty() : before.claim(claim.token());

@@ -3,6 +3,7 @@ package io.quorumfence.sim.world;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Terms;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Ground truth of who is seen: which beats landed and which requests were heard. True time. */
@@ -27,6 +28,8 @@ public final class Sightings {
     private final @Nullable AckRequest[] lastWord;
 
     private long longestTakeoverNs;
+    /** The indexes of the storages that the record names. */
+    private int[] quorum = {};
 
     Sightings(int hosts, int storages, long suspectNs) {
         this.hosts = hosts;
@@ -51,6 +54,10 @@ public final class Sightings {
         long limit = Math.max(
                 by.config.deadlines().suspect().toNanos(), request.terms().suspectNs());
         return request.echo() > 0 && age >= 0 && age <= limit;
+    }
+
+    void countOn(List<SimStorage> storages) {
+        quorum = storages.stream().mapToInt(storage -> storage.index).toArray();
     }
 
     void forget(int host) {
@@ -150,8 +157,12 @@ public final class Sightings {
     }
 
     private long newest(int host) {
-        int storages = landed[host].length;
-        long byStorage = nth(landed[host], storages / 2 + 1);
+        long[] times = quorum.length == landed[host].length
+                ? landed[host]
+                : Arrays.stream(quorum)
+                        .mapToLong(storage -> landed[host][storage])
+                        .toArray();
+        long byStorage = nth(times, quorum.length / 2 + 1);
         long byHosts = hosts / 2 == 0 ? NEVER : nth(heard[host], hosts / 2);
         return Math.max(byStorage, byHosts);
     }

@@ -83,6 +83,11 @@ public final class SimCell {
     private final List<SimStorage> storages = new ArrayList<>();
 
     public SimCell(List<CellConfig> configs, long seed, boolean tracing) {
+        this(configs, seed, tracing, 0);
+    }
+
+    /** @param spareStorages numbered after the cell's own; they are not ready until a change of storages adds them */
+    public SimCell(List<CellConfig> configs, long seed, boolean tracing, int spareStorages) {
         random = new SplittableRandom(seed);
         trace = new Trace(tracing);
         any = configs.get(0);
@@ -90,7 +95,7 @@ public final class SimCell {
         ceph = new SimCeph(this, seed);
         tickNs = (50 + 50L * random.nextInt(4)) * MILLI;
         int n = configs.size();
-        int m = any.storages().size();
+        int m = any.storages().size() + spareStorages;
         faults = new SimFaults(this, n, m, any.planes().size());
         journal = new SimJournal(this, n);
         oracle = new Oracle(this, n, m, any.deadlines().suspect().toNanos());
@@ -98,6 +103,13 @@ public final class SimCell {
         List<HostId> all = configs.stream().map(CellConfig::host).toList();
         for (StorageId id : any.storageIds()) {
             storages.add(new SimStorage(this, id, storages.size(), first, all));
+        }
+        oracle.sightings.countOn(storages);
+        while (storages.size() < m) {
+            SimStorage spare =
+                    new SimStorage(this, new StorageId("s" + (storages.size() + 1)), storages.size(), first, all);
+            spare.isReady = false;
+            storages.add(spare);
         }
         for (CellConfig config : configs) {
             SimHost host = new SimHost(this, config, rate());

@@ -10,6 +10,7 @@ import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.EffectObservation;
+import io.quorumfence.record.StorageList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -180,7 +181,7 @@ public final class SimEffects {
         } else if (command instanceof LocalCommand.StoreSpent c) {
             files.spentBelow = Math.max(files.spentBelow, c.below());
         } else if (command instanceof LocalCommand.StoreRecord c) {
-            if (c.record().storages().equals(host.first.storageIds())) {
+            if (StorageList.of(c.record()).hasUsed(host.first.storageIds().get(0))) {
                 cell.oracle.applied(host, c.record());
             }
             files.applied = c.record();

@@ -273,7 +273,7 @@ public final class SimHost {
     /** The next agent begins with another storage, which was initialised anew in place of the cell's only one. */
     public void moveTo(StorageId storage, long afterNs) {
         note("is told of storage " + storage);
-        CellConfig next = ConfigChange.on(configured, storage);
+        CellConfig next = ConfigChange.on(configured, List.of(storage));
         CellRecord first = CellRecord.first(next.cell(), next.hosts(), next.storageIds());
         agent.stop();
         lanes.clear();
@@ -290,7 +290,7 @@ public final class SimHost {
         throw new IllegalArgumentException(id + " has no lane to storage " + storage);
     }
 
-    private void restartWith(CellConfig next, long afterNs) {
+    void restartWith(CellConfig next, long afterNs) {
         configured = next;
         agent.stop();
         after(afterNs, agent::start);

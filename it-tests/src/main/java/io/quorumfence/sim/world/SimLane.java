@@ -147,7 +147,7 @@ public final class SimLane {
 
     void agentStarted() {
         shut = false;
-        asked = true;
+        asked = host.config.storageIds().contains(storage.id);
         openIfFree();
     }
 
@@ -177,6 +177,10 @@ public final class SimLane {
 
     private void openIfFree() {
         if (!asked) {
+            return;
+        }
+        if (!storage.isReady) {
+            host.after(beatNs(), this::openIfFree);
             return;
         }
         if (shutForGood || lostBeat || lostBallot) {

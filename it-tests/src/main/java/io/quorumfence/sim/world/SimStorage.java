@@ -12,6 +12,7 @@ import io.quorumfence.model.observation.StorageObservation;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,6 +41,9 @@ public final class SimStorage {
     /** How many ballot blocks were read here. */
     public long blocksRead;
 
+    /** False for a storage that the cell has yet to add. */
+    boolean isReady = true;
+
     private boolean old;
     /** Who found it old and has left word of it there (decision 0192). */
     private final Set<HostId> foundOldBy = new HashSet<>();
@@ -62,6 +66,15 @@ public final class SimStorage {
         this.index = index;
         this.members = all;
         members.forEach(host -> ballots.put(host, Slot.of(BallotBlock.of(first))));
+    }
+
+    /** It is added to the cell (rule 22). */
+    void fill(CellRecord closed, Map<HostId, Beat> last) {
+        cell.trace.note(cell.time.nowNs(), "### " + id + " is ready");
+        last.forEach((host, beat) -> beats.put(host, Slot.of(beat)));
+        ballots.put(members.get(0), Slot.of(BallotBlock.of(closed)));
+        asTheyStand = Map.of();
+        isReady = true;
     }
 
     /** The write half of an operation, sent at a true time by a process of its host; nothing for a read. */
@@ -104,11 +117,12 @@ public final class SimStorage {
         if (there.compareTo(block) <= 0) {
             return false;
         }
+        List<StorageId> quorum = StorageList.of(there.decided()).current();
         long holders = cell.storages().stream()
+                .filter(storage -> quorum.contains(storage.id))
                 .filter(storage -> storage.ballot(host).compareTo(there) >= 0)
                 .count();
-        return process <= writers.getOrDefault(host, 0)
-                || holders >= Quorum.majority(cell.storages().size());
+        return process <= writers.getOrDefault(host, 0) || holders >= Quorum.majority(quorum.size());
     }
 
     /** From now on the host's beats land here and cannot be read. */

@@ -123,6 +123,9 @@ public sealed interface JournalEvent {
      */
     record MemberDecided(HostId host, String state, String caller, String by, String why) implements JournalEvent {}
 
+    /** The quorum storages were closed in favour of these. */
+    record StoragesClosed(List<StorageId> next, long recordVersion) implements JournalEvent {}
+
     /** This host was taken out of the cell, has no VM, and is out of every count. */
     record HostLeft(HostId host, long recordVersion) implements JournalEvent {}
 

@@ -124,6 +124,10 @@ public enum AlertCode implements Message {
             "record-misfit",
             "agent.yaml and the cell record name different members or storages.",
             "Add a new host with qf cell add-host. Otherwise copy members and storages from a joined host."),
+    STORAGES_CHANGED(
+            "storages-changed",
+            "The cell has changed its quorum storages, and this host does not use the new ones yet.",
+            "Run qf cell apply with the cell file."),
     RECORD_NEARLY_FULL(
             "record-nearly-full",
             "The cell record is 80 % full.",

@@ -59,6 +59,18 @@ public enum CellRefusal implements RefusalCode {
             "not-proven-off",
             "The host's VMs are proven stopped, but the host may still be on.",
             "Make sure that it stays off, then repeat with --off."),
+    STORAGES_CHANGING(
+            "storages-changing",
+            "Another change of the quorum storages has begun.",
+            "Finish it by running qf cell apply with the cell file that began it."),
+    STORAGES_INVALID(
+            "storages-invalid",
+            "The cell cannot change to this list of quorum storages.",
+            "Add at least one storage, under an id that the cell has never used."),
+    NO_NETWORK_LEASE(
+            "no-network-lease",
+            "A host keeps its lease only through the quorum storages.",
+            "Repair its networks, or bring back a majority of the hosts."),
     TOO_MANY_IGNORED("too-many-ignored", "The cell has reached its limit of ignored VMs.", "Protect another VM first."),
     TOO_MANY_LEAVING(
             "too-many-leaving",

@@ -132,6 +132,20 @@ public sealed interface RequestObservation extends Observation {
     record MemberAsked(ReplyId reply, String caller, HostId host, boolean add, boolean off, String by, String why)
             implements RequestObservation {}
 
+    /**
+     * Operator: close the quorum storages in favour of these.
+     *
+     * @param places a digest of where the added ones are
+     */
+    record StoragesAsked(ReplyId reply, List<StorageId> storages, StorageId places) implements RequestObservation {
+        public StoragesAsked {
+            storages = List.copyOf(storages);
+        }
+    }
+
+    /** Operator: a decided record from the new quorum storages, which this agent may have no way to read. */
+    record RecordShown(ReplyId reply, CellRecord record) implements RequestObservation {}
+
     /** Operator or gate: what stands in the record now (a linearizable read). */
     record RecordAsked(ReplyId reply) implements RequestObservation {}
 

@@ -5,6 +5,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import io.quorumfence.wire.BlockAudit;
 import io.quorumfence.wire.HeaderRead;
 import io.quorumfence.wire.StorageHeader;
@@ -74,7 +75,7 @@ record CellPicture(
     /** Ready storages of the cell that the record speaks of. */
     List<StorageReading> ofTheCell() {
         Set<StorageId> wanted =
-                record.map(known -> Set.copyOf(known.storages())).orElse(Set.of());
+                record.map(known -> Set.copyOf(StorageList.of(known).current())).orElse(Set.of());
         return readings.stream()
                 .filter(StorageReading::isReady)
                 .filter(reading -> reading.found()
@@ -84,7 +85,9 @@ record CellPicture(
     }
 
     int wanted() {
-        return record.map(known -> Quorum.majority(known.storages().size())).orElse(1);
+        return record.map(
+                        known -> Quorum.majority(StorageList.of(known).current().size()))
+                .orElse(1);
     }
 
     /** Whether enough was read that no decision can have been missed. */
@@ -149,7 +152,7 @@ record CellPicture(
         List<StorageReading> without = ready.stream()
                 .filter(reading -> !reading.hasTraceOf(newest.version()))
                 .toList();
-        int storages = newest.storages().size();
+        int storages = StorageList.of(newest).current().size();
         if (storages - without.size() < Quorum.majority(storages)) {
             // A decided version was accepted on a majority first: these have lost what they had acknowledged.
             String who = without.stream().map(CellPicture::name).collect(Collectors.joining(", "));

@@ -14,6 +14,7 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import io.quorumfence.wire.Layout;
 import io.quorumfence.wire.MacKeys;
 import java.io.BufferedReader;
@@ -128,10 +129,10 @@ final class RecordRepair implements Callable<Integer> {
                     + " cannot be read, and data that only it holds would be lost; nothing was changed");
         }
         CellRecord record = picture.record().get();
-        return record.leads(cell.hosts()) && record.storages().equals(cell.storageIds())
+        return record.leads(cell.hosts()) && StorageList.of(record).isOpenOn(cell.storageIds())
                 ? Optional.empty()
-                : Optional.of("the record has hosts " + record.members() + " and storages " + record.storages()
-                        + ", which differ from agent.yaml; nothing was changed");
+                : Optional.of("the record has hosts " + record.members() + " and storages "
+                        + StorageList.of(record).current() + ", which differ from agent.yaml; nothing was changed");
     }
 
     private void explain(StorageSpec chosen, CellPicture picture, CellConfig cell, StorageReading now) {

@@ -8,6 +8,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ record RecordScreen(CellPicture picture) {
         }
         CellRecord known = record.get();
         String where = "cell " + known.cell() + ", record version " + known.version() + ", read from " + read + " of "
-                + known.storages().size() + " storages";
+                + StorageList.of(known).current().size() + " storages";
         if (!picture.hasMajority()) {
             return "UNKNOWN  " + where + ": no majority, so the others may hold a newer version";
         }

@@ -7,6 +7,7 @@ import io.quorumfence.model.Beat;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import java.util.Optional;
 
 /** The lease's renewals by storage: this host's beats, and the mail that keeps them from counting. */
@@ -33,10 +34,15 @@ final class Beats {
 
     /** A storage counts only if beat write and mailbox read both finished there, clean, for the present life. */
     static void written(LeaseState s, Lane lane, long nowNs) {
-        if (s.local.isJoined() && s.local.requireLife().counter() == lane.beatCounter()) {
+        if (s.local.isJoined() && s.local.requireLife().counter() == lane.beatCounter() && isOnOpenStorages(s)) {
             s.lanes.countBeat(lane, isHeld(s, lane));
             renewByStorage(s, nowNs);
         }
+    }
+
+    /** Claims are mailed only to the storages of an open record, and a seal binds nobody who knows one (rule 22). */
+    private static boolean isOnOpenStorages(LeaseState s) {
+        return s.record().isPresent() && StorageList.of(s.record().get()).isOpenOn(s.config.storageIds());
     }
 
     /** No beat waits when the lease would not survive that. */

@@ -20,7 +20,8 @@ public final class Lane {
         SCAN,
         MAIL,
         BALLOT,
-        LOOK
+        LOOK,
+        SEAL
     }
 
     final StorageId id;

@@ -78,7 +78,8 @@ public final class StorageLanes implements StorageView {
 
     public boolean hasNoMail() {
         for (Lane lane : lanes) {
-            if (lane.mailUnreadable || !lane.mail.isEmpty()) {
+            if (lane.mailUnreadable
+                    || (!lane.mail.isEmpty() && !lane.mail.stream().allMatch(MailEntry::sealsStorage))) {
                 return false;
             }
         }
@@ -137,7 +138,7 @@ public final class StorageLanes implements StorageView {
         lane.opStartedNs = nowNs;
         lane.purpose = purpose;
         lane.writes = purpose == Lane.Purpose.BEAT
-                || purpose == Lane.Purpose.MAIL
+                || command instanceof StorageCommand.MailRound
                 || command instanceof StorageCommand.BallotRound;
         lane.opsSinceBeat = purpose == Lane.Purpose.BEAT ? 0 : lane.opsSinceBeat + 1;
         out.command(command);

@@ -6,6 +6,7 @@ import io.quorumfence.model.Beat;
 import io.quorumfence.model.HostId;
 import io.quorumfence.record.BallotBlock;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import io.quorumfence.wire.Entry;
 import io.quorumfence.wire.HeaderCodec;
 import io.quorumfence.wire.HeaderRead;
@@ -208,7 +209,7 @@ public final class CellMigration {
                 .map(BallotBlock::decided)
                 .max(Comparator.comparingLong(CellRecord::version))
                 .filter(record ->
-                        record.leads(cell.hosts()) && record.storages().equals(cell.storageIds()))
+                        record.leads(cell.hosts()) && StorageList.of(record).isOpenOn(cell.storageIds()))
                 .orElseThrow(() -> new StorageInitException("the storages hold no record with the members and storages"
                         + " of this agent.yaml" + StorageFormatter.UNCHANGED));
     }

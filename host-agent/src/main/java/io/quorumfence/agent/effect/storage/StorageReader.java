@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Reads storages without taking part in the cell: beside running agents or without any, writing nothing. Each storage
@@ -55,27 +56,33 @@ public final class StorageReader {
 
     /** Blocks for the limit at most. */
     public StorageReading read(StorageSpec storage, Depth depth) throws InterruptedException {
+        return within(storage, lane -> quietly(lane, storage, depth), why -> StorageReading.failed(storage, why));
+    }
+
+    /** Does something else on a link that writes nothing, within the same limit. */
+    <T> T within(StorageSpec storage, Function<StorageLink, T> work, Function<String, T> failed)
+            throws InterruptedException {
         if (storage.remote().isEmpty() && !Files.exists(Path.of(storage.path()))) {
-            return StorageReading.failed(storage, "there is no such file or device");
+            return failed.apply("there is no such file or device");
         }
         Path locks;
         try {
             locks = Files.createTempDirectory("qf-record");
         } catch (IOException e) {
-            return StorageReading.failed(storage, "no directory for the lane's lock: " + e.getMessage());
+            return failed.apply("no directory for the lane's lock: " + e.getMessage());
         }
         Path lock = locks.resolve("lane.lock");
         try (StorageLink lane =
                 StorageLink.open(natives.resolve("qf-lane"), lock, storage, List.of(), System::nanoTime)) {
-            CompletableFuture<StorageReading> reading = new CompletableFuture<>();
-            Thread thread = new Thread(() -> reading.complete(quietly(lane, storage, depth)), "read-" + storage.id());
+            CompletableFuture<T> reading = new CompletableFuture<>();
+            Thread thread = new Thread(() -> reading.complete(work.apply(lane)), "read-" + storage.id());
             thread.setDaemon(true);
             thread.start();
             return reading.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            return StorageReading.failed(storage, "no answer in " + limit.toSeconds() + " s");
+            return failed.apply("no answer in " + limit.toSeconds() + " s");
         } catch (ExecutionException | LaneGoneException e) {
-            return StorageReading.failed(storage, String.valueOf(e.getMessage()));
+            return failed.apply(String.valueOf(e.getMessage()));
         } finally {
             remove(lock);
             remove(locks);

@@ -72,6 +72,20 @@ interface StorageContract {
     }
 
     @Test
+    default void takesOverFromAStorageOfAnotherKind() throws Exception {
+        bench().format(StorageBench.CHECKPOINTED, S2);
+
+        new StorageChangeRun(bench(), List.of(S2), List.of(S1)).mustMoveTheCellTo(S1);
+    }
+
+    @Test
+    default void handsOverToAStorageOfAnotherKind() throws Exception {
+        bench().format(StorageBench.CHECKPOINTED, S1);
+
+        new StorageChangeRun(bench(), List.of(S1), List.of(S2)).mustMoveTheCellTo(S2);
+    }
+
+    @Test
     default void everyHostReadsExactlyWhatWasWritten() throws Exception {
         StorageBench bench = bench();
         bench.format(new InitPlan(bench.config(H1, S1), Set.of(S1), Layout.standard(), false, 1));

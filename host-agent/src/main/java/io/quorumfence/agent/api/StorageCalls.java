@@ -1,0 +1,62 @@
+package io.quorumfence.agent.api;
+
+import io.quorumfence.cause.Causes;
+import io.quorumfence.config.CellRules;
+import io.quorumfence.model.StorageId;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.RecordImage;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The two requests by which a host's own tools take its agent through a change of the quorum storages. Any thread. */
+public final class StorageCalls {
+    public static final String CLOSE_PATH = "/v1/storages/close";
+    public static final String RECORD_PATH = "/v1/storages/record";
+
+    private static final UUID NO_BOOT = new UUID(0, 0);
+    private static final int IDS_MAX = 64 * CellRules.STORAGES_MAX;
+
+    private StorageCalls() {}
+
+    public static JsonObject close(List<StorageId> next, StorageId places) {
+        return new JsonObject()
+                .put("v", PeerJson.VERSION)
+                .put("storages", next.stream().map(StorageId::value).collect(Collectors.joining(",")))
+                .put("places", places.value());
+    }
+
+    public static JsonObject record(CellRecord record) {
+        return new JsonObject().put("v", PeerJson.VERSION).put("record", RecordImage.write(record, NO_BOOT));
+    }
+
+    static Waiting.Question question(String path, JsonObject body) throws MalformedJson {
+        return path.equals(CLOSE_PATH) ? closing(body) : showing(body);
+    }
+
+    private static Waiting.Question closing(JsonObject body) throws MalformedJson {
+        Fields fields = Fields.of(body).only("v", "storages", "places");
+        try {
+            List<StorageId> next = Stream.of(fields.text("storages", IDS_MAX).split(",", -1))
+                    .map(StorageId::new)
+                    .toList();
+            if (next.size() > CellRules.STORAGES_MAX) {
+                throw new MalformedJson("a cell has at most " + CellRules.STORAGES_MAX + " storages");
+            }
+            StorageId places = new StorageId(fields.text("places", IDS_MAX));
+            return id -> new RequestObservation.StoragesAsked(id, next, places);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedJson(Causes.of(e));
+        }
+    }
+
+    private static Waiting.Question showing(JsonObject body) throws MalformedJson {
+        String image = Fields.of(body).only("v", "record").text("record", PeerJson.RECORD_MAX);
+        CellRecord record = RecordImage.read(image, NO_BOOT)
+                .orElseThrow(() -> new MalformedJson("field 'record' must be a cell record"));
+        return id -> new RequestObservation.RecordShown(id, record);
+    }
+}
