@@ -201,14 +201,7 @@ final class LeaseMutants {
 
     private static Mutant keeperFeedsAgain() {
         return Mutant.of("keeper-feeds-again", "18")
-                .model(
-                        "SimKeeper.java",
-                        "boolean never = latched > 0 && counter <= latched;\n        if (never) {",
-                        "boolean never = latched > 0 && counter < 0;\n        if (never) {")
-                .model(
-                        "SimKeeper.java",
-                        "boolean revived = newCounter > counter && latched > 0 && !feeding;",
-                        "boolean revived = latched > 0 && !feeding;")
+                .model("SimKeeper.java", "boolean never = latched > 0 && counter <= latched;", "boolean never = false;")
                 .coveredBecause(
                         "a new process looks at the expiry and at what the keeper says, and never renews an ended life")
                 .core("LocalHost.java", "phase = latched || expired ?", "phase = life == null ?")

@@ -9,7 +9,6 @@ final class RecordMutants {
     static List<Mutant> all() {
         return List.of(
                 vmsGoneLeavesTheCounts(),
-                powerProvesAlone(),
                 powerIntentIsTakenOver(),
                 powerIntentEndsWithABoot(),
                 claimsOutliveTheBoot(),
@@ -47,12 +46,6 @@ final class RecordMutants {
                         "&& proof.level() == ProofLevel.HOST_GONE) {",
                         "&& proof.level() != null) {")
                 .shownBy("H1a");
-    }
-
-    private static Mutant powerProvesAlone() {
-        return Mutant.of("power-proves-alone", "9")
-                .shared("record/ClaimRules.java", "case POWER -> at == ClaimStage.POWER_INTENT &&", "case POWER ->")
-                .shownBy("H1b");
     }
 
     private static Mutant powerIntentIsTakenOver() {

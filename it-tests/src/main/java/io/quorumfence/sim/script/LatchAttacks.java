@@ -107,7 +107,7 @@ final class LatchAttacks {
         stage.isolate(3, 1);
         stage.run(1_000);
         host.agent.stop();
-        stage.cell.time.runUntil(host.clock.trueAt(host.tmpfs.leaseEndNs) + 1_500 * SimCell.MILLI);
+        stage.cell.time.runUntil(host.clock.trueAt(host.tmpfs.leaseEndNs) + 500 * SimCell.MILLI);
         host.agent.start();
         stage.run(22_000);
         stage.must(stage.isProven(3), "I7", "h3 had promised its end, and is not proven");
