@@ -37,6 +37,8 @@ final class DirectPermitMutants {
                                 "if (scan.cell().unstarted().contains(permit))",
                                 "if (permit < 0)")
                         .shownBy("direct-without-an-order"),
+                edit("direct-checks-late", RECOVERY, "EarlyChecks.java", "if (isProven && ", "if (!isProven && ")
+                        .shownBy("steps-by-time-at-1s"),
                 edit("direct-waits-for-ever", RECOVERY, "VmStarter.java", "> UNORDERED_NS", "< 0")
                         .shownBy("direct-without-an-order"),
                 edit(

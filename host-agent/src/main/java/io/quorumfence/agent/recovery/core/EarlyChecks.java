@@ -31,7 +31,11 @@ public final class EarlyChecks<T> {
         this.self = self;
     }
 
-    /** @param begin starts the check, and does not wait for it */
+    /**
+     * Takes a request for a permit that has reached this agent.
+     *
+     * @param begin starts the check, and does not wait for it
+     */
     public void asked(GrantAsked asked, VmStarter starter, Function<StartStep.Check, T> begin, long nowNs) {
         begun.values()
                 .removeIf(one -> nowNs - one.sinceNs() > VALID_NS
