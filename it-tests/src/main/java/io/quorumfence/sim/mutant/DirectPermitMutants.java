@@ -47,7 +47,7 @@ final class DirectPermitMutants {
                                 "LastHost.java",
                                 " && !RecoveryCalls.isDirect(request.id())",
                                 "")
-                        .shownBy("steps-of-90-vms"));
+                        .shownBy("steps-to-the-last-host"));
     }
 
     private static Mutant edit(String name, String directory, String file, String find, String replace) {

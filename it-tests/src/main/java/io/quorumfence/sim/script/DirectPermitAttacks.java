@@ -119,11 +119,11 @@ final class DirectPermitAttacks {
 
     /** Its predecessor may have proposed the permit's end, so the successor has to ask the record. */
     private String successor() {
-        stage.h(2).tmpfs.isFull = true;
+        stage.h(2).tmpfsLagNs = 60_000 * SimCell.MILLI;
         stage.ask(2, this::grant);
         long permit = direct(stage).orElseThrow().id();
         stage.h(2).agent.stop();
-        stage.h(2).tmpfs.isFull = false;
+        stage.h(2).tmpfsLagNs = 0;
         stage.h(2).agent.start();
         stage.run(2_000);
         stage.hangStorages(2, 1);

@@ -42,6 +42,7 @@ final class FailoverStepAttacks {
                 attack("steps-by-time-at-1s", "the same at 1 s a request", 3, false, it -> it.one(1_000, VERSIONS)),
                 attack("steps-by-power", "a host with a BMC loses power", 3, true, it -> it.one(0, VERSIONS)),
                 attack("steps-by-power-at-250ms", "the same on slow storage", 3, true, it -> it.one(250, VERSIONS)),
+                attack("steps-to-the-last-host", "no other agent grants", 3, false, FailoverStepAttacks::last),
                 attack("steps-to-empty-hosts", "no destination is armed", 3, false, FailoverStepAttacks::empty),
                 attack("steps-of-two-coordinators", "both ask for the VM", 4, false, FailoverStepAttacks::race),
                 attack("steps-beside-older-agents", "one survivor is newer", 3, false, it -> it.older(3, VERSIONS)),
@@ -84,6 +85,13 @@ final class FailoverStepAttacks {
         stage.h(3).vms.stop(vmOf(3));
         stage.run(90_000);
         stage.must(!AgentFacts.isArmed(stage.cell.agent(stage.h(2).id)), "SCRIPT", "h2 is still armed");
+        one(250, VERSIONS);
+    }
+
+    /** On slow storage the gate asks the first host for ordinary permits. */
+    private void last() {
+        stage.h(2).vms.stop(vmOf(2));
+        cell.recovery.drain(stage.h(2));
         one(250, VERSIONS);
     }
 

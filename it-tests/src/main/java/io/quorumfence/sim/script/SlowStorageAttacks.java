@@ -47,7 +47,9 @@ final class SlowStorageAttacks {
                 new Attack("starts-at-700ms", "the same at 700 ms", () -> starts(700)),
                 new Attack("starts-at-1s", "the same at 1 s", () -> starts(1_000)),
                 new Attack(
-                        "start-with-an-older-hook", "the hook gives up before the agent", SlowStorageAttacks::olderHook),
+                        "start-with-an-older-hook",
+                        "the hook gives up before the agent",
+                        SlowStorageAttacks::olderHook),
                 new Attack("start-on-hung-storage", "slow storage stops answering", SlowStorageAttacks::hungStart));
     }
 
@@ -167,14 +169,16 @@ final class SlowStorageAttacks {
 
     /** The ownership that is decided after the refusal must not keep the VM from another host. */
     private static String olderHook() {
-        Stage stage = slowAndEnforcing(3_000);
+        Stage stage = Stage.enforcing(DefaultCell.configs(3, Profile.NORMAL, STOP_VMS, false));
+        slowDown(stage, 1_000);
+        stage.run(10_000);
         stage.h(1).vms.hasOlderHook = true;
         stage.h(1).vms.heardEnds = 1;
         DefaultCell.start(stage, 1, Stage.VM);
-        stage.run(150_000);
+        stage.run(60_000);
         stage.must(!stage.vmRunsOn(1), "SCRIPT", "the start was in time");
         DefaultCell.start(stage, 2, Stage.VM);
-        stage.must(stage.await(120_000, () -> stage.vmRunsOn(2)), "I7", "the refused start still owns the VM");
+        stage.must(stage.await(60_000, () -> stage.vmRunsOn(2)), "I7", "the refused start still owns the VM");
         return stage.verdict();
     }
 
