@@ -1498,6 +1498,21 @@ components:
             alerts are left out, because vms and risks say the same in more detail
         failover: {$ref: "#/components/schemas/Failover"}
         risks: {$ref: "#/components/schemas/Risks"}
+        coordinators: {$ref: "#/components/schemas/CoordinatorCount"}
+    CoordinatorCount:
+      description: "The coordinators in the file coordinators beside coordinator.yaml. Absent without that file."
+      type: object
+      required: [listed, running, down, tooFew]
+      properties:
+        listed: {type: integer}
+        running: {type: integer}
+        down:
+          type: array
+          items: {type: string}
+          description: "Those that do not answer, by host or else by address"
+        tooFew:
+          type: boolean
+          description: "They would be gone before the cell has lost two more hosts, although it could survive that"
     CellVms:
       type: object
       required: [cell, vms]

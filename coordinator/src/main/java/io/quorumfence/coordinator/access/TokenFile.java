@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.access;
 
+import io.quorumfence.config.TokenLists;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The token file: one {@code NAME ROLE HASH CREATED} a line, with {@code #} comments. Every method blocks. A change
@@ -57,7 +59,7 @@ public final class TokenFile {
         List<String> errors = new ArrayList<>();
         List<String> lines = lines();
         for (int i = 0; i < lines.size(); i++) {
-            List<String> fields = fields(lines.get(i));
+            List<String> fields = TokenLists.fields(lines.get(i));
             try {
                 if (!fields.isEmpty()) {
                     tokens.add(token(fields));
@@ -76,6 +78,11 @@ public final class TokenFile {
      * @throws UncheckedIOException if the file cannot be changed
      */
     public String create(String name, Role role) {
+        return create(name, role, List.of());
+    }
+
+    /** The same, with a note for each of these coordinators that it has yet to get the token. */
+    public String create(String name, Role role, List<String> others) {
         byte[] random = new byte[SECRET_BYTES];
         RANDOM.nextBytes(random);
         String secret = "qf_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
@@ -85,32 +92,47 @@ public final class TokenFile {
                 throw new IllegalArgumentException(
                         path + " already has a token named " + name + "; revoke it or choose another name");
             }
-            lines.add(name + " " + role.word() + " " + token.hash() + " " + token.created());
+            String line = name + " " + role.word() + " " + token.hash() + " " + token.created();
+            lines.add(line);
+            others.forEach(url -> lines.add(TokenLists.unsent(line, url)));
         });
         return secret;
     }
 
     /**
-     * Removes a token.
+     * Removes a token, and notes its hash so that no other coordinator's copy brings it back.
      *
      * @throws IllegalArgumentException if no token has this name
      * @throws UncheckedIOException if the file cannot be changed
      */
     public void revoke(String name) {
         change(lines -> {
+            List<String> notes = lines.stream()
+                    .filter(line -> isNamed(line, name))
+                    .flatMap(line -> TokenLists.revocation(line).stream())
+                    .toList();
             if (!lines.removeIf(line -> isNamed(line, name))) {
                 throw new IllegalArgumentException(path + " has no token of that name; see qf token list");
             }
+            lines.addAll(notes);
+        });
+    }
+
+    /**
+     * Replaces the text by what the function makes of it, under the lock.
+     *
+     * @throws UncheckedIOException if the file cannot be changed
+     */
+    public void edit(UnaryOperator<String> edit) {
+        change(lines -> {
+            String next = edit.apply(String.join("\n", lines) + "\n");
+            lines.clear();
+            lines.addAll(next.lines().toList());
         });
     }
 
     private static boolean isNamed(String line, String name) {
-        return fields(line).indexOf(name) == 0;
-    }
-
-    private static List<String> fields(String line) {
-        String text = line.replaceAll("#.*|[\\h\\x{FEFF}]", " ").strip();
-        return text.isEmpty() ? List.of() : List.of(text.split(" +", -1));
+        return TokenLists.fields(line).indexOf(name) == 0;
     }
 
     private static Token token(List<String> fields) {

@@ -41,6 +41,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.micrometer.MicrometerMetricsFactory;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,6 +49,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -99,6 +101,11 @@ public final class Coordinator implements AutoCloseable {
      * @throws CannotListen if the address cannot be served
      */
     public static Coordinator start(CoordinatorConfig config) {
+        return start(config, Optional.empty());
+    }
+
+    /** @param list the file that names the cell's coordinators, which its status then counts */
+    static Coordinator start(CoordinatorConfig config, Optional<Path> list) {
         Messages.prepare();
         ApiJson.prepare();
         int kept = GatePolicy.standard().requestsMax();
@@ -106,7 +113,7 @@ public final class Coordinator implements AutoCloseable {
         try {
             coordinator
                     .vertx
-                    .deployVerticle(coordinator.new Main())
+                    .deployVerticle(coordinator.new Main(list))
                     .toCompletionStage()
                     .toCompletableFuture()
                     .get(START_LIMIT_S, TimeUnit.SECONDS);
@@ -131,7 +138,12 @@ public final class Coordinator implements AutoCloseable {
 
     /** The gate and its API, on one event loop. */
     private final class Main extends VerticleBase {
+        private final Optional<Path> list;
         private @Nullable GateLoop running;
+
+        Main(Optional<Path> list) {
+            this.list = list;
+        }
 
         @Override
         public Future<?> stop() {
@@ -154,8 +166,9 @@ public final class Coordinator implements AutoCloseable {
             gate.listen(new DecisionLog());
             gate.listen(new GateMetrics(registry, history, gate::state));
             Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, config, registry);
-            CellPictures pictures = new CellPictures(gate, recovery);
-            FailoverMetrics.bind(registry, gate, pictures::risks);
+            CoordinatorWatch others = new CoordinatorWatch(vertx, config.cells());
+            CellPictures pictures = new CellPictures(gate, recovery, others::of);
+            FailoverMetrics.bind(registry, gate, pictures::risks, others::of);
             config.cells().keySet().forEach(cell -> ConditionMetrics.bind(registry, pictures, cell));
             GateApi api = new GateApi(vertx, gate, history, registry::scrape, document, pictures);
             Router router = api.router();
@@ -180,7 +193,10 @@ public final class Coordinator implements AutoCloseable {
                     .requestHandler(access.protect(vertx, router))
                     .exceptionHandler(e -> LOG.debug("a connection failed: {}", e.getMessage()))
                     .listen()
-                    .onSuccess(server -> port = server.actualPort());
+                    .onSuccess(server -> {
+                        port = server.actualPort();
+                        list.ifPresent(others::watch);
+                    });
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.config.ConfigReader;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.store.HistoryFault;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -64,7 +65,7 @@ public final class CoordinatorMain implements Callable<Integer> {
                 spec.commandLine().getOut().println(config + ": right");
                 return 0;
             }
-            Coordinator running = Coordinator.start(read);
+            Coordinator running = Coordinator.start(read, Optional.of(config.resolveSibling("coordinators")));
             Runtime.getRuntime().addShutdownHook(new Thread(running::close, "qf-stop"));
             return 0;
         } catch (ConfigFault e) {

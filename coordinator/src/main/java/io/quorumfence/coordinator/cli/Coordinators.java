@@ -1,10 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.coordinator.config.CoordinatorList;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -47,29 +46,16 @@ record Coordinators(List<URI> addresses, String advice) {
         return file.map(path -> parse(path.toString(), Credentials.text(path))).orElse(List.of());
     }
 
-    /** URLs between commas or white space, with {@code #} comments. */
     private static List<URI> parse(String source, String text) {
-        List<URI> addresses = Stream.of(text.replaceAll("#.*", "").split("[,\\s\\h]+"))
-                .filter(word -> !word.isEmpty())
-                .map(word -> address(source, word))
-                .distinct()
-                .toList();
+        List<URI> addresses;
+        try {
+            addresses = CoordinatorList.addresses(text);
+        } catch (IllegalArgumentException e) {
+            throw new CliFault(Exit.USAGE, source + ": '" + e.getMessage() + "' must be like " + DEFAULT);
+        }
         if (addresses.isEmpty()) {
             throw new CliFault(Exit.USAGE, source + " names no coordinator; it must be like " + DEFAULT);
         }
         return addresses;
-    }
-
-    private static URI address(String source, String word) {
-        try {
-            URI url = new URI(word.replaceAll("/+$", ""));
-            String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
-            if (List.of("http", "https").contains(scheme) && url.getHost() != null && url.getPort() <= 65_535) {
-                return new URI(scheme + ":" + url.getRawSchemeSpecificPart());
-            }
-        } catch (URISyntaxException e) {
-            // Reported below, like any other word that is no address.
-        }
-        throw new CliFault(Exit.USAGE, source + ": '" + word + "' must be like " + DEFAULT);
     }
 }

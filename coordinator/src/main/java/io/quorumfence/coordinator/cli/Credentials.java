@@ -158,8 +158,11 @@ final class Credentials {
     }
 
     private Optional<Path> ofHost(String name) {
-        return Optional.of(Path.of(variable("QF_ETC").orElse("/etc/quorumfence"), name))
-                .filter(Files::exists);
+        return Optional.of(hostFile(name)).filter(Files::exists);
+    }
+
+    Path hostFile(String name) {
+        return Path.of(variable("QF_ETC").orElse("/etc/quorumfence"), name);
     }
 
     /** A damaged list names no coordinator here, so that it does not stop a user who names one by hand. */

@@ -142,6 +142,10 @@ public final class Qf implements Runnable {
     }
 
     /** One for the whole command, so that it stays with the coordinator that has answered. */
+    Credentials credentials() {
+        return credentials;
+    }
+
     CoordinatorClient client() {
         if (client == null) {
             Coordinators coordinators = Optional.ofNullable(coordinator)

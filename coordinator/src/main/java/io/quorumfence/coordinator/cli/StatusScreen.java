@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.CoordinatorCount;
 import io.quorumfence.coordinator.view.Failover;
 import io.quorumfence.coordinator.view.Health;
 import io.quorumfence.coordinator.view.HostCondition;
@@ -49,6 +50,7 @@ final class StatusScreen {
         screen.lines.add("");
         screen.lines.addAll(RiskLines.notes(cell.risks()));
         screen.lines.addAll(failover(cell.failover()));
+        Stream.ofNullable(cell.coordinators()).map(StatusScreen::coordinators).forEach(screen.lines::add);
         return screen.lines;
     }
 
@@ -147,6 +149,17 @@ final class StatusScreen {
             body.addAll(next(alike.get(0).nextStep()));
         });
         return body;
+    }
+
+    static String coordinators(CoordinatorCount count) {
+        String running = (count.down().isEmpty() ? "" : count.running() + " of ")
+                + Phrases.count(count.listed(), "coordinator")
+                + Phrases.agreeing(count.running(), " is", " are") + " running"
+                + (count.down().isEmpty() ? "." : "; none answers on " + Phrases.some(count.down()) + ".");
+        return count.tooFew()
+                ? "warning: " + running + " That is too few for two host failures"
+                        + (count.down().isEmpty() ? "; add coordinators with qf cell apply." : ".")
+                : running;
     }
 
     static List<String> failover(Failover outlook) {

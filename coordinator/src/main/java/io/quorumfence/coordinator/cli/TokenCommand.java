@@ -6,17 +6,22 @@ import io.quorumfence.coordinator.access.TokenFile;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.ScopeType;
 
-/** {@code qf token}: edits the token file directly, so it works before the first token exists. */
-@Command(name = "token", description = "Creates, lists and revokes API tokens. Run it on the coordinator's machine.")
+/** {@code qf token}: edits the token files directly, so it works before the first token exists. */
+@Command(name = "token", description = "Creates, lists and revokes API tokens. Run it on a coordinator's host. It changes the cell's other"
+        + " coordinators over ssh, and exits with 69 if it misses one.")
 final class TokenCommand {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -26,8 +31,8 @@ final class TokenCommand {
             names = "--file",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "the file that access.tokens names; default /etc/quorumfence/tokens")
-    private Path file = Path.of("/etc/quorumfence/tokens");
+            description = "change this file alone; default /etc/quorumfence/tokens on every coordinator")
+    private @Nullable Path given;
 
     @Command(name = "create", description = "Prints a new token, once. Only its hash is stored.")
     void create(
@@ -35,8 +40,14 @@ final class TokenCommand {
             @Option(names = "--role", required = true, paramLabel = "ROLE", description = "read, gate or operate")
                     Role role) {
         withFile(tokens -> {
-            String secret = tokens.create(name, role);
+            Optional<TokenCopies> copies = copies();
+            if (copies.filter(others -> others.has(name)).isPresent()) {
+                throw new IllegalArgumentException(
+                        "a coordinator already has a token named " + name + "; revoke it or choose another name");
+            }
+            String secret = tokens.create(name, role, copies.map(TokenCopies::urls).orElse(List.of()));
             print(JsonObject.of("name", name, "role", role.word(), "token", secret), List.of(secret));
+            copies.ifPresent(others -> require(others.level(tokens, Set.of()), "does not work yet"));
         });
     }
 
@@ -62,16 +73,45 @@ final class TokenCommand {
     @Command(name = "revoke", description = "Removes a token. A running coordinator refuses it a second later.")
     void revoke(@Parameters(paramLabel = "NAME") String name) {
         withFile(tokens -> {
-            tokens.revoke(name);
+            Optional<TokenCopies> copies = copies();
+            boolean onlyElsewhere = copies.filter(others -> others.has(name)).isPresent()
+                    && tokens.read().tokens().stream().noneMatch(token -> token.name().equals(name));
+            if (!onlyElsewhere) {
+                tokens.revoke(name);
+            }
+            copies.ifPresent(others -> require(others.level(tokens, Set.of(name)), "may still work"));
             print(
                     JsonObject.of("revoked", name),
-                    List.of("revoked " + name + " in " + file + "; repeat this on every other coordinator"));
+                    List.of("revoked " + name
+                            + (copies.isPresent()
+                                    ? " on every coordinator"
+                                    : " in " + file() + "; repeat this on every other coordinator")));
         });
+    }
+
+    private Path file() {
+        return given == null ? qf.credentials().hostFile("tokens") : given;
+    }
+
+    /** Empty with {@code --file}, and on a machine without the list of its cell's coordinators. */
+    private Optional<TokenCopies> copies() {
+        return Optional.of(qf.credentials().hostFile("coordinators"))
+                .filter(list -> given == null && Files.exists(list))
+                .map(list -> new TokenCopies(list, TokenCopies::overSsh));
+    }
+
+    private static void require(List<String> missed, String consequence) {
+        if (!missed.isEmpty()) {
+            throw new CliFault(
+                    Exit.UNAVAILABLE,
+                    "the token " + consequence + " on " + String.join(", ", missed)
+                            + ". qf cell apply CELL-FILE brings the coordinators level");
+        }
     }
 
     private void withFile(Consumer<TokenFile> action) {
         try {
-            action.accept(new TokenFile(file));
+            action.accept(new TokenFile(file()));
         } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new CliFault(Exit.USAGE, String.valueOf(e.getMessage()));
         }

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.live;
 
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.recovery.Planner;
@@ -13,16 +14,24 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The present picture of each cell, for everything that shows one. Belongs to the gate's loop. */
 public final class CellPictures {
     private final GateLoop gate;
     private final Map<CellId, RecoveryLoop> recovery;
+    private final Function<CellId, CoordinatorCensus> coordinators;
     private final Map<CellId, CellConditions> cells = new HashMap<>();
     private final Map<CellId, CellPicture> latest = new ConcurrentHashMap<>();
 
     /** @param recovery the loops of the cells that have recovery */
     public CellPictures(GateLoop gate, Map<CellId, RecoveryLoop> recovery) {
+        this(gate, recovery, cell -> CoordinatorCensus.UNKNOWN);
+    }
+
+    public CellPictures(
+            GateLoop gate, Map<CellId, RecoveryLoop> recovery, Function<CellId, CoordinatorCensus> coordinators) {
+        this.coordinators = coordinators;
         this.gate = gate;
         this.recovery = recovery;
     }
@@ -30,7 +39,7 @@ public final class CellPictures {
     public CellPicture of(CellView view) {
         CellId cell = view.state().cell();
         CellPicture picture =
-                cells.computeIfAbsent(cell, id -> new CellConditions()).next(view, planner(cell), risks(cell));
+                cells.computeIfAbsent(cell, id -> new CellConditions()).next(view, planner(cell), risks(cell), coordinators.apply(cell));
         latest.put(cell, picture);
         return picture;
     }

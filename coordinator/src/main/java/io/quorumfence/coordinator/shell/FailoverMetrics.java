@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.shell;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.FailoverOutlook;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.recovery.Risks;
@@ -18,18 +19,26 @@ public final class FailoverMetrics {
     }
 
     public static void bind(MeterRegistry registry, GateLoop gate, Function<CellId, Risks> risks) {
+        bind(registry, gate, risks, cell -> CoordinatorCensus.UNKNOWN);
+    }
+
+    public static void bind(
+            MeterRegistry registry,
+            GateLoop gate,
+            Function<CellId, Risks> risks,
+            Function<CellId, CoordinatorCensus> coordinators) {
         for (CellId cell : gate.state().cells().keySet()) {
-            Gauge.builder("quorumfence_failures_survived", () -> survived(gate, cell, risks.apply(cell)))
+            Gauge.builder("quorumfence_failures_survived", () -> survived(gate, cell, risks.apply(cell), coordinators.apply(cell)))
                     .description("How many more hosts may fail in turn, with their VMs still coming back")
                     .tag("cell", cell.value())
                     .register(registry);
         }
     }
 
-    private static int survived(GateLoop gate, CellId cell, Risks risks) {
+    private static int survived(GateLoop gate, CellId cell, Risks risks, CoordinatorCensus coordinators) {
         GateState state = gate.state();
-        return FailoverOutlook.of(CellView.of(state.cell(cell).orElseThrow(), state.policy(), gate.nowNs()))
-                .limitedTo(risks.survives())
+        return coordinators.limit(FailoverOutlook.of(CellView.of(state.cell(cell).orElseThrow(), state.policy(), gate.nowNs()))
+                .limitedTo(risks.survives()))
                 .survives();
     }
 }

@@ -1,6 +1,8 @@
 package io.quorumfence.coordinator.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is happening in one cell, most urgent first. The live page gets it as {@code status} in each {@code state}
@@ -14,6 +16,7 @@ import java.util.List;
  * @param hosts every host but those that were removed
  * @param alerts every alert of the cell once. Those about a host or VM are repeated in its condition. Recovery's own
  *     alerts are left out, because {@code vms} and {@code risks} say the same in more detail
+ * @param coordinators null if the answering coordinator has no list of them
  */
 public record CellStatus(
         String cell,
@@ -25,4 +28,19 @@ public record CellStatus(
         List<HostCondition> hosts,
         List<Alert> alerts,
         Failover failover,
-        RiskSummary risks) {}
+        RiskSummary risks,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoordinatorCount coordinators) {
+    public CellStatus(
+            String cell,
+            Health verdict,
+            List<String> summary,
+            List<Incident> incidents,
+            VmCounts vmCounts,
+            List<VmCondition> vms,
+            List<HostCondition> hosts,
+            List<Alert> alerts,
+            Failover failover,
+            RiskSummary risks) {
+        this(cell, verdict, summary, incidents, vmCounts, vms, hosts, alerts, failover, risks, null);
+    }
+}

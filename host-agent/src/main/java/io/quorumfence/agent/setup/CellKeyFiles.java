@@ -104,7 +104,7 @@ public final class CellKeyFiles {
         PrivateKey key = authorityKey();
         X509Certificate next = certificate(ISSUER, "", List.of(), own.getPublicKey(), key, Instant.now());
         next.verify(own.getPublicKey());
-        if (!next.getNotAfter().after(own.getNotAfter())) {
+        if (!next.getNotAfter().toInstant().isAfter(own.getNotAfter().toInstant())) {
             // The hosts follow the certificate that ends last.
             Instant from =
                     own.getNotAfter().toInstant().minus(Duration.ofDays(days)).plusSeconds(1);

@@ -20,7 +20,7 @@ public enum AlertCode implements Message {
     CERTIFICATE(
             "certificate",
             "A certificate or key is unusable or expires within 30 days.",
-            "Renew the certificate and reload the agent."),
+            "Run qf cell apply with the cell file and the key directory."),
     CONFIG_REJECTED(
             "config-rejected",
             "The agent's configuration is invalid, so it runs on the last good one.",
@@ -123,7 +123,7 @@ public enum AlertCode implements Message {
     RECORD_MISFIT(
             "record-misfit",
             "agent.yaml and the cell record name different members or storages.",
-            "Add a new host with qf cell add-host. Otherwise copy members and storages from a joined host."),
+            "Run qf cell apply, or copy members and storages from the agent.yaml of a joined host."),
     STORAGES_CHANGED(
             "storages-changed",
             "The cell has changed its quorum storages, and this host does not use the new ones yet.",
@@ -178,6 +178,10 @@ public enum AlertCode implements Message {
             "storm-guard",
             "Too many hosts failed within storm.window, so fencing is held back.",
             "Look for a common cause. For a dead host, run qf host confirm-dead HOST --override-storm."),
+    TOO_FEW_COORDINATORS(
+            "too-few-coordinators",
+            "One host runs the only coordinator, so nothing would restart its VMs.",
+            "Start the other coordinators, or add some with qf cell apply."),
     TOO_FEW_HOSTS(
             "too-few-hosts",
             "Fewer than half of the hosts are up, so no host can be fenced.",

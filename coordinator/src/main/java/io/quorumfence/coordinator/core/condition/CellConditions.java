@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.CellAlerts;
 import io.quorumfence.coordinator.core.CellHealth;
 import io.quorumfence.coordinator.core.CellState;
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.core.FailoverOutlook;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Makes the pictures of one cell. It remembers only which VMs each failed host had. One thread owns it. */
 public final class CellConditions {
@@ -45,9 +47,16 @@ public final class CellConditions {
      * @param recovery empty where recovery is off
      */
     public CellPicture next(CellView view, Optional<Planner> recovery, Risks risks) {
+        return next(view, recovery, risks, CoordinatorCensus.UNKNOWN);
+    }
+
+    /** The same where the cell's coordinators are known. */
+    public CellPicture next(CellView view, Optional<Planner> recovery, Risks risks, CoordinatorCensus coordinators) {
         VmNames names = names(view.state(), recovery);
         FailoverOutlook outlook = FailoverOutlook.of(view);
-        List<Alert> raised = CellAlerts.of(view, outlook, names);
+        List<Alert> raised = Stream.concat(
+                        CellAlerts.of(view, outlook, names).stream(), coordinators.alert(outlook).stream())
+                .toList();
         List<Alert> alerts = raised.stream()
                 .filter(alert -> recovery.isEmpty() || !CellAlerts.repeatsRecovery(alert.code()))
                 .toList();
@@ -76,8 +85,9 @@ public final class CellConditions {
                         .filter(host -> host.state() != HostState.REMOVED)
                         .toList(),
                 alerts,
-                failover(outlook.limitedTo(risks.survives())),
-                PlannedVms.risks(risks));
+                failover(coordinators.limit(outlook.limitedTo(risks.survives()))),
+                PlannedVms.risks(risks),
+                coordinators.count(outlook).orElse(null));
         return new CellPicture(view, status, health.problems(), hosts, vms, names);
     }
 

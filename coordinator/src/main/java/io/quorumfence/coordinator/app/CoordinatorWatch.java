@@ -1,0 +1,102 @@
+package io.quorumfence.coordinator.app;
+
+import io.quorumfence.coordinator.agents.AgentAddress;
+import io.quorumfence.coordinator.config.CoordinatorList;
+import io.quorumfence.coordinator.core.CoordinatorCensus;
+import io.quorumfence.model.CellId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.client.WebClient;
+import io.vertx.ext.web.client.WebClientOptions;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the coordinators in the host's list whether they run, for the status alone: no decision rests on it. The list is
+ * read again for each round. Runs on the gate's loop; {@link #of} is for any thread.
+ */
+final class CoordinatorWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorWatch.class);
+    private static final long PAUSE_MS = 2_000;
+    private static final int LIMIT_MS = 5_000;
+
+    private final Vertx vertx;
+    private final Map<CellId, List<AgentAddress>> cells;
+    private final WebClient client;
+    private volatile List<Answer> answers = List.of();
+
+    /** @param cells those of which it hears an agent */
+    private record Answer(URI address, List<String> cells) {}
+
+    CoordinatorWatch(Vertx vertx, Map<CellId, List<AgentAddress>> cells) {
+        this.vertx = vertx;
+        this.cells = cells;
+        // The page is public and the request carries nothing, so any certificate will do, an operator's own too.
+        client = WebClient.create(
+                vertx,
+                new WebClientOptions()
+                        .setTrustAll(true)
+                        .setVerifyHost(false)
+                        .setFollowRedirects(false)
+                        .setConnectTimeout(LIMIT_MS));
+    }
+
+    void watch(Path list) {
+        vertx.executeBlocking(() -> read(list), false)
+                .compose(addresses -> Future.all(addresses.stream().map(this::ask).toList()))
+                .onComplete(round -> {
+                    answers = round.succeeded() ? List.copyOf(round.result().<Answer>list()) : List.of();
+                    vertx.setTimer(PAUSE_MS, timer -> watch(list));
+                });
+    }
+
+    CoordinatorCensus of(CellId cell) {
+        return new CoordinatorCensus(answers.stream()
+                .map(answer -> {
+                    String machine = CoordinatorList.machine(answer.address);
+                    Optional<String> host = cells.getOrDefault(cell, List.of()).stream()
+                            .filter(agent -> agent.isNamed(machine))
+                            .map(agent -> agent.host().value())
+                            .findFirst();
+                    return new CoordinatorCensus.Entry(
+                            host.orElse(machine), host.isPresent(), answer.cells.contains(cell.value()));
+                })
+                .toList());
+    }
+
+    private static List<URI> read(Path list) {
+        try {
+            return Files.exists(list) ? CoordinatorList.addresses(Files.readString(list)) : List.of();
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("no coordinators are counted, because {} cannot be read: {}", list, e.getMessage());
+            return List.of();
+        }
+    }
+
+    private Future<Answer> ask(URI address) {
+        return client.getAbs(address + "/health")
+                .timeout(LIMIT_MS)
+                .send()
+                .timeout(LIMIT_MS, TimeUnit.MILLISECONDS)
+                .map(page -> page.statusCode() == 200 ? served(page.bodyAsJsonObject()) : List.<String>of())
+                .otherwise(List.of())
+                .map(served -> new Answer(address, served));
+    }
+
+    private static List<String> served(JsonObject health) {
+        return health.getJsonArray("cells").stream()
+                .map(JsonObject.class::cast)
+                .filter(cell -> cell.getLong("answering") > 0)
+                .map(cell -> cell.getString("cell"))
+                .toList();
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorumfence.coordinator.core;
+
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.CoordinatorCount;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Phrases;
+import java.util.List;
+import java.util.Optional;
+
+/** Which coordinators of one cell run. Nothing restarts a VM once their hosts have all failed. Pure. */
+public record CoordinatorCensus(List<Entry> entries) {
+    /** Without a list of coordinators, nothing is counted and nothing is limited. */
+    public static final CoordinatorCensus UNKNOWN = new CoordinatorCensus(List.of());
+
+    /** One host in maintenance, and another that fails meanwhile. */
+    private static final int FAILURES_WANTED = 2;
+
+    public CoordinatorCensus {
+        entries = List.copyOf(entries);
+    }
+
+    /** @param name that of its host, or its address if it runs outside the cell */
+    public record Entry(String name, boolean onHost, boolean running) {}
+
+    /** The outlook with no more failures than leave a coordinator. */
+    public FailoverOutlook limit(FailoverOutlook outlook) {
+        int most = survives();
+        if (most >= outlook.survives()) {
+            return outlook;
+        }
+        return new FailoverOutlook(
+                most,
+                Math.min(most, outlook.survivesAtOnce()),
+                outlook.expectedMs(),
+                outlook.storageRoundMs(),
+                "no coordinator would be left without " + Phrases.some(names(true)),
+                outlook.warnings());
+    }
+
+    /** Stands while the next host failure could take the last coordinator, and the cell would otherwise survive it. */
+    public Optional<Alert> alert(FailoverOutlook outlook) {
+        AlertCode code = AlertCode.TOO_FEW_COORDINATORS;
+        return survives() == 0 && outlook.survives() > 0
+                ? Optional.of(new Alert(
+                        code.code(),
+                        "The only running coordinator is on " + names(true).get(0)
+                                + ". If that host fails, nothing restarts its VMs.",
+                        code.remedy(),
+                        null,
+                        List.of(),
+                        List.of()))
+                : Optional.empty();
+    }
+
+    public Optional<CoordinatorCount> count(FailoverOutlook outlook) {
+        return Optional.of(new CoordinatorCount(
+                        entries.size(),
+                        names(true).size(),
+                        names(false),
+                        survives() < Math.min(FAILURES_WANTED, outlook.survives())))
+                .filter(count -> count.running() > 0);
+    }
+
+    /** With none running, the answering coordinator is not in its own list, and its place is unknown. */
+    private int survives() {
+        boolean outside = entries.stream().anyMatch(entry -> entry.running && !entry.onHost);
+        return outside || names(true).isEmpty()
+                ? Integer.MAX_VALUE
+                : (int) names(true).stream().distinct().count() - 1;
+    }
+
+    private List<String> names(boolean running) {
+        return entries.stream()
+                .filter(entry -> entry.running == running)
+                .map(Entry::name)
+                .toList();
+    }
+}
