@@ -165,15 +165,15 @@ record AgentSteps(CellState state, ApplyOptions options) {
         }
         Optional<AgentReport> behind = host.report().filter(AgentReport::behind);
         if (behind.filter(AgentReport::armed).isPresent()) {
-            plan.note(afterDrain(host, "its new deadlines, action or watchdog"));
+            plan.note(host.name(), afterDrain("its new deadlines, action or watchdog"));
             return Optional.empty();
         }
         return behind.map(report -> "new deadlines, action or watchdog have waited for a drain");
     }
 
-    private static String afterDrain(HostState host, String settings) {
-        return host.name() + " is armed and takes " + settings + " only without VMs. When it suits you, drain it and"
-                + " repeat this command, or reboot it.";
+    private static String afterDrain(String settings) {
+        return "an armed host takes " + settings + " only after a drain. When it suits you, drain it and repeat this"
+                + " command.";
     }
 
     /** Refuses what a running cell cannot take. Returns the keeper's unit if that changes. */
@@ -201,7 +201,7 @@ record AgentSteps(CellState state, ApplyOptions options) {
         }
         List<String> held = held(now, next);
         if (!held.isEmpty() && host.report().map(AgentReport::armed).orElse(true)) {
-            plan.note(afterDrain(host, Phrases.list(held)));
+            plan.note(host.name(), afterDrain(Phrases.list(held)));
         }
         return Optional.of(GeneratedFiles.keeperUnit(next))
                 .filter(unit -> !unit.equals(GeneratedFiles.keeperUnit(now)));

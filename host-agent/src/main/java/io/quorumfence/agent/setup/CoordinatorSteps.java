@@ -65,7 +65,7 @@ record CoordinatorSteps(CellState state) {
                     "no coordinator would be left meanwhile; keep one on a member that is up until the new ones run");
         }
         for (HostState host : old) {
-            plan.differs(host.name(), "a coordinator too many");
+            plan.differs(host.name(), "runs a coordinator that the cell file does not want");
             if (host.settings("coordinator.yaml").list("cells").size() > 1) {
                 plan.refuse("the coordinator on " + host.name() + " also serves other cells; take them out of its"
                         + " coordinator.yaml first");
@@ -150,7 +150,7 @@ record CoordinatorSteps(CellState state) {
                 new FileChange(host, SERVICE, wanted(host.settings("coordinator.yaml")), this::withoutAgents);
         change.describe(options.overwrite(), plan);
         if (!agents(change.present()).equals(agents(change.wanted()))) {
-            plan.differs(host.name(), "the coordinator asks other hosts");
+            plan.differs(host.name(), "the coordinator has another list of hosts");
         }
         boolean stale = !host.runs(SERVICE) || host.isRestartDue(SERVICE);
         if (stale) {

@@ -53,7 +53,7 @@ record FileChange(HostState host, String service, Settings wanted, UnaryOperator
                     + ". To replace it, repeat with --overwrite");
         }
         if (keepsCopy()) {
-            plan.note(host.name() + ": the edited " + name() + " stays as " + name() + ".edited.");
+            plan.note(host.name(), "the edited " + name() + " stays as " + name() + ".edited.");
         }
     }
 

@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /**
  * Plans the rotation of the MAC key. Every host, and with it its stand-in, runs in one stage before any host enters the
- * next, so each reads what any other writes. The cell can stay in any stage for any time. A rotation lasts while the key
- * directory has a next key. Pure.
+ * next, so each reads what any other writes. The cell can stay in any stage for any time. A rotation lasts while the
+ * key directory has a next key. Pure.
  */
 record MacKeySteps(CellState state, ApplyOptions options) {
     static final String WRITING = "security.macKeyFile";

@@ -15,7 +15,7 @@ import java.util.Set;
  */
 final class Plan {
     private final Map<String, List<String>> differences = new LinkedHashMap<>();
-    private final Set<String> notes = new LinkedHashSet<>();
+    private final Map<String, List<String>> notes = new LinkedHashMap<>();
     private final Set<String> refusals = new LinkedHashSet<>();
     private final Set<String> leftOver = new LinkedHashSet<>();
     private final List<Step> steps = new ArrayList<>();
@@ -46,7 +46,12 @@ final class Plan {
 
     /** A consequence that the operator should know beforehand, such as a pause of failover. */
     void note(String sentence) {
-        notes.add(sentence);
+        notes.putIfAbsent(sentence, new ArrayList<>());
+    }
+
+    /** The same for one host. Hosts with the same note share a line. */
+    void note(String host, String text) {
+        notes.computeIfAbsent(text, key -> new ArrayList<>()).add(host);
     }
 
     /** With any refusal, no step runs. It names the way on. */
@@ -64,13 +69,17 @@ final class Plan {
     }
 
     List<String> differences() {
-        return differences.entrySet().stream()
-                .map(entry -> Phrases.list(entry.getValue()) + ": " + entry.getKey())
-                .toList();
+        return lines(differences);
     }
 
     List<String> notes() {
-        return List.copyOf(notes);
+        return lines(notes);
+    }
+
+    private static List<String> lines(Map<String, List<String>> hostsByText) {
+        return hostsByText.entrySet().stream()
+                .map(entry -> (entry.getValue().isEmpty() ? "" : Phrases.list(entry.getValue()) + ": ") + entry.getKey())
+                .toList();
     }
 
     List<String> refusals() {

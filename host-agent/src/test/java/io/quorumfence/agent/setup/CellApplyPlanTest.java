@@ -1,0 +1,285 @@
+package io.quorumfence.agent.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.setup.AgentView.Life;
+import io.quorumfence.agent.setup.AgentView.Standing;
+import io.quorumfence.testkit.Nightly;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code qf cell apply} plans, refuses and leaves behind. CellApplyTest runs it on real hosts. */
+class CellApplyPlanTest {
+    private static final String FILE = hosts(1, 2, 3);
+    private static final ApplyOptions OVERWRITE = new ApplyOptions(true, false, false, Set.of(), Set.of());
+    private static final ApplyOptions RENEW = new ApplyOptions(false, true, false, Set.of(), Set.of());
+    private static final ApplyOptions ROTATE = new ApplyOptions(false, false, true, Set.of(), Set.of());
+
+    @TempDir
+    private Path directory;
+
+    private FakeCell cell;
+
+    private static String hosts(Integer... numbers) {
+        return Stream.of(numbers)
+                .map("  - {host: h%1$d, address: 127.0.0.%1$d}\n"::formatted)
+                .collect(Collectors.joining("", "cell: c1\nstorages: [/dev/q]\nhosts:\n", ""));
+    }
+
+    @BeforeEach
+    void threeHosts() throws IOException {
+        cell = new FakeCell(directory, FILE);
+    }
+
+    private String apply(String file, ApplyOptions options) throws IOException {
+        cell.apply(file, options, false);
+        return String.join("\n", cell.said);
+    }
+
+    private String apply(String file) throws IOException {
+        return apply(file, ApplyOptions.NONE);
+    }
+
+    private Plan plan(String file, ApplyOptions options, Instant now) throws IOException {
+        return CellApply.plan(
+                CellState.of(CellFile.parse("cell.yaml", file), KeyState.of(cell.keys), cell), options, now);
+    }
+
+    private Plan plan(String file) throws IOException {
+        return plan(file, ApplyOptions.NONE, Instant.now());
+    }
+
+    private static List<String> steps(Plan plan) {
+        return plan.steps().stream().map(Plan.Step::what).toList();
+    }
+
+    private void refuses(String file, ApplyOptions options, String... why) {
+        cell.budget = 0;
+        assertThatThrownBy(() -> apply(file, options))
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll(why);
+        cell.budget = Integer.MAX_VALUE;
+    }
+
+    private void append(String host, String file, String line) throws IOException {
+        Files.writeString(cell.file(host, file), line + "\n", StandardOpenOption.APPEND);
+    }
+
+    @Test
+    void aMatchingCellAndADryRunRunNoScript() throws IOException {
+        cell.budget = 0;
+        assertThat(apply(FILE)).endsWith("Nothing to do.");
+        cell.vms.put("h2", 1);
+        cell.apply(FILE + "agent: {profile: patient, alerts: {webhook: {url: 'https://a.example/secret'}}}", ROTATE, true);
+        assertThat(String.join("\n", cell.said))
+                .contains("h1, h2 and h3: profile: unset -> patient", "would make a new MAC key", "a failover may wait")
+                .contains("  h2: an armed host takes the new deadlines only after a drain")
+                .doesNotContain("secret");
+        assertThat(cell.keys.shared(CellKeys.NEXT_MAC_KEY)).doesNotExist();
+    }
+
+    @Test
+    void heldSettingsAreTakenAfterADrain() throws IOException {
+        cell.behind.add("h2");
+        cell.vms.put("h2", 1);
+        assertThat(apply(FILE)).contains("h2: an armed host", "Nothing to do");
+        cell.vms.clear();
+        assertThat(steps(plan(FILE))).containsExactly("restart the agent on h2");
+    }
+
+    @Test
+    void anEditOnAHostIsTakenIntoTheFileOrOverwrittenOnRequest() throws IOException {
+        append("h2", "agent.yaml", "rho: 500 # measured");
+        append("h1", "coordinator.yaml", "permit: {ttl: 300s}");
+        refuses(FILE, ApplyOptions.NONE, "h2: agent.yaml was edited there (rho: 500)", "(permit.ttl: 5m)", "--overwrite");
+
+        String kept = FILE.replace("127.0.0.2}", "127.0.0.2, agent: {rho: 500}}") + "coordinator: {permit: {ttl: 5m}}";
+        apply(kept);
+        assertThat(cell.restarts).containsExactly("h2");
+        assertThat(cell.settings("h3", "coordinator.yaml").text("permit.ttl")).isEqualTo("5m");
+        assertThat(plan(kept.replace("500", "600")).refusals()).isEmpty();
+
+        append("h3", "agent.yaml", "rho: 7");
+        apply(kept, OVERWRITE);
+        assertThat(cell.settings("h3", "agent.yaml").get("rho")).isEmpty();
+        assertThat(cell.file("h3", "agent.yaml.edited")).content().contains("rho: 7");
+    }
+
+    @Test
+    void aCellOfAnEarlierReleaseKeepsItsModeAndScopeAndGetsAThirdCoordinator() throws IOException {
+        for (String host : List.of("h1", "h2", "h3")) {
+            Path agent = cell.file(host, "agent.yaml");
+            Files.writeString(
+                    agent,
+                    Files.readString(agent)
+                            .replace("shadow", "enforce")
+                            .replace("'off'", "warn")
+                            .replaceAll("selfFence.*\n", ""));
+            Files.delete(cell.file(host, ".applied/agent.yaml"));
+            Files.delete(cell.file(host, "coordinators"));
+        }
+        Files.delete(cell.file("h3", "coordinator.yaml"));
+        refuses(FILE + "agent: {rho: 9, watchdog: {kind: none}}", ApplyOptions.NONE, "may have been edited", "kind");
+        assertThat(plan(FILE + "agent: {rho: 9}").refusals()).isEmpty();
+
+        assertThat(apply(FILE)).contains("start a coordinator on h3").doesNotContain("change agent.yaml");
+        assertThat(apply(FILE)).endsWith("Nothing to do.");
+    }
+
+    @Test
+    void theHookFollowsTheMode() throws IOException {
+        assertThat(apply(FILE + "mode: enforce")).contains("run the doctor", "hook.mode: off -> enforce");
+        assertThat(plan(FILE).steps()).isEmpty();
+        assertThat(plan(FILE + "agent: {hook: {mode: warn}}").differences())
+                .containsExactly("h1, h2 and h3: hook.mode: enforce -> warn");
+        assertThat(apply(FILE + "mode: shadow")).contains("failover is off", "hook.mode: enforce -> off");
+    }
+
+    @Test
+    void refusesWhatARunningCellCannotTake() {
+        refuses(FILE + "agent: {ports: {datagram: 7000}}", ApplyOptions.NONE, "cannot change while the cell runs");
+        refuses(FILE.replace("127.0.0.3", "127.0.0.4"), ApplyOptions.NONE, "the cell knows h3 at");
+        refuses(FILE.replace("c1", "c2"), ApplyOptions.NONE, "qf cell init");
+        cell.down.put("h3", Life.LIVING);
+        refuses(FILE, ApplyOptions.NONE, "h3: no route to host");
+    }
+
+    @Test
+    void keysAndMembersNeedCurrentAgentsButSettingsDoNot() throws IOException {
+        cell.oldPackage.add("h2");
+        cell.oldProcess.add("h3");
+        String[] why = {"current agent on h2: upgrade", "current agent on h3: run systemctl restart"};
+        refuses(hosts(1, 2, 3, 4), ApplyOptions.NONE, why);
+        refuses(hosts(1, 2), ApplyOptions.NONE, why);
+        refuses(FILE, RENEW, why);
+        refuses(FILE, ROTATE, why);
+        apply(FILE + "agent: {rho: 9}");
+        assertThat(cell.restarts).containsExactly("h1", "h2", "h3");
+    }
+
+    @Test
+    void aHostIsRemovedOnlyWithoutVmsOrProvenOff() throws IOException {
+        cell.vms.put("h3", 2);
+        refuses(hosts(1, 2), ApplyOptions.NONE, "to remove h3: it runs 2 VMs");
+        cell.down.put("h3", Life.SILENT);
+        refuses(hosts(1, 2), ApplyOptions.NONE, "qf host confirm-dead h3");
+        cell.down.put("h3", Life.FENCED);
+        refuses(hosts(1, 2), ApplyOptions.NONE, "--off h3");
+
+        apply(hosts(1, 2), new ApplyOptions(false, false, true, Set.of("h3"), Set.of()));
+        assertThat(cell.record).containsEntry("h3", Standing.REMOVED);
+        assertThat(apply(hosts(1, 2))).endsWith("Nothing to do.");
+
+        cell.down.clear();
+        apply(FILE);
+        assertThat(cell.file("h3", "mac.key")).hasSameTextualContentAs(cell.file("h1", "mac.key"));
+        assertThat(cell.record).containsEntry("h3", Standing.MEMBER);
+    }
+
+    @Test
+    void aHostThatIsOffCatchesUpLaterAndHoldsARotationBack() throws IOException {
+        cell.down.put("h3", Life.OFF);
+        refuses(FILE, ROTATE, "Boot or remove h3");
+        assertThat(cell.apply(FILE + "agent: {rho: 9}", RENEW, false)).isFalse();
+        cell.keys.makeNextMacKey();
+        assertThat(apply(FILE + "agent: {rho: 9}")).contains("The rotation of the MAC key waits");
+
+        cell.down.clear();
+        assertThat(steps(plan(FILE + "agent: {rho: 9}")))
+                .startsWith(
+                        "copy new certificates to h3",
+                        "change agent.yaml and restart the agent on h3",
+                        "restart the coordinator on h3",
+                        "accept the new MAC key on h1, and restart its agent");
+    }
+
+    @Test
+    void certificatesAreRenewedBeforeTheyExpireAndOldAndNewAcceptEachOther() throws Exception {
+        Instant late = Instant.now().plus(Duration.ofDays(3600));
+        assertThat(plan(FILE, ApplyOptions.NONE, late.minus(Duration.ofDays(60))).steps())
+                .isEmpty();
+        assertThat(steps(plan(FILE, ApplyOptions.NONE, late)).get(0)).startsWith("renew the authority");
+
+        var authority = KeyState.certificates(Files.readString(cell.file("h1", "tls/ca.pem")));
+        var host = KeyState.certificates(Files.readString(cell.file("h1", "tls/host.pem")));
+        apply(FILE, RENEW);
+        var renewed = KeyState.certificates(Files.readString(cell.file("h1", "tls/host.pem")));
+        assertThat(renewed).isNotEqualTo(host);
+        renewed.get(0).verify(authority.get(0).getPublicKey());
+        assertThat(directory.resolve("h1/.config/quorumfence/ca.pem")).hasSameTextualContentAs(cell.keys.shared("ca.pem"));
+
+        Files.move(cell.keys.directory(), directory.resolve("safe"));
+        assertThat(plan(FILE, ApplyOptions.NONE, late).leftOver()).singleElement().asString().contains("--keys");
+        assertThat(plan(FILE + "agent: {rho: 9}").refusals()).isEmpty();
+        refuses(FILE, ROTATE, "--keys");
+    }
+
+    @Test
+    void aNewCoordinatorGetsNoTokenThatAnotherHasLost() throws IOException {
+        apply(FILE + "coordinators: [h1, h2]");
+        assertThat(cell.runs("h3", "coordinator")).isFalse();
+        append("h1", "tokens", "deleted gate sha256:" + "1".repeat(64) + " now");
+        append("h1", "tokens", "revoked gate sha256:" + "2".repeat(64) + " now");
+        append("h2", "tokens", "# revoked sha256:" + "2".repeat(64) + " revoked");
+
+        assertThat(apply(FILE)).contains("The token deleted is missing on h2");
+        assertThat(cell.file("h1", "tokens")).content().doesNotContain("revoked gate");
+        assertThat(cell.file("h3", "tokens")).content().contains("admin operate").doesNotContain(" gate ");
+    }
+
+    @Test
+    void aRotationSurvivesAnInterruptionBeforeEveryScript() throws IOException {
+        String before = Files.readString(cell.keys.shared("mac.key"));
+        cell.keys.makeNextMacKey();
+        interruptEverywhere(FILE);
+        assertThat(cell.file("h3", "mac.key")).hasSameTextualContentAs(cell.keys.shared("mac.key"));
+        assertThat(Files.readString(cell.keys.directory().resolve("h3/mac.key")).equals(before))
+                .isFalse();
+    }
+
+    @Test
+    @Nightly
+    void allChangesTogetherSurviveAnInterruptionBeforeEveryScript() throws IOException {
+        cell.keys.makeNextMacKey();
+        cell.keys.renewAuthority();
+        interruptEverywhere(hosts(2, 4, 3, 5) + "mode: enforce\nagent: {profile: patient}\ncoordinatorPort: 8443");
+        assertThat(cell.record.values())
+                .containsExactly(Standing.REMOVED, Standing.MEMBER, Standing.MEMBER, Standing.MEMBER, Standing.MEMBER);
+        assertThat(cell.runs("h1", "agent") || cell.runs("h1", "coordinator")).isFalse();
+        assertThat(cell.runs("h5", "agent") && cell.runs("h5", "coordinator")).isTrue();
+    }
+
+    /** Lets each run go one script further than the last, and begins again at one when the first step is another. */
+    private void interruptEverywhere(String file) throws IOException {
+        List<String> seen = new ArrayList<>();
+        for (int runs = 0; runs < 1000; runs++) {
+            List<String> steps = steps(plan(file));
+            seen.add(steps.toString());
+            cell.budget = Collections.frequency(seen, steps.toString());
+            try {
+                assertThat(cell.apply(file, ApplyOptions.NONE, false)).isTrue();
+                assertThat(runs).isGreaterThan(30);
+                assertThat(plan(file).steps()).isEmpty();
+                return;
+            } catch (FakeCell.Interrupted e) {
+                cell.budget = Integer.MAX_VALUE;
+            }
+        }
+        throw new AssertionError("no end: " + cell.said);
+    }
+}

@@ -1,0 +1,234 @@
+package io.quorumfence.agent.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.doctor.Finding;
+import io.quorumfence.agent.doctor.HostReport;
+import io.quorumfence.agent.effect.local.ProgramRun;
+import io.quorumfence.agent.setup.AgentView.Life;
+import io.quorumfence.agent.setup.AgentView.Standing;
+import io.vertx.core.json.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Hosts as directories, on which the real scripts run with imitated programs. After each script it checks that the
+ * agents, as they run and as they would start, could form one cell.
+ */
+final class FakeCell implements RemoteShell {
+    private static final Pattern PATH_OR_TEXT =
+            Pattern.compile("(?s)printf %s '.*?' >\"\\$part\"|(?<![\\w.}])/(?=(etc|run|var|srv|proc|usr)/)");
+    private static final Pattern MEMBER = Pattern.compile("qf-agent cell member (\\S*) '(.*)'");
+    private static final String PROGRAMS = """
+            cd
+            ip() { for n in 1 2 3 4 5 6; do echo "1: lo inet 127.0.0.$n/8"; done; }
+            timeout() { [ "$4" != head ]; }
+            chown() { :; }
+            sync() { :; }
+            sleep() { :; }
+            systemctl() {
+                for unit; do :; done
+                case $* in
+                is-active*) [ -e ~/$unit ] ;;
+                'enable --now'* | restart*) : >~/$unit ;;
+                'disable --now'*) rm -f ~/$unit ;;
+                esac
+            }
+            agent() {
+                case $* in
+                'cell report') cat ~/report ;;
+                'cell restart') : >~/quorumfence-agent ;;
+                'cell pending') echo reload ;;
+                doctor*) cat ~/doctor ;;
+                esac
+            }
+            alias qf-agent=agent
+            qf() {
+                case $1$2 in
+                tokencreate)
+                    echo "$3 $5 sha256:$(printf secret-$$ | sha256sum | cut -c1-64) now" >>"$7"
+                    echo secret-$$ ;;
+                tokenrevoke) sed -i "s/^$3 [a-z]* \\([^ ]*\\).*/# revoked \\1 $3/" "$5" ;;
+                cloudstack*) return 1 ;;
+                esac
+            }
+            """;
+
+    /** Thrown in place of a script once {@link #budget} is used up. */
+    static final class Interrupted extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** What an agent has read: its file, and its MAC keys with the writing one first. */
+    private record Loaded(String text, List<String> keys) {}
+
+    final Map<String, Standing> record = new LinkedHashMap<>();
+    final Map<String, Life> down = new HashMap<>();
+    final Map<String, Integer> vms = new HashMap<>();
+    final Set<String> oldPackage = new HashSet<>();
+    final Set<String> oldProcess = new HashSet<>();
+    final Set<String> behind = new HashSet<>();
+    final List<String> restarts = new ArrayList<>();
+    final List<String> said = new ArrayList<>();
+    final CellKeys keys;
+    int budget = Integer.MAX_VALUE;
+
+    private final Path directory;
+    private final Map<String, Loaded> loaded = new HashMap<>();
+    private String storageKey = "";
+
+    FakeCell(Path directory, String text) throws IOException {
+        this.directory = directory;
+        keys = new CellKeys(directory.resolve("keys"));
+        CellFile file = CellFile.parse("cell.yaml", text);
+        file.hosts().forEach(host -> record.put(host.id().value(), Standing.MEMBER));
+        new CellInit(file, keys, this, new Steps(false, line -> {})).run();
+        storageKey = Files.readString(keys.shared("mac.key"));
+        restarts.clear();
+    }
+
+    boolean apply(String text, ApplyOptions options, boolean dryRun) throws IOException {
+        said.clear();
+        return new CellApply(CellFile.parse("cell.yaml", text), keys, this, new Steps(dryRun, said::add)).run(options);
+    }
+
+    Path file(String host, String name) {
+        return directory.resolve(host).resolve("etc/quorumfence").resolve(name);
+    }
+
+    Settings settings(String host, String name) throws IOException {
+        return Settings.parse(Files.readString(file(host, name))).orElseThrow();
+    }
+
+    boolean runs(String host, String service) {
+        return Files.exists(directory.resolve(host).resolve("quorumfence-" + service));
+    }
+
+    @Override
+    public synchronized String run(CellFile.Host host, String script) {
+        String name = host.id().value();
+        if (down.containsKey(name)) {
+            throw StartException.unavailable(name + ": no route to host");
+        }
+        boolean survey = script.startsWith("echo \"port");
+        if (!survey && budget-- <= 0) {
+            throw new Interrupted();
+        }
+        try {
+            Path root = prepared(name);
+            String local = PATH_OR_TEXT
+                    .matcher(script.replace("/usr/libexec/quorumfence/qf-coordinator-java", ":")
+                            .replace("command -v qf-agent", "true"))
+                    .replaceAll(found -> Matcher.quoteReplacement(found.group(1) == null ? found.group() : root + "/"));
+            ProgramRun run =
+                    ProgramRun.of(List.of("env", "HOME=" + root, "sh", "-e"), PROGRAMS + local, Duration.ofMinutes(1));
+            if (run.code() != 0) {
+                throw StartException.unavailable(name + ": " + run.complaint());
+            }
+            follow(name, script);
+            return run.out().replace(root.toString(), "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Path prepared(String name) throws IOException {
+        Path root = directory.resolve(name);
+        if (!Files.exists(root)) {
+            Files.createDirectories(root.resolve("run"));
+            Files.createDirectories(root.resolve("etc/quorumfence"));
+            Files.writeString(
+                    Files.createDirectories(root.resolve("etc/ssh")).resolve("ssh_host_ed25519_key.pub"),
+                    "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampl" + name.charAt(1));
+            Files.writeString(
+                    root.resolve("doctor"), Json.encode(List.of(new HostReport(name, Finding.ok("all", "is well")))));
+        }
+        Files.writeString(root.resolve("report"), oldPackage.contains(name) ? "" : Json.encode(report(name)) + "\n");
+        return root;
+    }
+
+    private AgentReport report(String name) throws IOException {
+        List<AgentView.Member> members = record.entrySet().stream()
+                .map(entry -> new AgentView.Member(
+                        entry.getKey(),
+                        entry.getValue(),
+                        down.getOrDefault(entry.getKey(), loaded.containsKey(entry.getKey()) ? Life.LIVING : Life.OFF),
+                        vms.getOrDefault(entry.getKey(), 0)))
+                .toList();
+        Loaded running = loaded.get(name);
+        return new AgentReport(
+                running != null && !oldProcess.contains(name),
+                running != null && running.text.equals(Files.readString(file(name, "agent.yaml"))),
+                vms.containsKey(name),
+                behind.contains(name),
+                running == null ? null : new AgentView(true, true, false, false, List.of(), 1, members));
+    }
+
+    /** What the agents and the cell record do upon a script. */
+    private void follow(String name, String script) throws IOException {
+        if (!runs(name, "agent")) {
+            loaded.remove(name);
+        } else if (!loaded.containsKey(name) || script.contains("cell restart") || script.contains("cell pending")) {
+            assertThat(record.get(name)).as("an agent starts on " + name).isNotIn(null, Standing.REMOVED);
+            loaded.put(name, load(name));
+            record.put(name, Standing.MEMBER);
+            restarts.add(name);
+        }
+        Matcher member = MEMBER.matcher(script);
+        if (member.find()) {
+            Standing added = loaded.containsKey(member.group(2)) ? Standing.MEMBER : Standing.EXPECTED;
+            record.put(member.group(2), member.group(1).isEmpty() ? added : Standing.REMOVED);
+        }
+        List<Loaded> all = new ArrayList<>();
+        for (String host : loaded.keySet()) {
+            if (record.get(host) != Standing.REMOVED && !down.containsKey(host)) {
+                all.addAll(List.of(loaded.get(host), load(host)));
+            }
+        }
+        if (script.contains("record rekey")) {
+            storageKey = loaded.get(name).keys.get(0);
+            assertThat(all).allMatch(agent -> agent.keys.get(0).equals(storageKey), "writes with the new key");
+        }
+        all.forEach(agent -> requireOneCell(agent, all));
+    }
+
+    private void requireOneCell(Loaded agent, List<Loaded> all) {
+        assertThat(agent.keys).doesNotHaveDuplicates();
+        assertThat(all).allMatch(other -> agent.keys.contains(other.keys.get(0)), "each reads what the others write");
+        assertThat(storageKey.isEmpty() || agent.keys.contains(storageKey))
+                .as("it reads the storages")
+                .isTrue();
+        List<Settings> members = Settings.parse(agent.text).orElseThrow().list("members");
+        assertThat(members.stream().map(CellState::nameOf))
+                .startsWith(record.keySet().toArray(String[]::new));
+        assertThat(members)
+                .filteredOn(entry -> entry.text("removed").equals("on"))
+                .allMatch(entry -> record.get(CellState.nameOf(entry)) == Standing.REMOVED, "has left the record");
+    }
+
+    private Loaded load(String name) throws IOException {
+        String text = Files.readString(file(name, "agent.yaml"));
+        Settings agent = Settings.parse(text).orElseThrow();
+        List<?> accepted = (List<?>) agent.get(MacKeySteps.ACCEPTED).orElse(List.of());
+        List<String> keys = new ArrayList<>();
+        for (Object path : Stream.concat(Stream.of(agent.text(MacKeySteps.WRITING)), accepted.stream())
+                .toList()) {
+            keys.add(Files.readString(file(name, path.toString().replace(GeneratedFiles.ETC, ""))));
+        }
+        return new Loaded(text, keys);
+    }
+}
