@@ -47,7 +47,7 @@ class CellApplyTest {
 
     private static String apply(String file, String options) {
         cell.writeCellFile(file);
-        return cell.host(1).run(APPLY + options);
+        return cell.host(1).run("set -o pipefail; " + APPLY + options + " 2>&1 | tee /root/said");
     }
 
     private static String refused(String file, String options) {

@@ -20,7 +20,12 @@ record CoordinatorSteps(CellState state) {
                                 .anyMatch(one -> one.host().equals(host) && hasOne(one)),
                         host -> state.hosts().stream()
                                 .anyMatch(one ->
-                                        one.host().equals(host) && one.survey().has("package", SERVICE)));
+                                        one.host().equals(host) && canGetOne(one)));
+    }
+
+    /** Without the keys, a default must not stand in the way of other changes. */
+    private boolean canGetOne(HostState host) {
+        return host.survey().has("package", SERVICE) && state.keys().fits(state.reference());
     }
 
     private boolean hasOne(HostState host) {
@@ -82,7 +87,7 @@ record CoordinatorSteps(CellState state) {
                     + Phrases.agreeing(wanted.size(), "is", "are") + " down. "
                     + (state.file().options().namesCoordinators()
                             ? "Name " + enough + " or more in coordinators."
-                            : "Install quorumfence-coordinator on more hosts, and repeat this command."));
+                            : "With quorumfence-coordinator on more hosts and the key directory, this command adds some."));
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,8 @@ class CellApplyPlanTest {
     private static final ApplyOptions OVERWRITE = new ApplyOptions(true, false, false, Set.of(), Set.of());
     private static final ApplyOptions RENEW = new ApplyOptions(false, true, false, Set.of(), Set.of());
     private static final ApplyOptions ROTATE = new ApplyOptions(false, false, true, Set.of(), Set.of());
+
+    private static FakeCell model;
 
     @TempDir
     private Path directory;
@@ -41,9 +44,14 @@ class CellApplyPlanTest {
                 .collect(Collectors.joining("", "cell: c1\nstorages: [/dev/q]\nhosts:\n", ""));
     }
 
+    @BeforeAll
+    static void threeHosts(@TempDir Path place) throws IOException {
+        model = new FakeCell(place, FILE);
+    }
+
     @BeforeEach
-    void threeHosts() throws IOException {
-        cell = new FakeCell(directory, FILE);
+    void aCopy() throws IOException {
+        cell = new FakeCell(directory, model);
     }
 
     private String apply(String file, ApplyOptions options) throws IOException {
@@ -243,6 +251,7 @@ class CellApplyPlanTest {
     }
 
     @Test
+    @Nightly
     void aRotationSurvivesAnInterruptionBeforeEveryScript() throws IOException {
         String before = Files.readString(cell.keys.shared("mac.key"));
         cell.keys.makeNextMacKey();

@@ -3,7 +3,6 @@ package io.quorumfence.agent.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.app.StartException;
-import io.quorumfence.agent.doctor.Finding;
 import io.quorumfence.agent.doctor.HostReport;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.agent.setup.AgentView.Life;
@@ -38,6 +37,8 @@ final class FakeCell implements RemoteShell {
             ip() { for n in 1 2 3 4 5 6; do echo "1: lo inet 127.0.0.$n/8"; done; }
             timeout() { [ "$4" != head ]; }
             chown() { :; }
+            chmod() { :; }
+            mkdir() { [ -d "$2" ] || command mkdir "$@"; }
             sync() { :; }
             sleep() { :; }
             systemctl() {
@@ -101,6 +102,20 @@ final class FakeCell implements RemoteShell {
         restarts.clear();
     }
 
+    /** A copy of a new cell, which is much quicker than setting one up. */
+    FakeCell(Path directory, FakeCell model) throws IOException {
+        this.directory = directory;
+        keys = new CellKeys(directory.resolve("keys"));
+        try (Stream<Path> files = Files.walk(model.directory)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, directory.resolve(model.directory.relativize(file)));
+            }
+        }
+        record.putAll(model.record);
+        loaded.putAll(model.loaded);
+        storageKey = model.storageKey;
+    }
+
     boolean apply(String text, ApplyOptions options, boolean dryRun) throws IOException {
         said.clear();
         return new CellApply(CellFile.parse("cell.yaml", text), keys, this, new Steps(dryRun, said::add)).run(options);
@@ -155,7 +170,7 @@ final class FakeCell implements RemoteShell {
                     Files.createDirectories(root.resolve("etc/ssh")).resolve("ssh_host_ed25519_key.pub"),
                     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampl" + name.charAt(1));
             Files.writeString(
-                    root.resolve("doctor"), Json.encode(List.of(new HostReport(name, Finding.ok("all", "is well")))));
+                    root.resolve("doctor"), Json.encode(List.of(new HostReport(name, List.of(), Map.of()))));
         }
         Files.writeString(root.resolve("report"), oldPackage.contains(name) ? "" : Json.encode(report(name)) + "\n");
         return root;
