@@ -52,7 +52,8 @@ final class CoordinatorWatch {
 
     void watch(Path list) {
         vertx.executeBlocking(() -> read(list), false)
-                .compose(addresses -> Future.all(addresses.stream().map(this::ask).toList()))
+                .compose(addresses ->
+                        Future.all(addresses.stream().map(this::ask).toList()))
                 .onComplete(round -> {
                     answers = round.succeeded() ? List.copyOf(round.result().<Answer>list()) : List.of();
                     vertx.setTimer(PAUSE_MS, timer -> watch(list));

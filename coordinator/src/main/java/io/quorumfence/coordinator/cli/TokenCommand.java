@@ -20,8 +20,11 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.ScopeType;
 
 /** {@code qf token}: edits the token files directly, so it works before the first token exists. */
-@Command(name = "token", description = "Creates, lists and revokes API tokens. Run it on a coordinator's host. It changes the cell's other"
-        + " coordinators over ssh, and exits with 69 if it misses one.")
+@Command(
+        name = "token",
+        description =
+                "Creates, lists and revokes API tokens. Run it on a coordinator's host. It changes the cell's other"
+                        + " coordinators over ssh, and exits with 69 if it misses one.")
 final class TokenCommand {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -45,7 +48,8 @@ final class TokenCommand {
                 throw new IllegalArgumentException(
                         "a coordinator already has a token named " + name + "; revoke it or choose another name");
             }
-            String secret = tokens.create(name, role, copies.map(TokenCopies::urls).orElse(List.of()));
+            String secret =
+                    tokens.create(name, role, copies.map(TokenCopies::urls).orElse(List.of()));
             print(JsonObject.of("name", name, "role", role.word(), "token", secret), List.of(secret));
             copies.ifPresent(others -> require(others.level(tokens, Set.of()), "does not work yet"));
         });
@@ -75,7 +79,8 @@ final class TokenCommand {
         withFile(tokens -> {
             Optional<TokenCopies> copies = copies();
             boolean onlyElsewhere = copies.filter(others -> others.has(name)).isPresent()
-                    && tokens.read().tokens().stream().noneMatch(token -> token.name().equals(name));
+                    && tokens.read().tokens().stream()
+                            .noneMatch(token -> token.name().equals(name));
             if (!onlyElsewhere) {
                 tokens.revoke(name);
             }

@@ -38,8 +38,8 @@ public final class CellPictures {
 
     public CellPicture of(CellView view) {
         CellId cell = view.state().cell();
-        CellPicture picture =
-                cells.computeIfAbsent(cell, id -> new CellConditions()).next(view, planner(cell), risks(cell), coordinators.apply(cell));
+        CellPicture picture = cells.computeIfAbsent(cell, id -> new CellConditions())
+                .next(view, planner(cell), risks(cell), coordinators.apply(cell));
         latest.put(cell, picture);
         return picture;
     }

@@ -28,7 +28,9 @@ public final class FailoverMetrics {
             Function<CellId, Risks> risks,
             Function<CellId, CoordinatorCensus> coordinators) {
         for (CellId cell : gate.state().cells().keySet()) {
-            Gauge.builder("quorumfence_failures_survived", () -> survived(gate, cell, risks.apply(cell), coordinators.apply(cell)))
+            Gauge.builder(
+                            "quorumfence_failures_survived",
+                            () -> survived(gate, cell, risks.apply(cell), coordinators.apply(cell)))
                     .description("How many more hosts may fail in turn, with their VMs still coming back")
                     .tag("cell", cell.value())
                     .register(registry);
@@ -37,8 +39,9 @@ public final class FailoverMetrics {
 
     private static int survived(GateLoop gate, CellId cell, Risks risks, CoordinatorCensus coordinators) {
         GateState state = gate.state();
-        return coordinators.limit(FailoverOutlook.of(CellView.of(state.cell(cell).orElseThrow(), state.policy(), gate.nowNs()))
-                .limitedTo(risks.survives()))
+        return coordinators
+                .limit(FailoverOutlook.of(CellView.of(state.cell(cell).orElseThrow(), state.policy(), gate.nowNs()))
+                        .limitedTo(risks.survives()))
                 .survives();
     }
 }

@@ -42,7 +42,9 @@ class TokenCopiesTest {
                 throw new IOException("no route");
             }
             String local = script.replace("/etc/quorumfence/tokens", directory + "/" + login);
-            Process sh = new ProcessBuilder("sh", "-ec", local).redirectErrorStream(true).start();
+            Process sh = new ProcessBuilder("sh", "-ec", local)
+                    .redirectErrorStream(true)
+                    .start();
             String said = new String(sh.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (sh.onExit().join().exitValue() != 0) {
                 throw new IOException(said.strip());

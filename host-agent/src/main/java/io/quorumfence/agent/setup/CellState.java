@@ -15,8 +15,14 @@ import java.util.stream.Stream;
  *
  * @param hosts those of the cell file, in its order
  * @param leaving members that the cell file no longer has
+ * @param reference the host whose view of the cell counts
  */
-record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, KeyState keys) {
+record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, KeyState keys, HostState reference) {
+    /** Throws a {@link StartException} if no host belongs to the cell. */
+    CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, KeyState keys) {
+        this(file, hosts, leaving, keys, newest(file, hosts));
+    }
+
     /** Asks all hosts, and changes nothing. */
     static CellState of(CellFile file, KeyState keys, RemoteShell shell) {
         List<HostState> hosts = Parallel.map(file.hosts(), host -> HostState.of(host, file, shell));
@@ -52,15 +58,19 @@ record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, 
 
     /** Whether the machine's agent.yaml names this cell and this host. */
     boolean isOurs(HostState host) {
+        return belongs(host, file);
+    }
+
+    private static boolean belongs(HostState host, CellFile file) {
         return nameOf(host.agent()).equals(host.name())
                 && String.valueOf(host.agent().get("cell").orElse(""))
                         .equals(file.cell().value());
     }
 
     /** The host that knows the newest cell record; among equals, one that has joined. */
-    HostState reference() {
+    private static HostState newest(CellFile file, List<HostState> hosts) {
         return hosts.stream()
-                .filter(this::isOurs)
+                .filter(host -> belongs(host, file))
                 .max(Comparator.<HostState, Boolean>comparing(
                                 host -> host.view().filter(AgentView::joined).isPresent())
                         .thenComparing(host ->

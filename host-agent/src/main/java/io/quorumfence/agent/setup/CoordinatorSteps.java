@@ -19,8 +19,7 @@ record CoordinatorSteps(CellState state) {
                         host -> state.hosts().stream()
                                 .anyMatch(one -> one.host().equals(host) && hasOne(one)),
                         host -> state.hosts().stream()
-                                .anyMatch(one ->
-                                        one.host().equals(host) && canGetOne(one)));
+                                .anyMatch(one -> one.host().equals(host) && canGetOne(one)));
     }
 
     /** Without the keys, a default must not stand in the way of other changes. */
@@ -82,12 +81,14 @@ record CoordinatorSteps(CellState state) {
         }
         int enough = Math.min(ENOUGH, state.hosts().size());
         if (wanted.size() < enough) {
-            plan.note("With " + Phrases.count(wanted.size(), SERVICE) + ", nothing restarts VMs once "
-                    + Phrases.list(wanted.stream().map(CellFile.Host::id).toList()) + " "
-                    + Phrases.agreeing(wanted.size(), "is", "are") + " down. "
-                    + (state.file().options().namesCoordinators()
-                            ? "Name " + enough + " or more in coordinators."
-                            : "With quorumfence-coordinator on more hosts and the key directory, this command adds some."));
+            plan.note(
+                    "With " + Phrases.count(wanted.size(), SERVICE) + ", nothing restarts VMs once "
+                            + Phrases.list(
+                                    wanted.stream().map(CellFile.Host::id).toList()) + " "
+                            + Phrases.agreeing(wanted.size(), "is", "are") + " down. "
+                            + (state.file().options().namesCoordinators()
+                                    ? "Name " + enough + " or more in coordinators."
+                                    : "With quorumfence-coordinator on more hosts and the key directory, this command adds some."));
         }
     }
 

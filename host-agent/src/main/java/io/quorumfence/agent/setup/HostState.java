@@ -12,8 +12,10 @@ import java.util.Optional;
  * What {@code qf cell apply} finds on one host. It holds no private key, only digests.
  *
  * @param failure why the host could not be asked; empty if it could
+ * @param agent its agent.yaml; no keys if that is missing or is not YAML
+ * @param report empty with the package of an earlier release, or with an invalid agent.yaml
  */
-record HostState(HostSurvey survey, String failure) {
+record HostState(HostSurvey survey, String failure, Settings agent, Optional<AgentReport> report) {
     /** Exists from before a service's files change until it has restarted. A reboot clears it, as it should. */
     static final String RESTART_DUE = "/run/quorumfence-restart-";
 
@@ -33,6 +35,14 @@ record HostState(HostSurvey survey, String failure) {
             ! readlink /proc/[0-9]*/exe | grep -qE '/(qemu-system-[^/]*|qemu-kvm|kvm)( \\(deleted\\))?$' || echo has vms
             [ ! -e agent.yaml ] || qf-agent cell report 2>/dev/null | sed -n 's/^{/report {/p'
             """.formatted(RESTART_DUE);
+
+    HostState(HostSurvey survey, String failure) {
+        this(
+                survey,
+                failure,
+                Settings.parse(TextFile.decode(bytes(survey, "agent.yaml"))).orElse(Settings.NONE),
+                survey.values("report").stream().findFirst().map(json -> Json.decodeValue(json, AgentReport.class)));
+    }
 
     static HostState of(CellFile.Host host, CellFile cell, RemoteShell shell) {
         try {
@@ -56,15 +66,15 @@ record HostState(HostSurvey survey, String failure) {
 
     /** The text of a file below /etc/quorumfence; empty if there is none. */
     String text(String file) {
-        return TextFile.decode(bytes(file));
+        return TextFile.decode(bytes(survey, file));
     }
 
     /** The same with its byte order mark and line ends. */
     String exactText(String file) {
-        return new String(bytes(file), StandardCharsets.UTF_8);
+        return new String(bytes(survey, file), StandardCharsets.UTF_8);
     }
 
-    private byte[] bytes(String file) {
+    private static byte[] bytes(HostSurvey survey, String file) {
         return Base64.getDecoder()
                 .decode(survey.values("text:" + file).stream().findFirst().orElse(""));
     }
@@ -72,10 +82,6 @@ record HostState(HostSurvey survey, String failure) {
     /** No keys if the file is missing or is not YAML. */
     Settings settings(String file) {
         return Settings.parse(text(file)).orElse(Settings.NONE);
-    }
-
-    Settings agent() {
-        return settings("agent.yaml");
     }
 
     boolean isCoordinator() {
@@ -89,11 +95,6 @@ record HostState(HostSurvey survey, String failure) {
 
     boolean isRestartDue(String service) {
         return survey.has("due", service);
-    }
-
-    /** Empty with the package of an earlier release, or with an invalid agent.yaml. */
-    Optional<AgentReport> report() {
-        return survey.values("report").stream().findFirst().map(json -> Json.decodeValue(json, AgentReport.class));
     }
 
     Optional<AgentView> view() {

@@ -78,7 +78,8 @@ final class Plan {
 
     private static List<String> lines(Map<String, List<String>> hostsByText) {
         return hostsByText.entrySet().stream()
-                .map(entry -> (entry.getValue().isEmpty() ? "" : Phrases.list(entry.getValue()) + ": ") + entry.getKey())
+                .map(entry ->
+                        (entry.getValue().isEmpty() ? "" : Phrases.list(entry.getValue()) + ": ") + entry.getKey())
                 .toList();
     }
 

@@ -93,7 +93,8 @@ class CellApplyPlanTest {
         cell.budget = 0;
         assertThat(apply(FILE)).endsWith("Nothing to do.");
         cell.vms.put("h2", 1);
-        cell.apply(FILE + "agent: {profile: patient, alerts: {webhook: {url: 'https://a.example/secret'}}}", ROTATE, true);
+        cell.apply(
+                FILE + "agent: {profile: patient, alerts: {webhook: {url: 'https://a.example/secret'}}}", ROTATE, true);
         assertThat(String.join("\n", cell.said))
                 .contains("h1, h2 and h3: profile: unset -> patient", "would make a new MAC key", "a failover may wait")
                 .contains("  h2: an armed host takes the new deadlines only after a drain")
@@ -114,7 +115,12 @@ class CellApplyPlanTest {
     void anEditOnAHostIsTakenIntoTheFileOrOverwrittenOnRequest() throws IOException {
         append("h2", "agent.yaml", "rho: 500 # measured");
         append("h1", "coordinator.yaml", "permit: {ttl: 300s}");
-        refuses(FILE, ApplyOptions.NONE, "h2: agent.yaml was edited there (rho: 500)", "(permit.ttl: 5m)", "--overwrite");
+        refuses(
+                FILE,
+                ApplyOptions.NONE,
+                "h2: agent.yaml was edited there (rho: 500)",
+                "(permit.ttl: 5m)",
+                "--overwrite");
 
         String kept = FILE.replace("127.0.0.2}", "127.0.0.2, agent: {rho: 500}}") + "coordinator: {permit: {ttl: 5m}}";
         apply(kept);
@@ -219,7 +225,8 @@ class CellApplyPlanTest {
     @Test
     void certificatesAreRenewedBeforeTheyExpireAndOldAndNewAcceptEachOther() throws Exception {
         Instant late = Instant.now().plus(Duration.ofDays(3600));
-        assertThat(plan(FILE, ApplyOptions.NONE, late.minus(Duration.ofDays(60))).steps())
+        assertThat(plan(FILE, ApplyOptions.NONE, late.minus(Duration.ofDays(60)))
+                        .steps())
                 .isEmpty();
         assertThat(steps(plan(FILE, ApplyOptions.NONE, late)).get(0)).startsWith("renew the authority");
 
@@ -229,10 +236,14 @@ class CellApplyPlanTest {
         var renewed = KeyState.certificates(Files.readString(cell.file("h1", "tls/host.pem")));
         assertThat(renewed).isNotEqualTo(host);
         renewed.get(0).verify(authority.get(0).getPublicKey());
-        assertThat(directory.resolve("h1/.config/quorumfence/ca.pem")).hasSameTextualContentAs(cell.keys.shared("ca.pem"));
+        assertThat(directory.resolve("h1/.config/quorumfence/ca.pem"))
+                .hasSameTextualContentAs(cell.keys.shared("ca.pem"));
 
         Files.move(cell.keys.directory(), directory.resolve("safe"));
-        assertThat(plan(FILE, ApplyOptions.NONE, late).leftOver()).singleElement().asString().contains("--keys");
+        assertThat(plan(FILE, ApplyOptions.NONE, late).leftOver())
+                .singleElement()
+                .asString()
+                .contains("--keys");
         assertThat(plan(FILE + "agent: {rho: 9}").refusals()).isEmpty();
         refuses(FILE, ROTATE, "--keys");
     }
@@ -247,7 +258,10 @@ class CellApplyPlanTest {
 
         assertThat(apply(FILE)).contains("The token deleted is missing on h2");
         assertThat(cell.file("h1", "tokens")).content().doesNotContain("revoked gate");
-        assertThat(cell.file("h3", "tokens")).content().contains("admin operate").doesNotContain(" gate ");
+        assertThat(cell.file("h3", "tokens"))
+                .content()
+                .contains("admin operate")
+                .doesNotContain(" gate ");
     }
 
     @Test

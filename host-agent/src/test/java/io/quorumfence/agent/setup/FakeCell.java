@@ -169,8 +169,7 @@ final class FakeCell implements RemoteShell {
             Files.writeString(
                     Files.createDirectories(root.resolve("etc/ssh")).resolve("ssh_host_ed25519_key.pub"),
                     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampl" + name.charAt(1));
-            Files.writeString(
-                    root.resolve("doctor"), Json.encode(List.of(new HostReport(name, List.of(), Map.of()))));
+            Files.writeString(root.resolve("doctor"), Json.encode(List.of(new HostReport(name, List.of(), Map.of()))));
         }
         Files.writeString(root.resolve("report"), oldPackage.contains(name) ? "" : Json.encode(report(name)) + "\n");
         return root;
