@@ -25,6 +25,11 @@ class ReleaseUpgradeTest {
             cell.onEach(host -> host.run("apt-get install -y ./quorumfence-coordinator_*.deb"));
             cell.awaitHealthy();
             cell.host(1).run("qf hook status");
+            String apply = "qf cell apply " + SystemdCell.CELL_FILE;
+            assertThat(cell.host(1).run(apply))
+                    .contains("start a coordinator on kvm3")
+                    .doesNotContain("restart the agent");
+            assertThat(cell.host(1).run(apply)).contains("Nothing to do");
             assertThat(cell.qemuPids()).hasSize(3).isEqualTo(vms);
         }
     }

@@ -19,7 +19,7 @@ public record CoordinatorCensus(List<Entry> entries) {
         entries = List.copyOf(entries);
     }
 
-    /** @param name that of its host, or its address if it runs outside the cell */
+    /** One coordinator. It has the name of its host, or its address if it runs outside the cell. */
     public record Entry(String name, boolean onHost, boolean running) {}
 
     /** The outlook with no more failures than leave a coordinator. */

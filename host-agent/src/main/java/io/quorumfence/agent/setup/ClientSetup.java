@@ -91,7 +91,10 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
 
     /** @param up the coordinators that can be reached; the others get a new token with the next qf cell apply */
     void connect(CellFile.Host host, List<CellFile.Host> up) {
-        String script = "[ ! -e " + TOKEN + " ] || echo yes\n" + Scripts.replace(LIST, "644", list(cell, host));
+        String script = "[ ! -e " + TOKEN + " ] || echo yes\n";
+        if (!shell.read(host, LIST).equals(list(cell, host))) {
+            script += Scripts.replace(LIST, "644", list(cell, host));
+        }
         if (cell.coordinators().contains(host)) {
             script += FOLLOW_PORT.formatted(Scripts.quoted(url(host)));
         }

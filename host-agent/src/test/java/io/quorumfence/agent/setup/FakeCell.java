@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -214,7 +215,7 @@ final class FakeCell implements RemoteShell {
             }
         }
         if (script.contains("record rekey")) {
-            storageKey = loaded.get(name).keys.get(0);
+            storageKey = Objects.requireNonNull(loaded.get(name)).keys.get(0);
             assertThat(all).allMatch(agent -> agent.keys.get(0).equals(storageKey), "writes with the new key");
         }
         all.forEach(agent -> requireOneCell(agent, all));
