@@ -84,7 +84,7 @@ final class IdleHostAttacks {
                 id -> new RequestObservation.StartAsked(
                         id, Stage.VM, false, 0, stage.h(2).nowNs()));
         stage.must(
-                early instanceof ReplyCommand.ReplyRefused no && no.detail().matches(".*retry in 1[12] s"),
+                early instanceof ReplyCommand.ReplyRefused no && no.detail().matches(".*retry in (9|10) s"),
                 "I2",
                 "an early start is answered with " + early);
         DefaultCell.mustBeProven(stage, 1, DefaultCell.FAST_BUDGET_MS);

@@ -373,7 +373,7 @@ final class MoveAttacks {
                 4, id -> new RequestObservation.ClassAsked(id, "coordinator", Stage.VM, true, "operator", "scripted"));
         stage.must(said instanceof ReplyCommand.ReplyClass, "SCRIPT", "the VM is not ignored");
         stage.run(1_000);
-        move(stage, 1, 2, 400, 7_000).begin();
+        move(stage, 1, 2, 400, 5_000).begin();
         boolean claimed = stage.await(
                 3_000,
                 () -> open(stage) == 2
