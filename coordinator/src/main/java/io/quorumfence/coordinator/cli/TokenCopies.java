@@ -69,7 +69,7 @@ final class TokenCopies {
         return new TokenLists(texts).has(name);
     }
 
-    /** Revokes these names everywhere, and sends each file what it lacks. Returns a line for each one that it missed. */
+    /** Revokes these names everywhere, and sends each file what it lacks. Returns a line for each missed one. */
     List<String> level(TokenFile local, Set<String> revoked) {
         if (own.isEmpty()) {
             logins.keySet().forEach(url -> missed.put(url, "run this on a coordinator's host"));
@@ -110,7 +110,7 @@ final class TokenCopies {
                 .lines()
                 .filter(line -> line.startsWith(MARKER))
                 .findFirst()
-                .orElseThrow(() -> new IOException("its login runs no shell"));
+                .orElseThrow(() -> new IOException("ssh ran no command there"));
         return new String(Base64.getMimeDecoder().decode(encoded.substring(MARKER.length())), StandardCharsets.UTF_8);
     }
 

@@ -65,8 +65,7 @@ record CoordinatorSteps(CellState state) {
                 .toList();
         kept.stream().filter(host -> !host.isCoordinator()).forEach(host -> add(host, plan));
         if (kept.isEmpty() && !old.isEmpty()) {
-            plan.refuse(
-                    "no coordinator would be left meanwhile; keep one on a member that is up until the new ones run");
+            plan.refuse("no coordinator would be left; keep one on a member that is up until the new ones run");
         }
         for (HostState host : old) {
             plan.differs(host.name(), "runs a coordinator that the cell file does not want");
@@ -81,14 +80,12 @@ record CoordinatorSteps(CellState state) {
         }
         int enough = Math.min(ENOUGH, state.hosts().size());
         if (wanted.size() < enough) {
-            plan.note(
-                    "With " + Phrases.count(wanted.size(), SERVICE) + ", nothing restarts VMs once "
-                            + Phrases.list(
-                                    wanted.stream().map(CellFile.Host::id).toList()) + " "
-                            + Phrases.agreeing(wanted.size(), "is", "are") + " down. "
-                            + (state.file().options().namesCoordinators()
-                                    ? "Name " + enough + " or more in coordinators."
-                                    : "With quorumfence-coordinator on more hosts and the key directory, this command adds some."));
+            plan.note("With " + Phrases.count(wanted.size(), SERVICE) + ", nothing restarts VMs once "
+                    + Phrases.list(wanted.stream().map(CellFile.Host::id).toList()) + " "
+                    + Phrases.agreeing(wanted.size(), "is", "are") + " down. "
+                    + (state.file().options().namesCoordinators()
+                            ? "Name " + enough + " or more in coordinators."
+                            : "To add some, give more hosts the package and name the key directory."));
         }
     }
 

@@ -71,7 +71,7 @@ final class FakeCell implements RemoteShell {
             """;
 
     /** Thrown in place of a script once {@link #budget} is used up. */
-    static final class Interrupted extends Error {
+    static final class Interrupted extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
