@@ -1,5 +1,5 @@
 #!/bin/bash
-# Prints the path of a Debian 12 root file system with systemd, libvirt and Java, and makes it unless an earlier run has.
+# Prints the path of a Debian 12 root file system with systemd, libvirt and Java. The first run makes it.
 # The packages come from the Debian mirror that this machine's apt uses.
 set -euo pipefail
 packages=(systemd-sysv dbus ifupdown iproute2 openssh-server openssh-client libpam-systemd procps curl jq
