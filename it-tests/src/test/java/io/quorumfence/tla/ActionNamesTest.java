@@ -37,7 +37,6 @@ class ActionNamesTest {
             "StandInSpoke",
             "BeatLands",
             "SealLands",
-            "SealRead",
             "BeatCopied",
             "StorageFilled",
             "CommandEnded",
