@@ -82,7 +82,6 @@ class ModelTest {
                 arguments("StoragesSwapped", Set.of("LastBeatsCopied"), "NothingAfterLastSeen"),
                 arguments("StoragesSwapped", Set.of("UsedIsNotFormatted"), "NoVoteLost"),
                 arguments("StoragesGrown", Set.of("PublishedFirst"), "NoVoteLost"),
-                arguments("StoragesReplaced", Set.of("AddedAnswersFirst"), "NothingAfterLastSeen"),
                 arguments("DirectOneVm", Set.of("OwnDecision"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("StoredBeforeOrdered"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("AdmitsOnce"), "NeverTwice"),

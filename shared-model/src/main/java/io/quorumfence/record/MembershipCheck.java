@@ -58,7 +58,7 @@ final class MembershipCheck {
         return Optional.ofNullable(newest);
     }
 
-    /** An added storage becomes readable only after the closed ones were sealed. Nothing counts before (rule 22). */
+    /** An added storage is filled only while the record is closed, so nothing counts before one answers (rule 22). */
     boolean mayOpen(StorageId answering) {
         answered.add(answering);
         return added.isEmpty() || !Collections.disjoint(added, answered);

@@ -69,7 +69,9 @@ final class HostSentences {
                 e -> info("{} changed the membership of {} to {}{}.", e.by(), e.host(), e.state(), because(e.why())));
         table.add(
                 StoragesClosed.class,
-                e -> info("The cell changes its quorum storages to {}; failover pauses meanwhile.", e.next()));
+                e -> info(
+                        "The cell changes its quorum storages to {}; failover pauses meanwhile.",
+                        Phrases.list(e.next())));
         table.add(HostLeft.class, e -> info("{} has left the cell.", e.host()));
         table.add(RequestRefused.class, HostSentences::refused);
         table.add(

@@ -154,7 +154,7 @@ final class StorageChangeAttacks {
         stage.run(2_000);
         play.change.configure(stage.h(1));
         stage.run(15_000);
-        stage.must(!play.isOpen(), "I8", "the new storages open before anybody has checked the seals");
+        stage.must(!play.isOpen(), "I7", "the record opens, and the new storage can never be filled");
         stage.must(stage.vmRunsOn(1), "I5", "h1 loses its VM while it waits");
         stage.must(play.fill(2), "I7", "the new storage is not filled");
         play.finish();

@@ -56,15 +56,23 @@ public final class StorageReader {
 
     /** Blocks for the limit at most. */
     public StorageReading read(StorageSpec storage, Depth depth) throws InterruptedException {
-        return within(storage, lane -> quietly(lane, storage, depth), why -> StorageReading.failed(storage, why));
+        if (storage.remote().isEmpty() && !Files.exists(Path.of(storage.path()))) {
+            return StorageReading.failed(storage, "there is no such file or device");
+        }
+        return within(storage, lane -> quietly(lane, storage, depth, true), why -> StorageReading.failed(storage, why));
+    }
+
+    /** The record, with no look at the path from this process: a thread that hangs on a mount keeps it from ending. */
+    StorageReading readByLaneOnly(StorageSpec storage) throws InterruptedException {
+        return within(
+                storage,
+                lane -> quietly(lane, storage, Depth.RECORD, false),
+                why -> StorageReading.failed(storage, why));
     }
 
     /** Does something else on a link that writes nothing, within the same limit. */
     <T> T within(StorageSpec storage, Function<StorageLink, T> work, Function<String, T> failed)
             throws InterruptedException {
-        if (storage.remote().isEmpty() && !Files.exists(Path.of(storage.path()))) {
-            return failed.apply("there is no such file or device");
-        }
         Path locks;
         try {
             locks = Files.createTempDirectory("qf-record");
@@ -98,9 +106,9 @@ public final class StorageReader {
         }
     }
 
-    private StorageReading quietly(StorageLink lane, StorageSpec storage, Depth depth) {
+    private StorageReading quietly(StorageLink lane, StorageSpec storage, Depth depth, boolean measures) {
         try {
-            return read(lane, storage, depth);
+            return read(lane, storage, depth, measures ? new StorageFile(storage).size() : Long.MAX_VALUE);
         } catch (LaneGoneException e) {
             return StorageReading.failed(storage, e.line());
         } catch (StorageInitException e) {
@@ -110,9 +118,8 @@ public final class StorageReader {
         }
     }
 
-    private StorageReading read(StorageLink lane, StorageSpec storage, Depth depth)
+    private StorageReading read(StorageLink lane, StorageSpec storage, Depth depth, long size)
             throws LaneGoneException, StorageInitException {
-        long size = new StorageFile(storage).size();
         if (size < Layout.PAIR) {
             return new StorageReading(storage, new HeaderRead.Blank(), Map.of(), Map.of(), List.of(), "");
         }

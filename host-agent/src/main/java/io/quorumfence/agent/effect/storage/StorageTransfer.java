@@ -200,7 +200,7 @@ public final class StorageTransfer implements AutoCloseable {
 
     private StorageReading read(StorageSpec storage) {
         try {
-            return reader.read(storage, StorageReader.Depth.RECORD);
+            return reader.readByLaneOnly(storage);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return StorageReading.failed(storage, "interrupted");
