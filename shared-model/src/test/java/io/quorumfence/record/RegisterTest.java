@@ -236,7 +236,7 @@ class RegisterTest extends RegisterFixture {
 
         stranger.laneRead(S1, stranger.want(S1).orElseThrow().generation(), blocks, 1);
 
-        assertThat(stranger.known()).isEmpty();
+        assertThat(stranger.knownVersion()).as("the cell may have grown").isEqualTo(1);
         assertThat(stranger.takeOutcomes()).isEmpty();
         assertThat(stranger.obstacle())
                 .contains("The cell record (version 1) has storages [s1, s2, s3] and members [a, b], but a is"
