@@ -1,5 +1,9 @@
 package io.quorumfence.coordinator.app;
 
+import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.Set;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.fake.Rig;
@@ -37,6 +41,22 @@ class HttpMetricsTest {
                     .noneMatch(line -> line.matches("(?i).*(invented|127\\.0\\.1\\.).*"))
                     .anyMatch(line -> line.contains("method=\"OTHER\""))
                     .anyMatch(line -> line.startsWith("vertx_http_server_requests_total{code=\"200\",method=\"GET\"}"));
+        }
+    }
+
+    /** Vert.x drops metrics without a word when its modules' versions do not match. */
+    @Test
+    void everyLibraryMetricIsStillServed(@TempDir Path directory) throws IOException {
+        List<String> released = Files.readAllLines(Path.of("src/test/resources/library-metrics.txt"));
+        try (Rig rig = new Rig(directory)) {
+            rig.get("/v1/hosts");
+            Set<String> served = new TreeSet<>();
+            Waits.until("agents were asked and callers answered", () -> {
+                series(rig).forEach(line -> served.add(line.replaceAll("=\"[^\"]*\"| \\S+$", "")));
+                return Stream.of("server", "client")
+                        .allMatch(side -> served.toString().contains("vertx_http_" + side + "_response_bytes"));
+            });
+            assertThat(served).containsAll(released);
         }
     }
 
