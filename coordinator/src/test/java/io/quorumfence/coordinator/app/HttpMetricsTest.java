@@ -1,9 +1,5 @@
 package io.quorumfence.coordinator.app;
 
-import java.util.stream.Stream;
-import java.util.TreeSet;
-import java.util.Set;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.fake.Rig;
@@ -12,8 +8,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -100,6 +100,9 @@ final class EtcdClient {
         } catch (JsonProcessingException notJson) {
             // The text itself says more than the parser does.
         }
+        if (text.contains("database space exceeded")) {
+            throw new IOException("its database is full; see \"A full etcd\" in docs/storages.md");
+        }
         String line = text.strip().lines().findFirst().orElse("");
         throw new IOException(
                 "HTTP " + response.status() + " " + line.substring(0, Math.min(line.length(), ERROR_TEXT_MAX)));

@@ -56,7 +56,14 @@ record EtcdKeys(String prefix) {
         return steps;
     }
 
-    /** Linearizable, since it does not ask for less. */
+    /**
+     * Changes nothing, but sends its transaction through Raft. A paused member can answer a read-only transaction with
+     * stale data before etcd 3.4.42, 3.5.28 and 3.6.9.
+     */
+    JsonNode deleteNothing() {
+        return node().set("request_delete_range", node().put("key", key("/never")));
+    }
+
     JsonNode read(Layout.Range range) {
         return node().set("request_range", span(range.offset(), range.end()));
     }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.effect.storage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorumfence.config.RemoteStorage;
 import io.quorumfence.wire.Layout;
@@ -142,16 +143,17 @@ final class EtcdLink implements StorageLink {
     private Optional<JsonNode> transact(List<JsonNode> conditions, List<JsonNode> steps) throws IOException {
         ObjectNode transaction = EtcdKeys.node();
         transaction.putArray("compare").addAll(conditions);
-        transaction.putArray("success").addAll(steps);
+        transaction.putArray("success").addAll(steps).add(keys.deleteNothing());
         JsonNode answer = client.post("txn", transaction);
         revision = answer.path("header").path("revision").asLong();
         if (!answer.path("succeeded").asBoolean() && !conditions.isEmpty()) {
             return Optional.empty();
         }
-        if (answer.path("responses").size() != steps.size()) {
+        if (!(answer.path("responses") instanceof ArrayNode responses) || responses.size() != steps.size() + 1) {
             throw new IOException("etcd answered only part of a transaction");
         }
-        return Optional.of(answer.path("responses"));
+        responses.remove(steps.size());
+        return Optional.of(responses);
     }
 
     /** Drops the history up to the previous call, so that other clients of the cluster keep some minutes of it. */

@@ -150,6 +150,39 @@ class EtcdStorageTest implements StorageContract {
     }
 
     @Test
+    void aReadGoesThroughRaftAndAddsNoRevision() throws Exception {
+        try (StorageLink link = bench.link("h1")) {
+            done(link, write('A'));
+            JsonObject before = leaderStatus();
+            assertThat(slot(link)).isEqualTo('A');
+            JsonObject after = leaderStatus();
+            assertThat(after.getString("raftIndex")).isNotEqualTo(before.getString("raftIndex"));
+            assertThat(after.getJsonObject("header").getString("revision"))
+                    .isEqualTo(before.getJsonObject("header").getString("revision"));
+        }
+    }
+
+    /** The read first, which waits until the leader has applied everything. */
+    private JsonObject leaderStatus() {
+        int leader = cluster.leader();
+        cluster.post(leader, "/v3/kv/range", "{\"key\":\"AA==\"}");
+        return new JsonObject(cluster.post(leader, "/v3/maintenance/status", "{}"));
+    }
+
+    @Test
+    void namesAFullDatabaseAndGoesOnOnceItsAlarmIsDisarmed() throws Exception {
+        String alarm = "{\"action\":\"%s\",\"memberID\":\"1\",\"alarm\":\"NOSPACE\"}";
+        try (StorageLink link = bench.link("h1")) {
+            cluster.post(0, "/v3/maintenance/alarm", alarm.formatted("ACTIVATE"));
+            LaneReply refused = link.run(write('A'));
+            cluster.post(0, "/v3/maintenance/alarm", alarm.formatted("DEACTIVATE"));
+            assertThat(refused.text()).contains("its database is full");
+            done(link, write('B'));
+            assertThat(slot(link)).isEqualTo('B');
+        }
+    }
+
+    @Test
     void refusesAServerThatItCannotVerifyAndIsRefusedWithoutACertificate() {
         String endpoint = cluster.secure().get(0);
         use(List.of(endpoint.replace("localhost", "127.0.0.1")), tls);
