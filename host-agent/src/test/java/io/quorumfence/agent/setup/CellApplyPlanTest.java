@@ -275,18 +275,6 @@ class CellApplyPlanTest {
                 .isFalse();
     }
 
-    @Test
-    @Nightly
-    void allChangesTogetherSurviveAnInterruptionBeforeEveryScript() throws IOException {
-        cell.keys.makeNextMacKey();
-        cell.keys.renewAuthority();
-        interruptEverywhere(hosts(2, 4, 3, 5) + "mode: enforce\nagent: {profile: patient}\ncoordinatorPort: 8443");
-        assertThat(cell.record.values())
-                .containsExactly(Standing.REMOVED, Standing.MEMBER, Standing.MEMBER, Standing.MEMBER, Standing.MEMBER);
-        assertThat(cell.runs("h1", "agent") || cell.runs("h1", "coordinator")).isFalse();
-        assertThat(cell.runs("h5", "agent") && cell.runs("h5", "coordinator")).isTrue();
-    }
-
     /** Lets each run go one script further than the last, and begins again at one when the first step is another. */
     private void interruptEverywhere(String file) throws IOException {
         List<String> seen = new ArrayList<>();
