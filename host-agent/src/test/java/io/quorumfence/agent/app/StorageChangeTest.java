@@ -23,12 +23,12 @@ class StorageChangeTest extends ArmedAgentFixture {
         awaitStatus(status -> status.getJsonObject("lease").getValue("storageRenewalAgeMs") != null);
         LocalStorages three = change("s1", "s2", "s3");
         three.close(three.prepare());
-        awaitLine("Alert storages-changed");
+        awaitLine("but the cell has changed to [s1, s2, s3]");
 
         // The command has ended here, and so does the agent. Another file is refused, and the same one finishes.
         killAgent();
         startAgent();
-        awaitLine("Alert storages-changed");
+        awaitStatus(status -> status.encode().contains("storages-changed"));
         assertThatThrownBy(() -> change("s9").prepare()).hasMessageContaining("another change");
         finish("s1", "s2", "s3");
 
