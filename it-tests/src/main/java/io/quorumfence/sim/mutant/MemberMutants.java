@@ -22,8 +22,6 @@ final class MemberMutants {
                         .shownBy("LISTEDONLY"),
                 Mutant.of("renews-where-it-reads-no-mail", "14")
                         .core("Beats.java", " || s.isMisled) {", ") {")
-                        .coveredBecause("a host that knows no record of its storages renews on none")
-                        .core("Beats.java", " && isOnOpenStorages(s)", "")
                         .shownBy("SHORTLIST"),
                 renewsElsewhere(),
                 nextRenewsElsewhere(),

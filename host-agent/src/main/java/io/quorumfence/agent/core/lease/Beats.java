@@ -40,9 +40,12 @@ final class Beats {
         }
     }
 
-    /** Claims are mailed only to the storages of an open record, and a seal binds nobody who knows one (rule 22). */
+    /**
+     * Claims are mailed only to the storages of an open record, and a seal binds nobody who knows one (rule 22). A host
+     * that knows no record is bound by every seal.
+     */
     private static boolean isOnOpenStorages(LeaseState s) {
-        return s.record().isPresent() && StorageList.of(s.record().get()).isOpenOn(s.config.storageIds());
+        return s.record().isEmpty() || StorageList.of(s.record().get()).isOpenOn(s.config.storageIds());
     }
 
     /** No beat waits when the lease would not survive that. */
