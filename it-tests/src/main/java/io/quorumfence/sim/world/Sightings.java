@@ -4,6 +4,7 @@ import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Terms;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Ground truth of who is seen: which beats landed and which requests were heard. True time. */
@@ -29,10 +30,11 @@ public final class Sightings {
 
     private long longestTakeoverNs;
     /** The indexes of the storages that the record names. */
-    private int[] quorum = {};
+    private int[] quorum;
 
     Sightings(int hosts, int storages, long suspectNs) {
         this.hosts = hosts;
+        quorum = IntStream.range(0, storages).toArray();
         this.suspectNs = suspectNs;
         landed = new long[hosts][storages];
         heard = new long[hosts][hosts];
