@@ -258,6 +258,7 @@ final class SurvivorAttacks {
         FenceLadder ladder = new FenceLadder(rungs, Duration.ofSeconds(1), Duration.ofSeconds(6));
         Stage stage = new Stage(plain.stream().map(one -> one.climbing(ladder)).toList(), 42).vmOn(3);
         stage.h(3).vms.stuckOnKill = true;
+        stage.h(3).watchdogBroken = true; // or it would reset the host before SSH has a verdict
         stage.cell.cutAll(stage.h(3), 1);
         stage.cell.faults.fail(2, 0, 1); // no write of it lands late
         stage.must(
