@@ -28,6 +28,15 @@ class PeersReportTest {
     }
 
     @Test
+    void thePublishedTableAndChartComeFromTheRawTrials() throws IOException {
+        Path bench = Path.of("..", "bench");
+        Trials trials = new Trials(bench.resolve("peers/trials.jsonl"));
+
+        assertThat(Files.readString(bench.resolve("README.md"))).contains(PeersTable.of(trials));
+        assertThat(Files.readString(bench.resolve("peers.svg"))).isEqualTo(PeersChart.of(trials));
+    }
+
+    @Test
     void theChartIsSvgWithALabelForEachBar(@TempDir Path dir) throws IOException, XPathExpressionException {
         InputSource svg = new InputSource(new StringReader(PeersChart.of(sample(dir.resolve("trials.jsonl")))));
 
