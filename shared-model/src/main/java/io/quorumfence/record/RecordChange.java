@@ -12,7 +12,8 @@ import java.util.Set;
 /**
  * One decision to be written. Validity is a function of the record it is applied to, so every reader agrees; every
  * change is idempotent, so a proposer whose value was decided by somebody else finds it {@link ChangeResult.Already}
- * true. The rules are in {@link JoinRules}, {@link ClaimRules}, {@link PowerRules},
+ * true. Only a claim that was closed meanwhile is opened again.
+ * The rules are in {@link JoinRules}, {@link ClaimRules}, {@link PowerRules},
  * {@link PermitRules}, {@link VmClaimRules}, {@link MoveRules}, {@link ExemptionRules} and {@link MemberRules}.
  */
 public sealed interface RecordChange {

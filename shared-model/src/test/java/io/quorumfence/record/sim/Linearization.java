@@ -2,6 +2,7 @@ package io.quorumfence.record.sim;
 
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.ChangeResult;
+import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
 import io.quorumfence.record.sim.History.Operation;
 import java.util.ArrayDeque;
@@ -19,6 +20,7 @@ import java.util.Set;
  *
  * <p>A refusal has two moments: the change may have taken effect, been undone by somebody else at once (a permit that
  * is granted and ended in one version), and be judged again on what came of it. Its answer must be true at the second.
+ * So has a new claim, which is opened again if it was closed before its claimer learned of it (docs/limits.md).
  *
  * <p>A read is placed where it first fits: nothing is lost by placing it early.
  */
@@ -141,12 +143,15 @@ final class Linearization {
         ChangeResult result = operation.change.get().applyTo(from.state);
         if (result instanceof ChangeResult.Applied applied) {
             CellRecord next = plain(applied.next());
-            if (!refused) {
-                return List.of(new Configuration(with(from.done, index), from.applied, next));
+            List<Configuration> after = new ArrayList<>();
+            boolean repeats = refused || operation.change.get() instanceof RecordChange.OpenClaim;
+            if (repeats && !from.applied.get(index)) {
+                after.add(new Configuration(from.done, with(from.applied, index), next));
             }
-            return from.applied.get(index)
-                    ? List.of()
-                    : List.of(new Configuration(from.done, with(from.applied, index), next));
+            if (!refused) {
+                after.add(new Configuration(with(from.done, index), from.applied, next));
+            }
+            return after;
         }
         boolean answered = refused == result instanceof ChangeResult.Rejected && !operation.isPending();
         return answered ? List.of(new Configuration(with(from.done, index), from.applied, from.state)) : List.of();
