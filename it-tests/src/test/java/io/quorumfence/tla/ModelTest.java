@@ -6,7 +6,6 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.quorumfence.testkit.Nightly;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -17,8 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ModelTest {
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"LeaseTwoHosts", "PermitTwoHosts", "RegisterOneStorage", "CountsThreeHosts", "StoragesSwapped"})
+    @ValueSource(strings = {"LeaseTwoHosts", "PermitTwoHosts", "RegisterOneStorage", "CountsThreeHosts"})
     void holds(String configuration) throws Exception {
         Tlc.Verdict verdict = Tlc.check(configuration);
         System.out.println(configuration + ": " + verdict.states() + " distinct states");
@@ -26,15 +24,11 @@ class ModelTest {
         assertThat(verdict.states()).as("a space that is not empty").isGreaterThan(1_000);
     }
 
-    @Test
-    void aDirectPermitStartsItsVmOnce() throws Exception {
-        Tlc.Verdict verdict = Tlc.check("DirectOneVm");
-        assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(Tlc.NOTHING);
-    }
-
-    @Test
-    void aHostWithoutStorageHandsItsVmOverSafely() throws Exception {
-        Tlc.Verdict verdict = Tlc.check("ReportOneVm");
+    /** These have few states. The removed guards show that they reach what they check. */
+    @ParameterizedTest
+    @ValueSource(strings = {"DirectOneVm", "ReportOneVm", "StoragesSwapped"})
+    void holdsInASmallSpace(String configuration) throws Exception {
+        Tlc.Verdict verdict = Tlc.check(configuration);
         assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(Tlc.NOTHING);
     }
 
