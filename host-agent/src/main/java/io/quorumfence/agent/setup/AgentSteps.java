@@ -63,7 +63,7 @@ record AgentSteps(CellState state, ApplyOptions options) {
                         .findFirst()
                         .map(host -> entry(host, present))
                         .orElseGet(() -> entry(name, present)
-                                .filter(AgentSteps::isRemoved)
+                                .filter(CellState::isRemoved)
                                 .orElse(Settings.NONE.with("host", name).with("removed", true))))
                 .toList();
     }
@@ -72,7 +72,7 @@ record AgentSteps(CellState state, ApplyOptions options) {
         return Stream.of(present, state.reference().agent())
                 .filter(any -> !state.isNewcomer(host))
                 .flatMap(agent -> entry(host.name(), agent).stream())
-                .filter(entry -> !isRemoved(entry))
+                .filter(entry -> !CellState.isRemoved(entry))
                 .findFirst()
                 .orElseGet(() -> Settings.of(GeneratedFiles.member(
                         host.host(), host.survey().values("hostkey").isEmpty() ? List.of() : List.of(host.survey()))));
@@ -82,10 +82,6 @@ record AgentSteps(CellState state, ApplyOptions options) {
         return agent.list("members").stream()
                 .filter(entry -> CellState.nameOf(entry).equals(name))
                 .findFirst();
-    }
-
-    private static boolean isRemoved(Settings entry) {
-        return entry.text("removed").equals("on");
     }
 
     /** As qf cell enforce does, before the first host leaves shadow mode. */

@@ -93,7 +93,7 @@ record AgentView(
                 record != null
                         && record.claims().stream()
                                 .map(RecordMessage.ClaimRow::stage)
-                                .anyMatch(stage -> stage == ClaimStage.CLAIMED || stage == ClaimStage.POWER_INTENT),
+                                .anyMatch(ClaimStage::isOpen),
                 status.alerts().stream().map(StatusMessage.Alert::code).toList(),
                 record == null ? 0 : record.version(),
                 members);

@@ -35,7 +35,7 @@ record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, 
         Stream<String> configured = hosts.stream()
                 .filter(this::isOurs)
                 .flatMap(host -> host.agent().list("members").stream())
-                .filter(member -> !member.text("removed").equals("on"))
+                .filter(member -> !isRemoved(member))
                 .map(CellState::nameOf);
         List<String> counted = Stream.concat(
                         configured,
@@ -54,6 +54,10 @@ record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, 
     /** Not through {@link Settings#text}, for which a host could be named like a duration. */
     static String nameOf(Settings entry) {
         return String.valueOf(entry.get("host").orElse(""));
+    }
+
+    static boolean isRemoved(Settings entry) {
+        return entry.text("removed").equals("on");
     }
 
     /** Whether the machine's agent.yaml names this cell and this host. */
@@ -107,7 +111,7 @@ record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, 
                 : reference().agent().list("members").stream()
                         .filter(entry -> nameOf(entry).equals(name))
                         .findFirst()
-                        .map(entry -> entry.text("removed").equals("on") ? Standing.REMOVED : Standing.MEMBER);
+                        .map(entry -> isRemoved(entry) ? Standing.REMOVED : Standing.MEMBER);
     }
 
     Optional<AgentView.Member> member(String name) {
