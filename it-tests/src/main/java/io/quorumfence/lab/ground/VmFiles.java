@@ -32,7 +32,7 @@ public final class VmFiles {
                     <kernel>/qf-guest/vmlinuz</kernel>
                     <initrd>/qf-guest/initrd</initrd>
                     <cmdline>console=ttyS0 quiet nokaslr tsc=reliable no_timer_check mitigations=off \
-                qf.host=%3$s qf.slot=%4$d</cmdline>
+                cryptomgr.notests qf.host=%3$s qf.slot=%4$d</cmdline>
                   </os>
                   <features><acpi/></features>
                   <on_crash>destroy</on_crash>
