@@ -40,6 +40,7 @@ final class Confirmations {
     void asked(ConfirmDeadAsked asked, long nowNs, Out out) {
         Optional<Refusal> no = refusal(asked, nowNs);
         if (no.isPresent()) {
+            s.replica.readAgain(nowNs); // the host may have rejoined, and died before it told any peer
             String what = "confirmation by " + asked.by() + " that " + asked.host() + " is dead";
             out.event(new JournalEvent.RequestRefused(
                     what, no.get().code(), no.get().detail()));

@@ -144,10 +144,11 @@ final class Ladder {
         promises.forgetQuestions();
     }
 
-    /** Gives the claim up, unless another method may still prove it. */
+    /** Gives the claim up, unless another method may still prove it or no peer could open a new one. */
     private void leaveToPeers(String why, long nowNs, Out out) {
         boolean busy = ssh.mayBeRunning(nowNs) || power.isCalling() || hasWaitingProof();
-        if (!busy && !operator.isConfirmed() && !time.deadline().possible()) {
+        boolean alone = s.others(work.suspect).stream().allMatch(s.detector::isSuspected);
+        if (!alone && !busy && !operator.isConfirmed() && !time.deadline().possible()) {
             withdraw(why, nowNs, out);
             known.attempts.postpone(work.suspect, nowNs + LEFT_SUSPICIONS * s.timing.suspectNs());
         }

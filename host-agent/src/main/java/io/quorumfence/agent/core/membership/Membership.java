@@ -255,6 +255,9 @@ public final class Membership {
     /** In place of a new life: the old one is latched and cleared, or ended with its kernel. */
     void takeLeave(CellRecord record, long nowNs) {
         HostEntry entry = record.hosts().get(context.self());
+        if ((entry == null || entry.gone()) && !local.goesDown()) {
+            replica.readAgain(nowNs); // a peer may have added this host again, and died before its next beat
+        }
         boolean waits = leaveAsked || nowNs < leaveAgainNs;
         if (entry == null || entry.gone() || waits || !hasNoVm()) {
             return;

@@ -13,8 +13,8 @@ public interface RecordClient extends RecordView {
     void read(Pending why, long nowNs);
 
     /**
-     * Once in a suspicion time: who decided that a host is gone, and so does not count, may have died before its beat
-     * told anybody (script H16).
+     * Reads the record, at most once in a suspicion time. A host may have decided a version and died before its beat
+     * announced it, so a component that waits or refuses because of the known record calls this.
      */
     void readAgain(long nowNs);
 
