@@ -55,9 +55,10 @@ SealLands(d) == /\ version >= 1 /\ d \in Old /\ ~(Added \subseteq ready) /\ seal
                 /\ published' = IF Off("PublishedFirst") THEN published ELSE published \cup {d}
                 /\ UNCHANGED <<version, forked, votes, chosen, host, beat, command, ready, claimer>>
 
-(* An agent with the new list opens the record. It may have got that list at any time. The core also waits for an
-   added storage, which safety does not need: the command could not fill one once the record is open. *)
-LaneOpened == /\ version = 1 /\ Majority(ready, New) /\ version' = 2
+(* An agent with the new list opens the record. It may have got that list at any time. The kept storages may be a new
+   majority by themselves. Only a ready added one shows that the closed record is published. *)
+LaneOpened == /\ version = 1 /\ Majority(ready, New) /\ (Added \cap ready # {} \/ Off("AddedAnswersFirst"))
+              /\ version' = 2
               /\ UNCHANGED <<forked, published, votes, chosen, host, beat, sealed, command, ready, claimer>>
 
 (* Votes and beats do not affect each other, so a behaviour has only one of the two. *)

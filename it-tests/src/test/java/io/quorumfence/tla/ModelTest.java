@@ -82,6 +82,7 @@ class ModelTest {
                 arguments("StoragesSwapped", Set.of("LastBeatsCopied"), "NothingAfterLastSeen"),
                 arguments("StoragesSwapped", Set.of("UsedIsNotFormatted"), "NoVoteLost"),
                 arguments("StoragesGrown", Set.of("PublishedFirst"), "NoVoteLost"),
+                arguments("StoragesReplaced", Set.of("AddedAnswersFirst"), "NoVoteLost"),
                 arguments("DirectOneVm", Set.of("OwnDecision"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("StoredBeforeOrdered"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("AdmitsOnce"), "NeverTwice"),

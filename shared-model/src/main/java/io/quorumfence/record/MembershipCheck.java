@@ -58,7 +58,7 @@ final class MembershipCheck {
         return Optional.ofNullable(newest);
     }
 
-    /** An added storage is filled only while the record is closed, so nothing counts before one answers (rule 22). */
+    /** Rule 22: nothing counts before an added storage answers, which shows that the closed record is published. */
     boolean mayOpen(StorageId answering) {
         answered.add(answering);
         return added.isEmpty() || !Collections.disjoint(added, answered);
