@@ -89,7 +89,7 @@ public final class Alerts {
     }
 
     private static void leaseAndWatchdog(AgentState s, long nowNs, List<StandingAlert> alerts) {
-        if (!s.lease.lives(nowNs) && !s.lease.isFrozen()) {
+        if (!s.lease.lives(nowNs) && !s.lease.isFrozen() && !s.membership.hasGivenUpLease()) {
             alerts.add(new StandingAlert(
                     AlertCode.NO_LEASE,
                     s.context.self(),
@@ -110,7 +110,7 @@ public final class Alerts {
 
     /** Where this host stands in its cell. */
     private static void place(AgentState s, List<StandingAlert> alerts) {
-        if (s.local.phase() == HostPhase.LATCHED) {
+        if (s.local.phase() == HostPhase.LATCHED && !s.membership.hasGivenUpLease()) {
             alerts.add(new StandingAlert(
                     AlertCode.LEASE_LOST,
                     s.context.self(),

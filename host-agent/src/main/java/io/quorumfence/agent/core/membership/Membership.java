@@ -1,5 +1,6 @@
 package io.quorumfence.agent.core.membership;
 
+import org.jspecify.annotations.Nullable;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
@@ -54,6 +55,9 @@ public final class Membership {
     /** The first version of the record that it saw itself in; 0 before that. */
     private long sinceVersion;
 
+    /** The incarnation that this host ended by itself in order to leave. */
+    private @Nullable Incarnation givenUp;
+
     private boolean leaveAsked;
     private long leaveAgainNs = Timing.NEVER;
 
@@ -92,6 +96,7 @@ public final class Membership {
             Latch latch) {
         Membership twin = new Membership(context, lanes, replica, local, inventory, lease, fencing, permits, latch);
         twin.sinceVersion = sinceVersion;
+        twin.givenUp = givenUp;
         twin.leaveAsked = leaveAsked;
         twin.leaveAgainNs = leaveAgainNs;
         return twin;
@@ -228,11 +233,17 @@ public final class Membership {
                 && fencing.isIdle()
                 && record.claims().stream().noneMatch(claim -> claim.isOpen() && isParty(claim));
         if (idle) {
+            givenUp = local.requireLife();
             latch.latch(
                     nowNs,
                     out,
                     local.goesDown() ? "this host was shut down" : "an operator removed this host from the cell");
         }
+    }
+
+    /** Whether this host has no lease because it was shut down or removed, which is no fault. */
+    public boolean hasGivenUpLease() {
+        return givenUp != null && givenUp.equals(local.life()) && replica.known().filter(this::isToLeave).isPresent();
     }
 
     /** Whether no life follows the present one: the host was taken out of the cell, or is shut down. */
