@@ -23,7 +23,9 @@ final class MutantLibrary {
             }
         }
         String library = into.resolve(StandInCore.LIBRARY).toString();
-        Process make = new ProcessBuilder("make", "-s", "WARNINGS=", "CFLAGS=-O1", "OUT=" + into, library)
+        // Without -Bsymbolic, calls within the library could reach the build that this JVM loaded first.
+        Process make = new ProcessBuilder(
+                        "make", "-s", "WARNINGS=", "CFLAGS=-O1 -Wl,-Bsymbolic", "OUT=" + into, library)
                 .directory(mutated.toFile())
                 .redirectErrorStream(true)
                 .start();
