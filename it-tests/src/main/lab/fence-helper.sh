@@ -30,7 +30,7 @@ killed() {
 }
 
 case $1 in
-    missing) exec "$helper.missing" ;;
+    missing) touch /run/helper-missed && exec "$helper.missing" ;;
     old) old ;;
     killed) killed ;;
 esac
