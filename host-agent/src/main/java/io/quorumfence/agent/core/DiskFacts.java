@@ -1,9 +1,11 @@
 package io.quorumfence.agent.core;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.record.CellRecord;
+import java.util.Comparator;
 import java.util.Optional;
 
 /** What the disk watch asks of the agent's core, as of one moment. Any thread; changes nothing. */
@@ -48,7 +50,10 @@ public interface DiskFacts {
                         && s.replica.permits().stream()
                                 .filter(permit -> permit.vm().equals(vm) && permit.isOpen() && !permit.isMove())
                                 .filter(permit -> !isOver(permit.destination()))
-                                .allMatch(permit -> permit.destination().equals(s.context.self()));
+                                // After a migration, the source's older permit stays open until it can end it.
+                                .max(Comparator.comparingLong(Permit::id))
+                                .map(permit -> permit.destination().equals(s.context.self()))
+                                .orElse(true);
             }
 
             private boolean isOver(HostId host) {

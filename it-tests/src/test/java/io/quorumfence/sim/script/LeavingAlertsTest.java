@@ -1,11 +1,11 @@
 package io.quorumfence.sim.script;
 
-import io.quorumfence.sim.schedule.Schedule;
-import io.quorumfence.model.observation.RequestObservation;
-import io.quorumfence.config.Profile;
-import io.quorumfence.model.SelfFenceAction;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.config.Profile;
+import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.sim.schedule.Schedule;
 import org.junit.jupiter.api.Test;
 
 /** A host that gives its lease up as planned raises no alert about it. One that loses it does. */
@@ -18,7 +18,10 @@ class LeavingAlertsTest {
     }
 
     private void setMember(boolean add) {
-        stage.ask(1, id -> new RequestObservation.MemberAsked(id, "coordinator", stage.h(3).id, add, false, "operator", "test"));
+        stage.ask(
+                1,
+                id -> new RequestObservation.MemberAsked(
+                        id, "coordinator", stage.h(3).id, add, false, "operator", "test"));
     }
 
     @Test
@@ -44,7 +47,8 @@ class LeavingAlertsTest {
         stage.h(3).goDown();
         stage.isolate(3, 1);
 
-        assertThat(stage.await(8_000, () -> DefaultCell.alerts(stage, 3, "lease-lost"))).isTrue();
+        assertThat(stage.await(8_000, () -> DefaultCell.alerts(stage, 3, "lease-lost")))
+                .isTrue();
     }
 
     @Test

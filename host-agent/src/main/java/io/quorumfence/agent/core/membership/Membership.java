@@ -1,6 +1,5 @@
 package io.quorumfence.agent.core.membership;
 
-import org.jspecify.annotations.Nullable;
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Refusal;
@@ -31,6 +30,7 @@ import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hosts that come to a running cell and leave it (decision 0120). A new one joins only once every host that may be
@@ -243,7 +243,9 @@ public final class Membership {
 
     /** Whether this host has no lease because it was shut down or removed, which is no fault. */
     public boolean hasGivenUpLease() {
-        return givenUp != null && givenUp.equals(local.life()) && replica.known().filter(this::isToLeave).isPresent();
+        return givenUp != null
+                && givenUp.equals(local.life())
+                && replica.known().filter(this::isToLeave).isPresent();
     }
 
     /** Whether no life follows the present one: the host was taken out of the cell, or is shut down. */
