@@ -1,5 +1,6 @@
 package io.quorumfence.agent.journal;
 
+import io.quorumfence.model.PermitStage;
 import static io.quorumfence.agent.journal.EventSentence.because;
 import static io.quorumfence.agent.journal.EventSentence.debug;
 import static io.quorumfence.agent.journal.EventSentence.error;
@@ -69,16 +70,16 @@ final class VmSentences {
     private static EventSentence permit(PermitDecided e) {
         Permit permit = e.permit();
         return switch (permit.stage()) {
-            case GRANTED ->
+            // A direct permit (rule 23) is never seen as granted, so both stages name the last host and the proof.
+case GRANTED, REDEEMED ->
                 info(
-                        "VM {}, last on {}, may start on {} (permit {}, proof by {}).",
+                        "VM {}, last on {}, may start on {} (permit {}{}, proof by {}).",
                         permit.vm(),
                         permit.lastHost(),
                         permit.destination(),
                         permit.id(),
-                        permit.rung().code());
-            case REDEEMED ->
-                info("{} redeemed permit {} to start VM {}.", permit.destination(), permit.id(), permit.vm());
+                        permit.stage() == PermitStage.REDEEMED ? " is redeemed" : "",
+permit.rung().code());
             case ENDED -> info("Permit {} for VM {} on {} has ended.", permit.id(), permit.vm(), permit.destination());
         };
     }
