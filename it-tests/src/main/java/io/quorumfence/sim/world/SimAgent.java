@@ -155,6 +155,7 @@ public final class SimAgent {
         backlog.clear();
         host.lanes.forEach(SimLane::agentDied);
         host.cell.lock.died(host);
+        host.vms.hook.agentIsGone();
         host.standIn.wake();
         host.cell.disturb();
     }

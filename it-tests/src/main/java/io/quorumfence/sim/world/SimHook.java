@@ -6,7 +6,9 @@ import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,6 +18,8 @@ import java.util.function.Function;
 final class SimHook {
     private final SimHost host;
     private final Map<VmId, Long> timedOutNs = new HashMap<>();
+    /** How to end each question that has no answer yet. */
+    private final List<Runnable> connections = new ArrayList<>();
 
     SimHook(SimHost host) {
         this.host = host;
@@ -49,8 +53,17 @@ final class SimHook {
     /** The hook looks at what SSH fencing left as the last thing. */
     void ask(VmId vm, Function<ReplyId, RequestObservation> question, Consumer<Optional<Long>> result) {
         int process = host.agent.process();
+        Runnable hangUp = () -> result.accept(Optional.empty());
+        connections.add(hangUp);
+        if (!host.agent.isUp()) {
+            agentIsGone();
+            return;
+        }
         host.cell.calls.local(
                 host, host.config.hook().deadline().toNanos(), () -> extraNs(process), question, reply -> {
+                    if (!connections.remove(hangUp)) {
+                        return;
+                    }
                     if (reply == null
                             || (reply instanceof ReplyCommand.ReplyRefused no
                                     && no.code().endsWith("-in-time"))) {
@@ -61,5 +74,20 @@ final class SimHook {
                                     ? Optional.of(yes.claim())
                                     : Optional.empty());
                 });
+    }
+
+    /** The socket closes, so the hook refuses without waiting for its deadline. An answer that was sent still arrives. */
+    void agentIsGone() {
+        for (Runnable hangUp : connections) {
+            host.after(2 * SimCell.MILLI, () -> {
+                if (connections.remove(hangUp)) {
+                    hangUp.run();
+                }
+            });
+        }
+    }
+
+    void powerLost() {
+        connections.clear();
     }
 }

@@ -360,6 +360,7 @@ public final class SimVms {
     void lose() {
         starting.clear();
         callers.clear();
+        hook.powerLost();
         stuck.clear();
         arriving.clear();
         handedOver.clear();
