@@ -66,7 +66,7 @@ final class FencingInvariants {
         for (View view : byVersion) {
             for (ClaimSeen claim : view.claims()) {
                 if (claim.isProven() && !HARMLESS.contains(claim.rung()) && judged.add(claim.token())) {
-                    Optional<String> seen = seenBefore(claim, firstProven(claim.token()));
+                    Optional<String> seen = seenBefore(claim, silenceNeededNs(claim));
                     if (seen.isPresent()) {
                         return Finding.violated(seen.get());
                     }
@@ -78,9 +78,12 @@ final class FencingInvariants {
                 : Finding.ok(judged.isEmpty() ? "nobody was fenced" : judged.size() + " fenced, all of them silent");
     }
 
-    private long firstProven(long token) {
+    /** The poison pill's proof is the suspect's own last heartbeat, so its silence is judged as the claim opens. */
+    private long silenceNeededNs(ClaimSeen claim) {
+        boolean isPill = claim.rung().equals("poison-pill");
         return byVersion.stream()
-                .filter(view -> view.claims().stream().anyMatch(c -> c.token() == token && c.isProven()))
+                .filter(view ->
+                        view.claims().stream().anyMatch(c -> c.token() == claim.token() && (isPill || c.isProven())))
                 .mapToLong(View::atNs)
                 .min()
                 .orElseThrow();

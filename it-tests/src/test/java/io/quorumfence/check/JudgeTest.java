@@ -161,6 +161,22 @@ class JudgeTest {
     }
 
     @Test
+    void aHostThatObeysThePoisonPillMustHaveBeenSilentWhenItWasClaimed() {
+        assertThat(pillAfterSilenceOf(9000).verdict("I5")).isEqualTo(OK);
+        assertThat(pillAfterSilenceOf(300).verdict("I5")).isEqualTo(VIOLATED);
+    }
+
+    private Story pillAfterSilenceOf(int ageMs) {
+        return new Story()
+                .sees("h2", "h1", ageMs, 9500)
+                .sees("h3", "h1", ageMs, 9600)
+                .record(2, 10_000, claim(1, "h1", "CLAIMED", ""))
+                .sees("h2", "h1", 100, 19_500)
+                .sees("h3", "h1", 100, 19_600)
+                .record(3, 20_000, claim(1, "h1", "PROVEN", "poison-pill"));
+    }
+
+    @Test
     void fencingASilentHostIsFine() {
         Story story = new Story().sees("h2", "h1", 9000, 9500).sees("h3", "h1", 9000, 9600);
         assertThat(story.record(2, 10_000, claim(1, "h1", "PROVEN", "time")).verdict("I5"))
