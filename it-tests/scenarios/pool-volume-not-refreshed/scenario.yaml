@@ -10,6 +10,7 @@ steps:
   - virsh: {on: h1, vm: v1, say: "define {here}/v1.xml"}
   - virsh: {on: h1, vm: v1, say: "start v1"}
   - await-recovery: {vm: v1, is: running, on: h1}
+  - qf: {say: recovery, mentions: [v1], lacks: [is local to h1], within: 10s}
   - wait: 2s
   - power-off: h1
   - await-recovery: {vm: v1, is: running, on: h2, within: 28s}

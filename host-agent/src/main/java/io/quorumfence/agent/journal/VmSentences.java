@@ -1,6 +1,5 @@
 package io.quorumfence.agent.journal;
 
-import io.quorumfence.model.PermitStage;
 import static io.quorumfence.agent.journal.EventSentence.because;
 import static io.quorumfence.agent.journal.EventSentence.debug;
 import static io.quorumfence.agent.journal.EventSentence.error;
@@ -9,6 +8,7 @@ import static io.quorumfence.agent.journal.EventSentence.warn;
 import static io.quorumfence.model.message.Phrases.words;
 
 import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.event.JournalEvent.ClassDecided;
 import io.quorumfence.model.event.JournalEvent.HostSaid;
 import io.quorumfence.model.event.JournalEvent.PermitDecided;
@@ -71,7 +71,7 @@ final class VmSentences {
         Permit permit = e.permit();
         return switch (permit.stage()) {
             // A direct permit (rule 23) is never seen as granted, so both stages name the last host and the proof.
-case GRANTED, REDEEMED ->
+            case GRANTED, REDEEMED ->
                 info(
                         "VM {}, last on {}, may start on {} (permit {}{}, proof by {}).",
                         permit.vm(),
@@ -79,7 +79,7 @@ case GRANTED, REDEEMED ->
                         permit.destination(),
                         permit.id(),
                         permit.stage() == PermitStage.REDEEMED ? " is redeemed" : "",
-permit.rung().code());
+                        permit.rung().code());
             case ENDED -> info("Permit {} for VM {} on {} has ended.", permit.id(), permit.vm(), permit.destination());
         };
     }
