@@ -76,7 +76,7 @@ final class SimHook {
                 });
     }
 
-    /** The socket closes, so the hook refuses without waiting for its deadline. An answer that was sent still arrives. */
+    /** The socket closes, so the hook refuses at once. An answer that was sent still arrives. */
     void agentIsGone() {
         for (Runnable hangUp : connections) {
             host.after(2 * SimCell.MILLI, () -> {
