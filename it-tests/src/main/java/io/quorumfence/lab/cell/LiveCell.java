@@ -17,6 +17,7 @@ import io.quorumfence.lab.watch.ProcessWatch;
 import io.quorumfence.lab.watch.StatusWatch;
 import io.quorumfence.lab.watch.Timeline;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -238,7 +239,7 @@ public final class LiveCell implements AutoCloseable {
                 stormLimit(plan),
                 budgetMs,
                 ignored,
-                stormFree(plan));
+                stormFree(plan.settings(), plan.hostSettings().values()));
         return new Evidence(
                 disks.writes(),
                 processes.presences(),
@@ -253,11 +254,18 @@ public final class LiveCell implements AutoCloseable {
     }
 
     /** By default a host has fenced itself before a peer acts, and the default storm limit does not count that. */
-    private static Set<String> stormFree(LabPlan plan) {
-        boolean defaults = Stream.concat(Stream.of(plan.settings()), plan.hostSettings().values().stream())
-                .flatMap(settings -> settings.keySet().stream())
-                .noneMatch(Set.of("storm", "ssh", "power", "selfFence", "watchdog")::contains);
-        return defaults ? Set.of("time", "poison-pill", "sibling-ssh") : Set.of();
+    static Set<String> stormFree(Map<String, Object> common, Collection<Map<String, Object>> ofHosts) {
+        return keepsDefaultFencing(common) && ofHosts.stream().allMatch(LiveCell::keepsDefaultFencing)
+                ? Set.of("time", "poison-pill", "sibling-ssh")
+                : Set.of();
+    }
+
+    private static boolean keepsDefaultFencing(Map<String, Object> settings) {
+        Map<?, ?> selfFence = settings.get("selfFence") instanceof Map<?, ?> section ? section : Map.of();
+        Object action = selfFence.get("action");
+        return Stream.of("storm", "ssh", "power", "watchdog").noneMatch(settings::containsKey)
+                && Set.of("action", "scope", "lostAfter").containsAll(selfFence.keySet())
+                && (action == null || action.equals("stop-vms") || action.equals("freeze"));
     }
 
     private static int stormLimit(LabPlan plan) {
