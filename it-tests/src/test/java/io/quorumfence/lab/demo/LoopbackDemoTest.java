@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LoopbackDemoTest {
     private static final String CLASS_PATH = "qf.classpath";
     private static final Pattern ALLOWED = Pattern.compile("allowed ([0-9.]+) s after the power loss");
-    /** T_takeover of the profile: (6 s + 1 s + 2 * 2 s) * (1 + rho) / (1 - rho) + 3 s. */
-    private static final double TAKEOVER_S = 14.0;
+    /** T_takeover of the profile: (6 s + 1 s + 2 * 2 s) * (1 + rho) / (1 - rho) + 3 s margin - 2 s lead. */
+    private static final double TAKEOVER_S = 12.0;
 
     private final String temporary = System.getProperty("java.io.tmpdir");
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
