@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +150,14 @@ class RecipesOnLoopbackTest {
         assertThat(webhooks).as("the token was used").hasPositiveValue();
 
         List<String> found = new ArrayList<>(secrets.inFilesBelow(home, OWN_FILES));
-        found.addAll(secrets.inFilesBelow(Path.of("/dev/shm", String.valueOf(home.getFileName())), OWN_FILES));
+        Path run = Path.of("/dev/shm", String.valueOf(home.getFileName()));
+        found.addAll(secrets.inFilesBelow(run, OWN_FILES));
+        for (String host : cell.plan().hosts()) {
+            // The stand-in signs datagrams with this copy of the key (docs/limits.md).
+            Path page = run.resolve(host).resolve("stand-in");
+            assertThat(Files.getPosixFilePermissions(page)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            found.remove(page + " shows the MAC key's bytes");
+        }
         found.addAll(secrets.inProcesses());
         for (String path :
                 List.of("/v1/hosts", "/v1/hosts/h1", "/v1/hosts/h2", "/v1/decisions", "/metrics", "/health")) {
