@@ -92,10 +92,10 @@ class PackagesTest {
                 .contains("/etc/quorumfence/agent.yaml: right", "selfFence.action");
         assertThat(host.check("source /usr/share/bash-completion/completions/qf\ncomplete -p qf"))
                 .contains("-F _complete_qf");
-        assertThat(host.run("/usr/share/doc/quorumfence-coordinator/docs/integrations/virsh-failover.sh 1 kvm1 kvm2")
-                        .err())
+        String recipe = "/usr/share/doc/quorumfence-coordinator/docs/integrations/virsh-failover.sh";
+        assertThat(host.run("QF_CA=/missing " + recipe + " 1 kvm1 kvm2").err())
                 .as("a recipe and the one that it calls")
-                .contains("QF_CA, QF_CERTIFICATE and QF_KEY must name readable files");
+                .contains("gate.sh: ", "must name readable files, not '/missing'");
         assertThat(host.check("readlink -e " + HOOK))
                 .as("libvirtd's AppArmor profile has `/usr/sbin/* PUx`, and nothing for /usr/libexec/quorumfence")
                 .isEqualTo("/usr/sbin/qf-hook\n");
