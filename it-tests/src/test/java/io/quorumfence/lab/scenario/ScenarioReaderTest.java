@@ -43,7 +43,8 @@ class ScenarioReaderTest {
         assertThat(scenario.steps()).extracting(Step::name).containsExactly("power-off", "ask", "together");
         assertThat(scenario.checks()).extracting(Check::key).containsExactly("decision", "order");
         assertThat(scenario.lossStep()).isEqualTo("power-off");
-        assertThat(scenario.budgetMs()).isEqualTo(Slack.addTo(Duration.ofSeconds(15)).toMillis());
+        assertThat(scenario.budgetMs())
+                .isEqualTo(Slack.addTo(Duration.ofSeconds(15)).toMillis());
     }
 
     /** What stands in the file, what is put in its place, and the line and word of the complaint. */
