@@ -43,7 +43,8 @@ public final class DiskUsers {
     }
 
     /**
-     * Why the VM must not start on the host: another VM uses one of its disks, or has written it since this one did.
+     * Why the VM must not start on the host: another VM uses one of its disks, or has since written it or run on
+     * an overlay of it.
      *
      * @param runs whether another VM runs or is being started
      */
@@ -79,8 +80,9 @@ public final class DiskUsers {
             // An older agent does not say how a VM uses a path.
             return (one == Part.Use.DISK || two == Part.Use.DISK) && runs.test(other.entry);
         }
-        return runs.test(other.entry)
-                || (one.writesDisk() && two.writesDisk() && other.entry.run() > mine.entry.stamp());
+        // A write to a backing file corrupts its overlay. The start check skips the overlays in needs().
+        boolean dependsOnIt = two.writesDisk() || other.entry.state() != VmEntry.State.STOPPED;
+        return runs.test(other.entry) || (one.writesDisk() && dependsOnIt && other.entry.run() > mine.entry.stamp());
     }
 
     /** A VM that leaves its host with a local disk does so because its policy says that the name is the disk. */

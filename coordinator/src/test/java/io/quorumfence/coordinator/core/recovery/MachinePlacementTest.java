@@ -149,6 +149,19 @@ class MachinePlacementTest {
         assertThat(rig.outlook(vm).detail()).contains("uses its disk, path /srv/a.img");
     }
 
+    /** The destination's start check finds the overlay of a stopped VM, if it still exists. */
+    @ParameterizedTest
+    @CsvSource({"CRASHED, true", "STOPPED, false"})
+    void startsNoVmOnTheBackingFileOfALaterVmThatIsDown(VmEntry.State state, boolean blocks) {
+        VmEntry vm = rig.machine(H1, DISK);
+        VmEntry later = rig.machine(H3, new Part(DISK.need(), Use.BACKING, DISK.ids()));
+        rig.catalog.merge(later.numbered(vm.stamp() + 1, 0).ended(state));
+
+        assertThat(rig.asks(1).stream().noneMatch(ask -> ask.vm().equals(vm.vm())))
+                .isEqualTo(blocks);
+        assertThat(rig.outlook(vm).detail().contains("has since used its disk")).isEqualTo(blocks);
+    }
+
     @ParameterizedTest
     @CsvSource({"DISK, 1", "SHARED_DISK, 2", "BACKING, 2"})
     void startsTwoVmsOnOneImageOnlyIfBothShareIt(Use use, int asks) {
