@@ -165,39 +165,40 @@ public final class SimCoordinator {
         } else if (command instanceof GateCommand.AskHost ask) {
             call(
                     ask.host(),
+                    AgentLimits.standard().absenceMs(),
                     reply -> new RequestObservation.AbsenceAsked(reply, ask.vm()),
                     answer -> new GateObservation.HostAnswered(ask.id(), ask.call(), said(answer)));
         } else if (command instanceof GateCommand.AskPermit ask) {
             StartQuestion q = ask.question();
             call(
                     ask.agent(),
+                    recordChangeMs(ask.agent()),
                     reply -> new RequestObservation.GrantAsked(
                             reply, ask.id(), q.vm(), q.lastHost(), q.destination(), basis(ask.basis()), ask.ttlMs()),
                     answer -> new GateObservation.PermitAnswered(ask.id(), ask.call(), permit(answer)));
         } else if (command instanceof GateCommand.EndPermit end) {
             call(
                     end.agent(),
+                    recordChangeMs(end.agent()),
                     reply -> new RequestObservation.EndAsked(reply, end.permit(), false),
                     answer -> new GateObservation.EndAnswered(end.id(), end.call(), permit(answer)));
         }
     }
 
-    private long patienceNs(HostId agent) {
-        if (!patient) {
-            return SimCalls.TIMEOUT_NS;
-        }
+    private long recordChangeMs(HostId agent) {
         var track = state.cell(id).orElseThrow().agents().get(agent);
-        return (AgentLimits.standard().permitMs()
-                        + (track == null ? 0 : track.storage().recordChangeMs()))
-                * SimCell.MILLI;
+        return AgentLimits.standard().permitMs()
+                + (track == null ? 0 : track.storage().recordChangeMs());
     }
 
     private void call(
             HostId agent,
+            long timeoutMs,
             java.util.function.Function<io.quorumfence.model.ReplyId, RequestObservation> question,
             java.util.function.Function<@Nullable ReplyCommand, GateObservation> answered) {
         int mine = process;
-        cell.calls.call(cell.faults.gates(), cell.host(agent), patienceNs(agent), question, answer -> {
+        long timeoutNs = patient ? timeoutMs * SimCell.MILLI : SimCalls.TIMEOUT_NS;
+        cell.calls.call(cell.faults.gates(), cell.host(agent), timeoutNs, question, answer -> {
             if (mine == process) {
                 take(answered.apply(answer));
             }
