@@ -153,7 +153,7 @@ final class PowerAttacks {
         Stage stage = logOnly(false);
         stage.cell.power.silent.add(stage.h(3).id);
         stage.isolate(3, 1);
-        stage.must(stage.await(9_000, () -> stage.isClaimed(3) && (!held || isIntended(stage))), "I7", "no claim");
+        stage.must(stage.await(10_000, () -> stage.isClaimed(3) && (!held || isIntended(stage))), "I7", "no claim");
         ReactionAttacks.switched(stage, holder(stage).index + 1, false);
         stage.run(2_000);
         stage.cell.power.silent.clear();

@@ -152,7 +152,8 @@ final class ReactionAttacks {
         Stage stage = stage(3, SelfFenceAction.GRACEFUL_REBOOT, FIVE_MINUTES).vmOn(3);
         stage.cell.effects.deedsHang = true;
         stage.isolate(3, 1);
-        stage.run(7_200);
+        stage.must(stage.await(7_000, () -> !stage.leaseLives(3)), "I3", "h3 keeps its lease");
+        stage.run(Profile.FAST.deadlines().act().toMillis() * 9 / 10);
         stage.must(stage.vmRunsOn(3), "T_act", "h3 was reset before its shutdown had its time");
         stage.run(10_000);
         stage.must(stage.cell.resets == 1 && !stage.vmRunsOn(3), "I3", "a shutdown that hangs is not ended");
