@@ -16,6 +16,7 @@ import io.quorumfence.model.Terms;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.record.CellRecord;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -245,7 +246,14 @@ public final class Obstacles {
                 beats.stream().filter(beat -> promises(dead, beat.terms())).toList();
         long newest = promising.stream().mapToLong(Beat::sequence).max().orElse(0);
         AckRequest word = cell.oracle.sightings.lastWord(dead.index);
+        boolean promisedBeforeLatch = cell.storages().stream()
+                .flatMap(storage -> storage.lastJoined(dead.id).stream())
+                .filter(beat -> beat.incarnation().equals(life))
+                .max(Comparator.comparingLong(Beat::sequence))
+                .map(beat -> promises(dead, beat.terms()))
+                .orElse(true);
         return 2 * promising.size() > cell.storages().size()
+                && promisedBeforeLatch
                 && beats.stream().noneMatch(beat -> beat.sequence() > newest)
                 && (word == null
                         || !word.incarnation().equals(life)

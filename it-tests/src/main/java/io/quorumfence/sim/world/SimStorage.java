@@ -2,6 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.model.Beat;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.IoResult;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
@@ -35,6 +36,7 @@ public final class SimStorage {
     private final SimCell cell;
     private final List<HostId> members;
     private final Map<HostId, Slot<Beat>> beats = new HashMap<>();
+    private final Map<HostId, Beat> lastJoined = new HashMap<>();
     /** All beats, for the next reader; empty when it has to be put together. */
     private Map<HostId, Slot<Beat>> asTheyStand = Map.of();
 
@@ -68,6 +70,11 @@ public final class SimStorage {
         members.forEach(host -> ballots.put(host, Slot.of(BallotBlock.of(first))));
     }
 
+    /** The beat by whose terms a peer that has watched all along judges the host. A latched one does not replace it. */
+    Optional<Beat> lastJoined(HostId host) {
+        return Optional.ofNullable(lastJoined.get(host));
+    }
+
     /** It is added to the cell (rule 22). */
     void fill(CellRecord closed, Map<HostId, Beat> last) {
         cell.trace.note(cell.time.nowNs(), "### " + id + " is ready");
@@ -85,6 +92,9 @@ public final class SimStorage {
                 overtaken(from, "beat " + c.beat().sequence());
             }
             beats.put(from.id, Slot.of(c.beat()));
+            if (c.beat().phase() == HostPhase.JOINED) {
+                lastJoined.put(from.id, c.beat());
+            }
             asTheyStand = Map.of();
             if (cell.storages().contains(this)) {
                 cell.oracle.beatLanded(from, this, c.beat(), sentNs);
