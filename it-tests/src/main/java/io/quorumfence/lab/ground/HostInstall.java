@@ -29,8 +29,25 @@ final class HostInstall {
         }
     }
 
-    /** Follows the install guide: new programs, a check, a restart. Returns when only the new keeper runs. */
+    /** Returns when only the new keeper runs. */
     static void upgrade(Box box, Checkout from, Checkout to) {
+        replace(box, from, to);
+        LabBoot.until(() -> runsKeeperOf(box, to), HAND_OVER, box.name() + " keeps its old keeper");
+    }
+
+    /** Returns when the release's keeper has taken over, or an armed host's keeper has refused it and still runs. */
+    static void downgrade(Box box, Checkout from, Checkout to) {
+        replace(box, from, to);
+        Command refusal = Command.of(
+                "grep", "-q", "the running keeper did not let go", box.logs().resolve("agent.log"));
+        LabBoot.until(
+                () -> runsKeeperOf(box, refusal.run().code() == 0 ? from : to),
+                HAND_OVER,
+                "the keeper of " + box.name() + " neither hands over nor refuses");
+    }
+
+    /** Follows the install guide: other programs, a check, a restart. */
+    private static void replace(Box box, Checkout from, Checkout to) {
         Path keys = box.disk("etc-ssh").resolve("authorized_keys");
         try {
             String old = Files.readString(keys);
@@ -53,10 +70,12 @@ final class HostInstall {
                 .within(HAND_OVER)
                 .check("the new agent refuses the configuration of " + box.name());
         box.signalAgent("TERM");
+    }
+
+    private static boolean runsKeeperOf(Box box, Checkout build) {
         Command keepers =
                 box.inside("sh", "-c", "sleep 0.5; for pid in $(pgrep -x qf-keeper); do readlink /proc/$pid/exe; done");
-        String wanted = to.hostPrograms().resolve("qf-keeper").toString();
-        LabBoot.until(
-                () -> keepers.run().out().strip().equals(wanted), HAND_OVER, box.name() + " keeps its old keeper");
+        String wanted = build.hostPrograms().resolve("qf-keeper").toString();
+        return keepers.run().out().strip().equals(wanted);
     }
 }

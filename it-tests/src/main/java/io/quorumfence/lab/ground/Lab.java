@@ -104,12 +104,12 @@ public final class Lab implements Ground {
         }
     }
 
-    /** Returns when agent and keeper are of the release that the lab began with. */
+    /** Returns to the release that the lab began with. An armed host keeps its keeper. */
     public void downgradeAgent(String host) {
         if (!plan.has(LabPlan.Option.RELEASED)) {
             throw new LabException("downgrade-agent needs a scenario with a released version");
         }
-        HostInstall.upgrade(box(host), checkout, firstBuild());
+        HostInstall.downgrade(box(host), checkout, firstBuild());
     }
 
     public ManagementServer managementServer() {
