@@ -11,9 +11,7 @@ die() { echo "freeze machine image: $*" >&2; exit 1; }
 # shellcheck source=/dev/null
 . "$LAB/kernel.sh"
 
-kernel=$(debian_kernel freeze-machine linux-image-amd64 '*/kernel/drivers/virtio/*' '*/virtio_net.ko*' '*/e1000.ko*' \
-    '*/net_failover.ko*' '*/bonding.ko*' '*/kernel/fs/*' '*/kernel/net/*' '*crc32c*')
-[ -e "$kernel/vmlinux" ] || unpack_kernel "$kernel/vmlinuz" "$kernel/vmlinux"
+kernel=$(bash "$HERE/fetch-kernel.sh")
 tree=$OUT/tree
 mkdir -p "$tree"/{bin,dev,modules,proc,run,sys,tools}
 cp "$(command -v busybox)" "$tree/bin/"

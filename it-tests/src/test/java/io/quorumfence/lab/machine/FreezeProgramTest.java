@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the tests of qf-freeze in src/test/freeze. The experiment's results go to target/freeze-STORAGE.jsonl. */
 class FreezeProgramTest {
     private static final Path MODULE = Checkout.find().home().resolve("it-tests");
+    private static final Path SCRIPTS = MODULE.resolve("src/test/freeze");
 
     @Test
     void filtersStopsAndRefuses() {
@@ -27,6 +28,9 @@ class FreezeProgramTest {
     @Nightly
     void holdsBackTheKernelsNfsClient() throws IOException {
         needs("ganesha.nfsd", "qemu-system-x86_64", "cpio");
+        Command.of("bash", SCRIPTS.resolve("fetch-kernel.sh"))
+                .within(Duration.ofMinutes(5))
+                .check("cannot fetch the kernel of the emulated machine");
         experiment("nfs");
     }
 
@@ -48,8 +52,7 @@ class FreezeProgramTest {
     private static Command sandboxed(String script) {
         needs("python3", "tini", "busybox");
         assumeTrue(Command.of("unshare", "--net", "true").run().code() == 0, "needs root");
-        Path scripts = MODULE.resolve("src/test/freeze");
-        return Command.of("bash", scripts.resolve("sandbox.sh"), "/usr/bin/python3", scripts.resolve(script))
+        return Command.of("bash", SCRIPTS.resolve("sandbox.sh"), "/usr/bin/python3", SCRIPTS.resolve(script))
                 .within(Duration.ofMinutes(20));
     }
 
