@@ -11,7 +11,7 @@ steps:
   - stop-vm: {vm: a3, on: h1}
   - await-recovery: {vm: a1, mentions: [db]}
   - await-recovery: {vm: a2, mentions: [db]}
-  - qf: {say: "plan --lose h1", ends: 1, mentions: ["v1 128 h2", "a1 16 h3", "h3 has a1 of keep-apart group db", "3 would restart, 1 would not fit"]}
+  - qf: {say: "plan --lose h1", ends: 1, mentions: ["v1 128 h2", "a1 16 h3", "h3 has a1 of keep-apart group db", "3 would restart, 1 would not fit"], within: 5s}
   - together:
       - power-off: h1
       - stop-coordinator: 1
