@@ -34,6 +34,9 @@ final class QuarantineMutants {
                                 "        out.command(new LocalCommand.StoreIncarnation(life, true));\n"
                                         + "        quarantine.joined(record, out); // first:")
                         .shownBy("UNRELEASED2"),
+                Mutant.of("quarantine-waits-for-the-journal", "0050")
+                        .shared("LocalCommand.java", "return !vm.equals(EVERY_VM);", "return true;")
+                        .shownBy("UNRELEASED-JOURNAL"),
                 Mutant.of("barrier-comes-back-after-its-release", "0050")
                         .core("Absences.java", "if (!stored.vm().equals(Quarantine.ANY)) {", "if (stored.ok()) {")
                         .shownBy("RELEASEDSOON"));

@@ -46,6 +46,10 @@ final class OperatorAttacks {
                 new Attack("UNRELEASED", "an agent ends at its join, fenced meanwhile", () -> unreleased(1, 1)),
                 new Attack("UNRELEASED2", "the same, one command later", () -> unreleased(2, 1)),
                 new Attack("UNRELEASED3", "the same, and so does the next agent", () -> unreleased(1, 2)),
+                new Attack(
+                        "UNRELEASED-JOURNAL",
+                        "a fenced host's journal fails as it joins, and then its agent restarts",
+                        OperatorAttacks::unreleasedWithoutJournal),
                 new Attack("RELEASEWHY", "a host that was released ends itself later", OperatorAttacks::waitsAgain),
                 new Attack("DOWNBACK", "who was shut down in order needs no release", OperatorAttacks::backInOrder),
                 new Attack("RELEASEDSOON", "a host is released as it joins", OperatorAttacks::releasedSoon),
@@ -230,6 +234,34 @@ final class OperatorAttacks {
             endAtItsJoin(stage, host, afterCommands);
             host.agent.start();
         }
+        return waitsForRelease(stage);
+    }
+
+    private static String unreleasedWithoutJournal() {
+        Stage stage = new Stage(awaitingRelease(), 42).vmOn(3);
+        SimHost host = stage.h(3);
+        stage.powerOff(3);
+        stage.must(stage.await(25_000, () -> stage.isProven(3)), "I7", "h3 is dead and not proven");
+        stage.cell.journal.breakIt(host, 1);
+        host.powerOn();
+        stage.must(stage.await(10_000, () -> host.tmpfs.life != null), "SCRIPT", "h3 does not begin to join");
+        stage.cell.journal.breakIt(host, -1);
+        stage.cell.tap = (at, seen, nowNs, step) -> {
+            if (step.events().stream().anyMatch(JournalEvent.ReleaseAwaited.class::isInstance)) {
+                stage.cell.journal.breakIt(host, 1);
+                stage.cell.tap = null;
+            }
+        };
+        stage.must(stage.await(10_000, () -> stage.cell.tap == null), "SCRIPT", "h3 waits for no release");
+        stage.run(200);
+        host.agent.kill(0);
+        stage.must(stage.await(2_000, () -> !host.agent.isUp()), "SCRIPT", "h3's agent still runs");
+        stage.cell.journal.breakIt(host, -1);
+        host.agent.start();
+        return waitsForRelease(stage);
+    }
+
+    private static String waitsForRelease(Stage stage) {
         stage.must(stage.await(10_000, () -> stage.leaseLives(3)), "I7", "h3 does not join again");
         stage.run(3_000);
         stage.must(

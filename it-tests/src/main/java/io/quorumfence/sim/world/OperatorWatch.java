@@ -5,18 +5,14 @@ import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.LocalCommand.StoreBarrier;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 
 /** What the oracle knows of operators: whom they have released, what they said, and where they were wrong. */
 public final class OperatorWatch {
-    private static final VmId EVERY_VM = new VmId(new UUID(0, 0));
-
     private final SimCell cell;
     private final Oracle oracle;
     /** Lives of which an operator said that the storm guard shall not stand in the way. */
@@ -28,9 +24,6 @@ public final class OperatorWatch {
 
     /** Hosts that take no VM before their release. */
     private final Set<SimHost> waiting = new HashSet<>();
-
-    /** By host: the agent process that holds the barrier for every VM only in its memory. */
-    private final Map<SimHost, Integer> barredInMemory = new HashMap<>();
 
     /** A mistake of theirs has come true: what follows is no promise. */
     public boolean excused;
@@ -45,7 +38,6 @@ public final class OperatorWatch {
             overridden.add(e.life());
         } else if (event instanceof JournalEvent.HostReleased) {
             waiting.remove(by);
-            barredInMemory.remove(by);
         }
     }
 
@@ -67,14 +59,7 @@ public final class OperatorWatch {
 
     /** Whether the host is configured to wait for its release, and has set the barrier for every VM. */
     boolean awaitsRelease(SimHost host) {
-        boolean inMemory = barredInMemory.getOrDefault(host, -1) == host.agent.process();
-        return host.config.rejoin() == Rejoin.OPERATOR && (inMemory || host.tmpfs.barriers.contains(EVERY_VM));
-    }
-
-    void barrierNotStored(SimHost host, VmId vm) {
-        if (vm.equals(EVERY_VM)) {
-            barredInMemory.put(host, host.agent.process());
-        }
+        return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(StoreBarrier.EVERY_VM);
     }
 
     void errs(Incarnation life) {

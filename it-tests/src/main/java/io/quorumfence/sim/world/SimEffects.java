@@ -33,9 +33,6 @@ public final class SimEffects {
             now(host, command);
         } else if (cell.journal.isBroken(host)) {
             String why = "journal broken";
-            if (command instanceof LocalCommand.StoreBarrier barrier) {
-                cell.oracle.operators.barrierNotStored(host, barrier.vm());
-            }
             Undone.observationOf(command, why, host.nowNs()).ifPresent(o -> later(host, 0, () -> host.agent.offer(o)));
             Undone.replyOf(command, why).ifPresent(reply -> now(host, reply));
         } else {

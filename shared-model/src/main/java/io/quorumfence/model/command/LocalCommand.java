@@ -16,6 +16,7 @@ import io.quorumfence.record.CellRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /** Effects on this host or from it. */
 public sealed interface LocalCommand extends Command {
@@ -146,9 +147,13 @@ public sealed interface LocalCommand extends Command {
 
     /** Put a start barrier for one VM on tmpfs; answered by BarrierStored. */
     record StoreBarrier(VmId vm) implements LocalCommand {
+        /** Not a VM: its barrier stands for all of them. */
+        public static final VmId EVERY_VM = new VmId(new UUID(0, 0));
+
+        /** The join and the release do not wait for the barrier for every VM, so neither may overtake it. */
         @Override
         public boolean needsFlush() {
-            return true;
+            return !vm.equals(EVERY_VM);
         }
     }
 

@@ -17,7 +17,6 @@ import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * A host whose last life was fenced or ended itself joins anew, for only its JOIN tells everybody that the old life is
@@ -26,7 +25,7 @@ import java.util.UUID;
  */
 public final class Quarantine {
     /** Not a VM: the barrier that stands for all of them. */
-    public static final VmId ANY = new VmId(new UUID(0, 0));
+    public static final VmId ANY = LocalCommand.StoreBarrier.EVERY_VM;
 
     private final CellConfig config;
     private final StartupFacts facts;
