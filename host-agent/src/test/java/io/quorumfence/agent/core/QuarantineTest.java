@@ -52,7 +52,7 @@ class QuarantineTest {
         Out out = joinsAnew();
         assertThat(CoreFixture.events(out))
                 .contains(new JournalEvent.ReleaseAwaited(SELF, "it was fenced (incarnation 4, fence claim 9)"));
-        assertThat(CoreFixture.commands(out)).contains(new LocalCommand.StoreBarrier(Quarantine.ANY));
+        assertThat(CoreFixture.commands(out)).contains(LocalCommand.StoreBarrier.atOnce(Quarantine.ANY));
         assertThat(Alerts.standing(state, nowNs()))
                 .extracting(Alerts.Alert::code)
                 .contains("release-awaited");
@@ -96,19 +96,19 @@ class QuarantineTest {
         state.local.beginJoin(LIFE);
         state.replica.markRead();
         step(new Ticked());
-        assertThat(commands).contains(new LocalCommand.StoreBarrier(Quarantine.ANY));
+        assertThat(commands).contains(LocalCommand.StoreBarrier.atOnce(Quarantine.ANY));
     }
 
     @Test
     void aHostThatComesBackByItselfIsInNoQuarantine() {
-        assertThat(CoreFixture.commands(joinsAnew())).doesNotContain(new LocalCommand.StoreBarrier(Quarantine.ANY));
+        assertThat(CoreFixture.commands(joinsAnew())).doesNotContain(LocalCommand.StoreBarrier.atOnce(Quarantine.ANY));
     }
 
     @Test
     void anUnfencedLifeIsInNoQuarantine() {
         state = new AgentState(config(Rejoin.OPERATOR), facts(record(List.of(), List.of())));
         state.local.beginJoin(LIFE);
-        assertThat(CoreFixture.commands(joinsAnew())).doesNotContain(new LocalCommand.StoreBarrier(Quarantine.ANY));
+        assertThat(CoreFixture.commands(joinsAnew())).doesNotContain(LocalCommand.StoreBarrier.atOnce(Quarantine.ANY));
     }
 
     private static BootFacts restartedWith(Set<VmId> barriers) {

@@ -35,7 +35,7 @@ final class QuarantineMutants {
                                         + "        quarantine.joined(record, out); // first:")
                         .shownBy("UNRELEASED2"),
                 Mutant.of("quarantine-waits-for-the-journal", "0050")
-                        .shared("LocalCommand.java", "return !vm.equals(EVERY_VM);", "return true;")
+                        .core("Quarantine.java", "LocalCommand.StoreBarrier.atOnce(", "new LocalCommand.StoreBarrier(")
                         .shownBy("UNRELEASED-JOURNAL"),
                 Mutant.of("barrier-comes-back-after-its-release", "0050")
                         .core("Absences.java", "if (!stored.vm().equals(Quarantine.ANY)) {", "if (stored.ok()) {")

@@ -22,6 +22,9 @@ final class StorageMutants {
                                 "if (known != null || !s.facts.barriers().contains(vm) ||",
                                 "if (known != null || s.barriers.contains(vm) ||")
                         .shownBy("LOSTHEIR"),
+                Mutant.of("stop-barrier-waits-for-the-journal", "0130")
+                        .core(RULES, "LocalCommand.StoreBarrier.atOnce(", "new LocalCommand.StoreBarrier(")
+                        .shownBy("LOSTHEIR-JOURNAL"),
                 Mutant.of("an-answer-before-the-kill-settles-it", "0130")
                         .core(RULES, ": hasSurvived(s, vm, stop, nowNs)", ": true")
                         .coveredBecause("a VM that is followed no more ends like one that others end")

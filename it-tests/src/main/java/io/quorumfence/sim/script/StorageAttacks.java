@@ -37,6 +37,7 @@ final class StorageAttacks {
                 new Attack("LOSTPAUSE", "the agent is paused twice while it stutters", StorageAttacks::paused),
                 new Attack("LOSTHELD", "the kernel holds the last write of a VM", StorageAttacks::held),
                 new Attack("LOSTHEIR", "the same, and the agent that ended the VM is gone", StorageAttacks::heir),
+                new Attack("LOSTHEIR-JOURNAL", "the same, and its journal was broken", () -> withheld(true, 1)),
                 new Attack("LOSTFLAPS", "it answers once more while the VM is being killed", StorageAttacks::flaps),
                 new Attack("LOSTKILLED", "it hangs, and an operator kills a VM", () -> killed(false)),
                 new Attack("LOSTRESTORED", "the same, and it comes back as it was before", () -> killed(true)),
@@ -171,19 +172,21 @@ final class StorageAttacks {
 
     /** The kernel gives reads back with errors, and begins to wait when the VM is killed. */
     private static String held() {
-        return withheld(false);
+        return withheld(false, 0);
     }
 
     private static String heir() {
-        return withheld(true);
+        return withheld(true, 0);
     }
 
-    private static String withheld(boolean restart) {
+    private static String withheld(boolean restart, int journalFaults) {
         Stage stage = stage(3, false, false);
+        stage.cell.journal.breakIt(stage.h(1), journalFaults);
         stage.cell.faults.fail(0, 0, 1);
         stage.must(stage.await(30_000, () -> isTold(stage)), "SCRIPT", "the VM is not ended");
         stage.hang(1, 0, 1);
         stage.must(stage.await(2_000, () -> !stage.vmRunsOn(1)), "SCRIPT", "the VM does not end");
+        stage.cell.journal.breakIt(stage.h(1), -journalFaults);
         if (restart) {
             stage.h(1).agent.stop();
             stage.h(1).agent.start();

@@ -1,11 +1,11 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.core.host.Quarantine;
 import io.quorumfence.config.Rejoin;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.command.LocalCommand.StoreBarrier;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
 import java.util.HashSet;
@@ -59,7 +59,7 @@ public final class OperatorWatch {
 
     /** Whether the host is configured to wait for its release, and has set the barrier for every VM. */
     boolean awaitsRelease(SimHost host) {
-        return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(StoreBarrier.EVERY_VM);
+        return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(Quarantine.ANY);
     }
 
     void errs(Incarnation life) {

@@ -16,7 +16,6 @@ import io.quorumfence.record.CellRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 
 /** Effects on this host or from it. */
 public sealed interface LocalCommand extends Command {
@@ -146,14 +145,14 @@ public sealed interface LocalCommand extends Command {
     record ListVms(long question) implements LocalCommand {}
 
     /** Put a start barrier for one VM on tmpfs; answered by BarrierStored. */
-    record StoreBarrier(VmId vm) implements LocalCommand {
-        /** Not a VM: its barrier stands for all of them. */
-        public static final VmId EVERY_VM = new VmId(new UUID(0, 0));
+    record StoreBarrier(VmId vm, boolean needsFlush) implements LocalCommand {
+        public StoreBarrier(VmId vm) {
+            this(vm, true);
+        }
 
-        /** The join and the release do not wait for the barrier for every VM, so neither may overtake it. */
-        @Override
-        public boolean needsFlush() {
-            return !vm.equals(EVERY_VM);
+        /** For a caller that goes on without the answer: a slow or broken journal must not delay or drop it. */
+        public static StoreBarrier atOnce(VmId vm) {
+            return new StoreBarrier(vm, false);
         }
     }
 

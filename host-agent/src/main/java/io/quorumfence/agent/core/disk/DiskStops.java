@@ -100,7 +100,7 @@ final class DiskStops {
                 .orElse(OWN_STORAGE);
         out.event(new JournalEvent.StorageLossJudged(s.self(), storage, List.of(vm), "stopped here: " + why));
         s.stops.put(vm, new Stop(storage, lost.path(), lost.judgedNs(), Timing.NEVER, Timing.NEVER, false));
-        out.command(new LocalCommand.StoreBarrier(vm));
+        out.command(LocalCommand.StoreBarrier.atOnce(vm));
     }
 
     /** A VM that is still there may be killed yet; once a kill is long over, it has survived. */

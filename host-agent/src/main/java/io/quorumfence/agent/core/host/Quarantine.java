@@ -17,6 +17,7 @@ import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A host whose last life was fenced or ended itself joins anew, for only its JOIN tells everybody that the old life is
@@ -25,7 +26,7 @@ import java.util.Optional;
  */
 public final class Quarantine {
     /** Not a VM: the barrier that stands for all of them. */
-    public static final VmId ANY = LocalCommand.StoreBarrier.EVERY_VM;
+    public static final VmId ANY = new VmId(new UUID(0, 0));
 
     private final CellConfig config;
     private final StartupFacts facts;
@@ -88,7 +89,7 @@ public final class Quarantine {
 
     private void bar(Out out) {
         barriers.add(ANY);
-        out.command(new LocalCommand.StoreBarrier(ANY));
+        out.command(LocalCommand.StoreBarrier.atOnce(ANY));
     }
 
     /** The join is decided; nothing can have been started yet. */
