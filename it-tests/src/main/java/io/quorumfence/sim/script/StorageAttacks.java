@@ -8,6 +8,7 @@ import io.quorumfence.config.StorageCare;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.command.ReplyCommand.Absence;
 import io.quorumfence.model.observation.RequestObservation;
@@ -183,7 +184,12 @@ final class StorageAttacks {
         Stage stage = stage(3, false, false);
         stage.cell.journal.breakIt(stage.h(1), journalFaults);
         stage.cell.faults.fail(0, 0, 1);
-        stage.must(stage.await(30_000, () -> isTold(stage)), "SCRIPT", "the VM is not ended");
+        stage.cell.tap = (at, seen, nowNs, step) -> {
+            if (step.commands().stream().anyMatch(LocalCommand.EndVms.class::isInstance)) {
+                stage.cell.tap = null;
+            }
+        };
+        stage.must(stage.await(30_000, () -> stage.cell.tap == null), "SCRIPT", "the VM is not ended");
         stage.hang(1, 0, 1);
         stage.must(stage.await(2_000, () -> !stage.vmRunsOn(1)), "SCRIPT", "the VM does not end");
         stage.cell.journal.breakIt(stage.h(1), -journalFaults);
