@@ -254,8 +254,7 @@ final class OperatorAttacks {
         };
         stage.must(stage.await(10_000, () -> stage.cell.tap == null), "SCRIPT", "h3 waits for no release");
         stage.run(200);
-        host.agent.kill(0);
-        stage.must(stage.await(2_000, () -> !host.agent.isUp()), "SCRIPT", "h3's agent still runs");
+        host.agent.stop();
         stage.cell.journal.breakIt(host, -1);
         host.agent.start();
         return waitsForRelease(stage);

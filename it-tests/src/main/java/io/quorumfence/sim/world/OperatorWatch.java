@@ -1,6 +1,5 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.agent.core.host.Quarantine;
 import io.quorumfence.config.Rejoin;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
@@ -10,9 +9,12 @@ import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.record.CellRecord;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.UUID;
 
 /** What the oracle knows of operators: whom they have released, what they said, and where they were wrong. */
 public final class OperatorWatch {
+    private static final VmId EVERY_VM = new VmId(new UUID(0, 0));
+
     private final SimCell cell;
     private final Oracle oracle;
     /** Lives of which an operator said that the storm guard shall not stand in the way. */
@@ -59,7 +61,7 @@ public final class OperatorWatch {
 
     /** Whether the host is configured to wait for its release, and has set the barrier for every VM. */
     boolean awaitsRelease(SimHost host) {
-        return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(Quarantine.ANY);
+        return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(EVERY_VM);
     }
 
     void errs(Incarnation life) {
