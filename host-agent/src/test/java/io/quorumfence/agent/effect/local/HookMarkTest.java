@@ -79,7 +79,7 @@ class HookMarkTest {
         Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(5));
         server = new HookServer(dir, dir.resolve("hook"), hook, this::admit, System::nanoTime);
         server.start();
-        Await.until("the socket is there", () -> Files.exists(dir.resolve(HookServer.SOCKET)));
+        HookSocket.await(dir);
         Await.until("the mode is set", () -> Files.exists(dir.resolve("hook")));
     }
 

@@ -17,7 +17,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,9 +24,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real hook and the real socket on slow storage, and each of them with a played partner of an older release. */
+@Timeout(60)
 class HookPatienceTest {
     private static final VmId VM = VmId.of("5f000000-0000-4000-8000-00000000abcd");
     private static final Hook HOOK = new Hook(HookMode.ENFORCE, Duration.ofSeconds(2));
@@ -47,7 +48,7 @@ class HookPatienceTest {
                 () -> TimeUnit.SECONDS.toNanos(extraS),
                 System::nanoTime);
         server.start();
-        Await.until("the socket is there", () -> Files.exists(dir.resolve(HookServer.SOCKET)));
+        HookSocket.await(dir);
         return server;
     }
 

@@ -75,7 +75,7 @@ class HookProgramTest {
     private void serve(HookMode mode) {
         server = server(mode);
         server.start();
-        Await.until("the socket is there", () -> Files.exists(dir.resolve(HookServer.SOCKET)));
+        HookSocket.await(dir);
         Await.until("it answers", () -> call("--show").code == 0);
     }
 

@@ -56,11 +56,6 @@ class HookServerTest {
         return new HookServer(dir, file, hook, inbox, System::nanoTime);
     }
 
-    private void awaitSocket() {
-        Path socket = dir.resolve(HookServer.SOCKET);
-        Await.until("it listens", () -> Files.exists(socket) && !Files.isDirectory(socket));
-    }
-
     @Test
     void whatStandsInItsWayIsTriedAgainUntilItIsMended() throws IOException {
         Path inTheWay = Files.createDirectories(dir.resolve(HookServer.SOCKET).resolve("full"));
@@ -70,7 +65,7 @@ class HookServerTest {
 
         Files.delete(inTheWay);
 
-        awaitSocket();
+        HookSocket.await(dir);
     }
 
     /** A disk that is full or hangs would keep the next agent from its socket. */
@@ -78,14 +73,14 @@ class HookServerTest {
     void aFileThatIsRightIsNotWrittenAgain() throws IOException {
         Files.createDirectory(file.getParent());
         server.start();
-        awaitSocket();
+        HookSocket.await(dir);
         server.close();
         Files.setLastModifiedTime(file, OLD);
         Files.delete(dir.resolve(HookServer.SOCKET));
 
         server = next();
         server.start();
-        awaitSocket();
+        HookSocket.await(dir);
 
         assertThat(Files.getLastModifiedTime(file)).isEqualTo(OLD);
     }
@@ -95,14 +90,14 @@ class HookServerTest {
     void aFileThatOthersMayWriteIsWrittenAgain() throws IOException {
         Files.createDirectory(file.getParent());
         server.start();
-        awaitSocket();
+        HookSocket.await(dir);
         server.close();
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
         Files.delete(dir.resolve(HookServer.SOCKET));
 
         server = next();
         server.start();
-        awaitSocket();
+        HookSocket.await(dir);
 
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
