@@ -17,6 +17,9 @@ final class FailoverMutants {
                 Mutant.of("record-starves-the-lease", "I5")
                         .core("Beats.java", "return renewedByPeers ||", "return nowNs > 0 ||")
                         .shownBy("slow-lease-comes-first"),
+                Mutant.of("beat-has-no-request-to-spare", "I5")
+                        .core("Beats.java", "lane.slowRoundNs() / 3", "0")
+                        .shownBy("slow-beat-takes-longer"),
                 Mutant.of("fences-within-the-lease", "I5")
                         .core("SuspectLeases.java", "return silentNs >= selfNs +", "return silentNs >=")
                         .shownBy("short-outages"),

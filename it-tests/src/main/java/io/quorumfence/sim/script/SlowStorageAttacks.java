@@ -34,6 +34,10 @@ final class SlowStorageAttacks {
                         "a host without peers gets record work",
                         SlowStorageAttacks::leaseFirst),
                 new Attack(
+                        "slow-beat-takes-longer",
+                        "its beats take one request more than that work",
+                        SlowStorageAttacks::longerBeat),
+                new Attack(
                         "many-permits-at-1s",
                         "a dead host's VMs go to four destinations",
                         SlowStorageAttacks::manyPermits),
@@ -142,6 +146,20 @@ final class SlowStorageAttacks {
             stage.run(6_000);
         }
         stage.must(stage.vmRunsOn(1), "I5", "a slow storage and a cut cable cost a VM");
+        return stage.verdict();
+    }
+
+    /** Two beats and two record operations fit into the lease only if each takes three requests. */
+    private static String longerBeat() {
+        Stage stage = slowAndEnforcing(785).vmOn(1);
+        stage.run(30_000);
+        stage.part(1, 2, 1);
+        stage.part(1, 3, 1);
+        for (int vm = 0; vm < 60; vm++) {
+            DefaultCell.start(stage, 1, new VmId(new UUID(9, vm)));
+            stage.run(4_000);
+        }
+        stage.must(stage.vmRunsOn(1), "I5", "a postponed beat cost a VM");
         return stage.verdict();
     }
 

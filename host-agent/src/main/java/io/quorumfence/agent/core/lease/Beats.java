@@ -52,7 +52,9 @@ final class Beats {
     static boolean mayWait(LeaseState s, Lane lane, long nowNs) {
         boolean renewedByPeers = nowNs - s.renewals.networkNs <= 2 * s.timing.beatNs();
         boolean beatRenews = s.leaseLives(nowNs) && !isHeld(s);
-        long beatEndNs = nowNs + lane.twoWritesNs() + s.timing.scanNs();
+        // A beat may take one request more than the three of a record operation.
+        long spareNs = Math.max(s.timing.scanNs(), lane.slowRoundNs() / 3);
+        long beatEndNs = nowNs + lane.twoWritesNs() + spareNs;
         return renewedByPeers || !beatRenews || beatEndNs < s.leaseEndNs();
     }
 
