@@ -39,11 +39,13 @@ static void watch_agent(struct stand_in *s, const struct stand_in_view *view) {
 }
 
 /* A JVM that starts on a busy host stalls while it loads classes, and so would its successor. It is spared until the
- * lease needs the stand-in. */
+ * lease needs the stand-in. A hold does not add to that time: a released peer needs our acknowledgements. */
 static bool is_stalled(const struct stand_in *s, const struct stand_in_view *view) {
     const struct brief *brief = &s->brief;
     bool spared = s->step_ns - s->started_ns < STARTING_NS;
-    bool urgent = s->stalled_ns >= 2 * brief->beat_ns && view->lease_end_ns <= view->now_ns + 3 * brief->beat_ns;
+    int64_t reserve_ns = 3 * brief->beat_ns;
+    bool needed = view->lease_end_ns <= view->now_ns + reserve_ns || brief->lease_ns <= s->stalled_ns + reserve_ns;
+    bool urgent = s->stalled_ns >= 2 * brief->beat_ns && needed;
     return brief->patience_ns > 0 && (urgent || (!spared && s->stalled_ns >= brief->patience_ns));
 }
 

@@ -4,6 +4,7 @@ import io.quorumfence.config.Profile;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimOperators;
 import java.util.List;
 
@@ -23,6 +24,7 @@ final class HoldAttacks {
                 new Attack("hold-old-promise", "a peer last heard the host on hold", HoldAttacks::oldPromise),
                 new Attack("hold-unpublished", "only the peers' last agents heard of it", HoldAttacks::unpublished),
                 new Attack("hold-stand-in", "the stand-in speaks last", HoldAttacks::standIn),
+                new Attack("hold-stalled-agent", "a new agent stalls and misses the release", HoldAttacks::stalled),
                 new Attack("hold-restart", "an agent restarts in the outage", HoldAttacks::restart),
                 new Attack("hold-reboot", "a host boots during the hold", HoldAttacks::reboot),
                 new Attack("hold-early-release", "a host that depends on the hold is released", HoldAttacks::early));
@@ -68,6 +70,16 @@ final class HoldAttacks {
         stage.must(stage.record().claims().isEmpty(), "I5", "a host was claimed during the hold");
         stage.must(!DefaultCell.alerts(stage, 1, "failover-suspended"), "ALERT", "the hold does not expire");
         return keepsVm(stage, 0);
+    }
+
+    /** The stand-in of h1 needs that of h2 for a majority. */
+    private static String stalled() {
+        Stage stage = held();
+        stage.h(2).agent.pause(30_000 * SimCell.MILLI, 0);
+        hold(stage, 0, 1, 3);
+        stage.powerOff(3);
+        stage.h(1).agent.stop();
+        return keepsVm(stage, 15_000);
     }
 
     private static String death() {
