@@ -129,6 +129,7 @@ public final class SimCalls {
         open.put(id, answer -> cell.network.answer(to.index, from, () -> once.accept(answer)));
         boolean sent = to.powered
                 && cell.network.call(from, to.index, () -> {
+                    failWithAgent(id, from, to, to.boots, to.agent.process(), () -> once.accept(null));
                     if (to.agent.state() != null) {
                         arrive(to, question.apply(id));
                     }
@@ -136,6 +137,21 @@ public final class SimCalls {
         // Refused connections and unreachable networks are told at once, as a rule; silence is waited out.
         long patience = sent || cell.chance(0.5) ? timeoutNs : 5 * SimCell.MILLI;
         cell.time.after(patience, () -> once.accept(null));
+    }
+
+    /** The kernel closes the connections of an agent that has ended, so a caller does not wait out a long timeout. */
+    private void failWithAgent(ReplyId id, int from, SimHost to, int boot, int process, Runnable fail) {
+        cell.time.after(TIMEOUT_NS, () -> {
+            if (!open.containsKey(id) || to.boots != boot) {
+                return;
+            }
+            boolean ended = !to.agent.isUp() || to.agent.process() != process;
+            if (ended && to.responds() && cell.faults.isLinkWell(from, to.index)) {
+                fail.run();
+            } else {
+                failWithAgent(id, from, to, boot, process, fail);
+            }
+        });
     }
 
     private void arrive(SimHost at, RequestObservation request) {
