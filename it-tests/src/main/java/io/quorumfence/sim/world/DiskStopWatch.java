@@ -77,6 +77,7 @@ final class DiskStopWatch {
                 && host.agent.isResponsive()
                 && host.holdsLease()
                 && !host.vms.libvirtHangs
+                && !host.vms.leaving.contains(vm)
                 && !host.config.reaction().shadow()
                 && !justified.contains(new Place(host, vm));
         history.notWaitingNs = waits ? history.notWaitingNs : nowNs;

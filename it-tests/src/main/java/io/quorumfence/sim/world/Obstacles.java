@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the documented limit that keeps a VM down, a dead host unproven or a living one out of the cell. It reads the
@@ -164,6 +165,8 @@ public final class Obstacles {
                         || !(isStranded(host)
                                 || isLatchedWithVm(host)
                                 || isHeldByDeadHost(host)
+                                || (isLeaving(host)
+                                        && (!host.tmpfs.joined || host.tmpfs.isLatched(host.keeper.latched())))
                                 || record.isNewcomer(host.id)))
                 .toList();
         long up = members()
@@ -245,20 +248,26 @@ public final class Obstacles {
         List<Beat> promising =
                 beats.stream().filter(beat -> promises(dead, beat.terms())).toList();
         long newest = promising.stream().mapToLong(Beat::sequence).max().orElse(0);
-        AckRequest word = cell.oracle.sightings.lastWord(dead.index);
+        Sightings heard = cell.oracle.sightings;
         boolean promisedBeforeLatch = cell.storages().stream()
                 .flatMap(storage -> storage.lastJoined(dead.id).stream())
                 .filter(beat -> beat.incarnation().equals(life))
                 .max(Comparator.comparingLong(Beat::sequence))
-                .map(beat -> promises(dead, beat.terms()))
+                .map(beat -> promises(dead, beat.terms())
+                        && !takesBack(dead, heard.lastJoinedWord(dead.index), beat.sequence()))
                 .orElse(true);
         return 2 * promising.size() > cell.storages().size()
                 && promisedBeforeLatch
                 && beats.stream().noneMatch(beat -> beat.sequence() > newest)
-                && (word == null
-                        || !word.incarnation().equals(life)
-                        || word.sequence() < newest
-                        || promises(dead, word.terms()));
+                && !takesBack(dead, heard.lastWord(dead.index), newest);
+    }
+
+    /** Whether the request withdraws what the beat with that sequence number promised. */
+    private boolean takesBack(SimHost dead, @Nullable AckRequest request, long sequence) {
+        return request != null
+                && life(dead).equals(Optional.of(request.incarnation()))
+                && request.sequence() >= sequence
+                && !promises(dead, request.terms());
     }
 
     private boolean promises(SimHost host, Terms terms) {

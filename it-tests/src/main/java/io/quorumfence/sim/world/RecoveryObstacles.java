@@ -4,6 +4,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.sim.world.VmChange.Kind;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the documented limit for which recovery leaves a VM down. The reason shown counts only if it is true. */
 final class RecoveryObstacles {
@@ -35,7 +36,7 @@ final class RecoveryObstacles {
             return when(recent.stream().anyMatch(this::isOpenJob), Limit.CHAIN_IN_DOUBT);
         }
         if (shown.startsWith("held newer-overlay")) {
-            return when(hasUnknownOverlay(), Limit.CHAIN_IN_DOUBT);
+            return when(hasUnknownOverlay() || hasOverlayOfAnotherVm(), Limit.CHAIN_IN_DOUBT);
         }
         boolean isUnplaced = shown.startsWith("blocked no-host") || shown.startsWith("held start-failed");
         return when(isUnplaced && shown.contains("it can run only on") && isTied(), Limit.TIED_TO_HOST)
@@ -79,7 +80,12 @@ final class RecoveryObstacles {
                 && recovery.history.of(vm).stream()
                         .anyMatch(change ->
                                 ((change.kind == Kind.SNAPSHOT || change.kind == Kind.PIVOT) && !isEverywhere(change))
-                                        || (change.kind == Kind.PIVOT && change.isNoticedAfterBoot));
+                                        || (change.kind == Kind.PIVOT && change.isNoticedAfterBreak));
+    }
+
+    private boolean hasOverlayOfAnotherVm() {
+        return chainsOfOtherVms()
+                .anyMatch(chain -> recent.stream().anyMatch(change -> chain.indexOf(change.spec.disk()) > 0));
     }
 
     private boolean isTied() {
@@ -93,11 +99,16 @@ final class RecoveryObstacles {
         return domains.stored(vm).isPresent() && domains.unhookedShutdownNs > change.atNs;
     }
 
-    private boolean sharesDisk() {
+    private Stream<List<SimImages.Image>> chainsOfOtherVms() {
         return cell.oracle.fates.lastHosts().keySet().stream()
                 .filter(other -> !other.equals(vm))
                 .flatMap(other -> recovery.history.of(other).stream())
-                .flatMap(change -> recovery.images.chain(change.spec.disk()).stream())
+                .map(change -> recovery.images.chain(change.spec.disk()));
+    }
+
+    private boolean sharesDisk() {
+        return chainsOfOtherVms()
+                .flatMap(List::stream)
                 .anyMatch(image -> recent.stream()
                         .anyMatch(change ->
                                 recovery.images.chain(change.spec.disk()).contains(image)));

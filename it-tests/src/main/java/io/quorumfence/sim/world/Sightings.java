@@ -1,6 +1,7 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Terms;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +29,8 @@ public final class Sightings {
     /** The newest request that reached anybody; unlike the times it outlasts its host. */
     private final @Nullable AckRequest[] lastWord;
 
+    private final @Nullable AckRequest[] lastJoinedWord;
+
     private long longestTakeoverNs;
     /** The indexes of the storages that the record names. */
     private int[] quorum;
@@ -45,6 +48,7 @@ public final class Sightings {
         any = new long[hosts];
         selfNs = new long[hosts];
         lastWord = new AckRequest[hosts];
+        lastJoinedWord = new AckRequest[hosts];
         for (int i = 0; i < hosts; i++) {
             forget(i);
         }
@@ -92,6 +96,7 @@ public final class Sightings {
         AckRequest before = lastWord[host];
         if (before == null || !before.incarnation().equals(word.incarnation()) || before.sequence() < word.sequence()) {
             lastWord[host] = word;
+            lastJoinedWord[host] = word.phase() == HostPhase.JOINED ? word : lastJoinedWord[host];
         }
     }
 
@@ -99,6 +104,12 @@ public final class Sightings {
     @Nullable
     AckRequest lastWord(int host) {
         return lastWord[host];
+    }
+
+    /** The same among the requests that the host sent before it latched. */
+    @Nullable
+    AckRequest lastJoinedWord(int host) {
+        return lastJoinedWord[host];
     }
 
     /** The longest time from a last sign to a proof by time under any terms that were published, without drift. */

@@ -49,8 +49,6 @@ public final class SimHost {
     public boolean up;
 
     public int boots;
-    /** The last of them, in true time. */
-    public long bootedNs;
 
     UUID bootId = new UUID(0, 0);
     public SimTmpfs tmpfs = new SimTmpfs();
@@ -107,7 +105,6 @@ public final class SimHost {
         }
         powered = true;
         boots++;
-        bootedNs = cell.time.nowNs();
         bootId = new UUID(index + 1L, boots);
         clock.boot(cell.time.nowNs(), FIRST_CLOCK_NS);
         tmpfs = new SimTmpfs();

@@ -187,6 +187,11 @@ public final class SimStandIn {
         return !host.agent.isUp() || stalled;
     }
 
+    /** Whether its brief still counts that host. It reads no record. */
+    boolean counts(HostId peer) {
+        return brief != null && brief.members().contains(peer) && !brief.gone().contains(peer);
+    }
+
     /** Whether it ought to acknowledge that host. It reads no record, so it keeps its agent's promises. */
     boolean isDueToAcknowledge(SimHost peer) {
         Incarnation life = peer.tmpfs.life;

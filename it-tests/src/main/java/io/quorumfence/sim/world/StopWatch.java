@@ -1,9 +1,11 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -133,7 +135,12 @@ public final class StopWatch {
         CellRecord known = host.tmpfs.applied == null ? record : host.tmpfs.applied;
         // A host that has not read of a peer's return still counts only itself. That peer cannot tell it from a dead
         // host, so the majority that it needs is the cell's.
-        Set<?> counted = known.counted().equals(Set.of(host.id)) ? record.counted() : known.counted();
+        Set<HostId> counted =
+                new HashSet<>(known.counted().equals(Set.of(host.id)) ? record.counted() : known.counted());
+        if (!host.agent.isResponsive()) {
+            // The agent may have stopped between storing the record and briefing its stand-in.
+            known.gone().stream().filter(host.standIn::counts).forEach(counted::add);
+        }
         int reached = 0;
         for (SimHost peer : cell.hosts()) {
             CellRecord its = peer.tmpfs.applied;
@@ -165,10 +172,8 @@ public final class StopWatch {
     /** The watchdog ran out because its keeper was stopped or dead. */
     void keeperStalled(SimHost host) {
         update();
-        Chances chances = hosts.get(host);
-        if (chances != null) {
-            excuse(chances, Limit.KEEPER_STALLED);
-        }
+        // A host that has not joined yet may still join and start a VM before the reset lands.
+        excuse(hosts.computeIfAbsent(host, joining -> begin()), Limit.KEEPER_STALLED);
     }
 
     /** The cell is about to stop these VMs. */

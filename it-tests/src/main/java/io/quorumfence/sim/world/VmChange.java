@@ -37,8 +37,8 @@ final class VmChange {
     final boolean[] isMarked;
 
     long visibleSinceNs;
-    /** Its host rebooted before an agent there had seen it. */
-    boolean isNoticedAfterBoot;
+    /** No agent on its host had scanned without a break from before it until after it. */
+    boolean isNoticedAfterBreak;
 
     VmChange(Kind kind, SimHost host, VmSpec spec, BooleanSupplier isVisible) {
         this.kind = kind;

@@ -110,7 +110,7 @@ final class VmHistory {
                     change.visibleSinceNs = nowNs;
                 } else if (isWellSince(change.host, change.host, change.visibleSinceNs)) {
                     change.fedNs[change.host.index] = nowNs;
-                    change.isNoticedAfterBoot = change.host.bootedNs > change.atNs;
+                    change.isNoticedAfterBreak = wellSinceNs[change.host.index][change.host.index] > change.atNs;
                 }
             }
             isRunNoticed = change.kind == VmChange.Kind.RUN ? change.isNoticed() : isRunNoticed;
