@@ -25,6 +25,9 @@ final class StorageMutants {
                 Mutant.of("stop-barrier-waits-for-the-journal", "0130")
                         .core(RULES, "LocalCommand.StoreBarrier.atOnce(", "new LocalCommand.StoreBarrier(")
                         .shownBy("LOSTHEIR-JOURNAL"),
+                Mutant.of("stops-without-a-barrier", "0130")
+                        .core(RULES, " && s.barriers.contains(entry.getKey())", "")
+                        .shownBy("LOSTHEIR-FULL"),
                 Mutant.of("an-answer-before-the-kill-settles-it", "0130")
                         .core(RULES, ": hasSurvived(s, vm, stop, nowNs)", ": true")
                         .coveredBecause("a VM that is followed no more ends like one that others end")

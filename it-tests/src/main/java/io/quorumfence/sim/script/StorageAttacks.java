@@ -39,6 +39,7 @@ final class StorageAttacks {
                 new Attack("LOSTHELD", "the kernel holds the last write of a VM", StorageAttacks::held),
                 new Attack("LOSTHEIR", "the same, and the agent that ended the VM is gone", StorageAttacks::heir),
                 new Attack("LOSTHEIR-JOURNAL", "the same, and its journal was broken", () -> withheld(true, 1)),
+                new Attack("LOSTHEIR-FULL", "the same, and its tmpfs was full", StorageAttacks::fullTmpfs),
                 new Attack("LOSTFLAPS", "it answers once more while the VM is being killed", StorageAttacks::flaps),
                 new Attack("LOSTKILLED", "it hangs, and an operator kills a VM", () -> killed(false)),
                 new Attack("LOSTRESTORED", "the same, and it comes back as it was before", () -> killed(true)),
@@ -180,8 +181,18 @@ final class StorageAttacks {
         return withheld(true, 0);
     }
 
-    private static String withheld(boolean restart, int journalFaults) {
+    private static String fullTmpfs() {
         Stage stage = stage(3, false, false);
+        stage.h(1).tmpfs.isFull = true;
+        stage.cell.time.after(30_000 * SimCell.MILLI, () -> stage.h(1).tmpfs.isFull = false);
+        return withheld(stage, true, 0);
+    }
+
+    private static String withheld(boolean restart, int journalFaults) {
+        return withheld(stage(3, false, false), restart, journalFaults);
+    }
+
+    private static String withheld(Stage stage, boolean restart, int journalFaults) {
         stage.cell.journal.breakIt(stage.h(1), journalFaults);
         stage.cell.faults.fail(0, 0, 1);
         stage.cell.tap = (at, seen, nowNs, step) -> {
@@ -189,10 +200,11 @@ final class StorageAttacks {
                 stage.cell.tap = null;
             }
         };
-        stage.must(stage.await(30_000, () -> stage.cell.tap == null), "SCRIPT", "the VM is not ended");
+        stage.must(stage.await(45_000, () -> stage.cell.tap == null), "LOST", "the VM is not ended");
         stage.hang(1, 0, 1);
         stage.must(stage.await(2_000, () -> !stage.vmRunsOn(1)), "SCRIPT", "the VM does not end");
         stage.cell.journal.breakIt(stage.h(1), -journalFaults);
+        stage.h(1).tmpfs.isFull = false;
         if (restart) {
             stage.h(1).agent.stop();
             stage.h(1).agent.start();

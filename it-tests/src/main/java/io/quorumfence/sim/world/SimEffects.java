@@ -196,8 +196,11 @@ public final class SimEffects {
                         c.record().version(), c.record().epoch(), !files.isFull));
             });
         } else if (command instanceof LocalCommand.StoreBarrier c) {
-            files.bar(c.vm());
-            later(host, SimCell.MILLI, () -> host.agent.offer(new EffectObservation.BarrierStored(c.vm(), true)));
+            boolean fits = !files.isFull;
+            if (fits) {
+                files.bar(c.vm());
+            }
+            later(host, SimCell.MILLI, () -> host.agent.offer(new EffectObservation.BarrierStored(c.vm(), fits)));
         } else if (command instanceof LocalCommand.LiftBarrier c) {
             files.admit(c.vm());
         } else if (command instanceof LocalCommand.StorePromises c) {

@@ -44,7 +44,7 @@ public final class SimTmpfs {
     /** Systemd is shutting the host down. */
     public boolean isShuttingDown;
 
-    /** No record and no life finds room any more. */
+    /** Writes of records, incarnations and barriers fail. */
     public boolean isFull;
     /** VMs admitted by a redeemed permit, with the life that redeemed it. */
     private final Map<VmId, Long> admitted = new HashMap<>();

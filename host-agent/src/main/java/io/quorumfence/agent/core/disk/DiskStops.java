@@ -125,7 +125,8 @@ final class DiskStops {
         Set<VmId> doomed = new TreeSet<>();
         for (Map.Entry<VmId, Stop> entry : List.copyOf(s.stops.entrySet())) {
             Stop stop = entry.getValue();
-            if (!stop.isGone() && nowNs - stop.killedNs() >= AGAIN_NS) {
+            // Without the stored barrier, the next agent would not wait for the VM's last writes.
+            if (!stop.isGone() && nowNs - stop.killedNs() >= AGAIN_NS && s.barriers.contains(entry.getKey())) {
                 doomed.add(entry.getKey());
             } else if (stop.isGone() && !stop.drained() && nowNs - stop.goneNs() > s.timing.flightNs()) {
                 drain(s, entry.getKey(), stop, out);
