@@ -151,8 +151,10 @@ final class HostWatch implements Runnable {
         }
         return hypervisor
                 .describe(vm)
-                .map(found ->
-                        new Scan.Described(found, resources.identify(found.parts()), chains.leftovers(vm, found)));
+                .map(found -> new Scan.Described(
+                        found,
+                        resources.identify(found.parts()),
+                        chains.leftovers(vm, found, () -> replica.call(core -> core.publishedParts(vm)))));
     }
 
     private Scan.Ending ending(VmId vm, String name, Optional<Hypervisor.Stored> stored) {

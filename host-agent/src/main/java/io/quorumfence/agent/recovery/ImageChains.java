@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Adds to descriptions what only the images say. It never waits for a storage. The scan's thread uses it. */
@@ -26,11 +27,15 @@ final class ImageChains {
     private static final long CLOSING_NS = TimeUnit.SECONDS.toNanos(3);
 
     private static final class Chain {
-        Set<String> images = Set.of();
+        Set<String> images;
         final Set<String> departed = new HashSet<>();
         long departedNs;
         List<Machine.Leftover> leftovers = List.of();
         CompletableFuture<List<Machine.Leftover>> look = CompletableFuture.completedFuture(List.of());
+
+        Chain(Set<String> images) {
+            this.images = images;
+        }
     }
 
     private record Below(String digest, CompletableFuture<List<Part>> parts) {}
@@ -57,13 +62,21 @@ final class ImageChains {
         stored.keySet().removeAll(activeVms);
     }
 
-    /** The images that have left an active VM's chains, so that a restart does not take them for newer overlays. */
-    List<Machine.Leftover> leftovers(VmId vm, Description description) {
-        Chain chain = active.computeIfAbsent(vm, any -> new Chain());
-        Set<String> images = description.parts().stream()
+    private Set<String> imagePaths(List<Part> parts) {
+        return parts.stream()
                 .filter(StartCheck::isImage)
                 .flatMap(part -> resources.path(part.need()).stream())
                 .collect(Collectors.toSet());
+    }
+
+    /**
+     * The images that have left an active VM's chains, so that a restart does not take them for newer overlays.
+     *
+     * @param published its parts before this agent first saw it run
+     */
+    List<Machine.Leftover> leftovers(VmId vm, Description description, Supplier<List<Part>> published) {
+        Chain chain = active.computeIfAbsent(vm, any -> new Chain(imagePaths(published.get())));
+        Set<String> images = imagePaths(description.parts());
         boolean hasLost = !images.containsAll(chain.images);
         if (hasLost) {
             chain.departed.addAll(chain.images);

@@ -49,6 +49,8 @@ final class DefinitionMutants {
                         .shownBy("recovery-after-snapshot"),
                 agent("leftover-is-an-overlay", "VmStarter", "machine.leftovers()", "List.of()")
                         .shownBy("recovery-after-commit"),
+                agent("next-agent-forgets-the-chain", "RecoveryCore", "machine.home().equals(self))", "false)")
+                        .shownBy("recovery-after-unseen-commit"),
                 model("local-disk-is-no-tie", "VmEntry", "? machine.tie()", "? Optional.empty()")
                         .shownBy("recovery-of-local-disk"),
                 agent("start-checks-no-identity", "VmStarter", "part.objection(found, isNamed)", "Optional.empty()")

@@ -25,6 +25,12 @@ final class ImageAttacks {
                 attack("recovery-during-block-job", "a host dies during a block copy", cell -> blockJob(cell, 9_000)),
                 attack("recovery-after-snapshot", "a host dies right after a snapshot", ImageAttacks::snapshot),
                 attack("recovery-after-commit", "a committed overlay is left over", 3, undefined, ImageAttacks::commit),
+                attack(
+                        "recovery-after-unseen-commit",
+                        "the agent was down for it",
+                        3,
+                        undefined,
+                        ImageAttacks::unseenCommit),
                 attack("recovery-of-local-disk", "other hosts have a file of that name", 3, local, ImageAttacks::local),
                 attack("recovery-on-other-export", "a mount changes after the plan", ImageAttacks::otherExport),
                 attack("recovery-of-reused-disk", "a new VM takes the disk of one that is down", ImageAttacks::reused));
@@ -59,6 +65,17 @@ final class ImageAttacks {
         cell.run(1_000);
         cell.owners.blockJob(cell.h(1), VM, true, 500 * SimCell.MILLI);
         cell.run(2_000);
+        cell.failOver();
+    }
+
+    private static void unseenCommit(RecoveryStage cell) {
+        cell.owners.snapshot(cell.h(1), VM);
+        cell.run(1_000);
+        cell.h(1).agent.stop();
+        cell.owners.blockJob(cell.h(1), VM, true, 500 * SimCell.MILLI);
+        cell.run(1_000);
+        cell.h(1).agent.start();
+        cell.run(4_000);
         cell.failOver();
     }
 

@@ -80,7 +80,16 @@ final class RecoveryObstacles {
                 && recovery.history.of(vm).stream()
                         .anyMatch(change ->
                                 ((change.kind == Kind.SNAPSHOT || change.kind == Kind.PIVOT) && !isEverywhere(change))
-                                        || (change.kind == Kind.PIVOT && change.isNoticedAfterBreak));
+                                        || (change.kind == Kind.PIVOT && isMissed(change)));
+    }
+
+    /** Whether no agent need have seen both the overlay and the running VM without it. */
+    private boolean isMissed(VmChange pivot) {
+        return pivot.isNoticedAfterEnd
+                || recovery.history
+                        .last(vm, change -> change.kind == Kind.SNAPSHOT && change.atNs <= pivot.atNs)
+                        .filter(snapshot -> snapshot.fedNs[snapshot.host.index] > pivot.atNs)
+                        .isPresent();
     }
 
     private boolean hasOverlayOfAnotherVm() {

@@ -26,7 +26,7 @@ final class SimScans {
     private final SimGuests guests;
 
     /** The images that this process has seen in the chain of each active VM. */
-    private final Map<VmId, Set<SimImages.Image>> seen = new HashMap<>();
+    private final Map<VmId, Set<String>> seen = new HashMap<>();
 
     SimScans(SimHost host, SimRecovery recovery) {
         this.host = host;
@@ -42,7 +42,7 @@ final class SimScans {
         Map<VmId, Scan.Ending> ended = new HashMap<>();
         host.vms.active().forEach(vm -> {
             active.put(vm, new Hypervisor.Active(host.vms.domainId(vm), domains.isSettled(vm)));
-            domains.running(vm).ifPresent(spec -> described.put(vm, describe(spec, leftovers(spec))));
+            domains.running(vm).ifPresent(spec -> described.put(vm, describe(spec, leftovers(spec, core))));
         });
         seen.keySet().retainAll(active.keySet());
         domains.stored.forEach((vm, spec) -> {
@@ -92,13 +92,19 @@ final class SimScans {
                 leftovers);
     }
 
-    private List<Machine.Leftover> leftovers(VmSpec spec) {
-        List<SimImages.Image> chain = images.chain(spec.disk());
-        Set<SimImages.Image> all = seen.computeIfAbsent(spec.vm(), vm -> new LinkedHashSet<>());
+    private List<Machine.Leftover> leftovers(VmSpec spec, RecoveryCore core) {
+        List<String> chain = paths(images.parts(spec));
+        Set<String> all = seen.computeIfAbsent(spec.vm(), vm -> new LinkedHashSet<>(paths(core.publishedParts(vm))));
         all.addAll(chain);
         return all.stream()
                 .filter(image -> !chain.contains(image))
-                .map(image -> new Machine.Leftover(image.path(), 0))
+                .map(image -> new Machine.Leftover(image, 0))
+                .toList();
+    }
+
+    private static List<String> paths(List<Part> parts) {
+        return parts.stream()
+                .map(part -> part.need().substring(Part.PATH.length()))
                 .toList();
     }
 

@@ -26,6 +26,7 @@ final class VmChange {
     final SimHost host;
     final VmSpec spec;
     final long atNs;
+    final int boot;
 
     /** Whether the host's libvirt still shows it. */
     final BooleanSupplier isVisible;
@@ -37,8 +38,8 @@ final class VmChange {
     final boolean[] isMarked;
 
     long visibleSinceNs;
-    /** No agent on its host had scanned without a break from before it until after it. */
-    boolean isNoticedAfterBreak;
+    /** The VM ended, or its host rebooted, before an agent there had seen it. */
+    boolean isNoticedAfterEnd;
 
     VmChange(Kind kind, SimHost host, VmSpec spec, BooleanSupplier isVisible) {
         this.kind = kind;
@@ -46,6 +47,7 @@ final class VmChange {
         this.spec = spec;
         this.isVisible = isVisible;
         atNs = host.cell.time.nowNs();
+        boot = host.boots;
         visibleSinceNs = atNs;
         fedNs = new long[host.cell.size()];
         isMarked = new boolean[fedNs.length];

@@ -110,7 +110,8 @@ final class VmHistory {
                     change.visibleSinceNs = nowNs;
                 } else if (isWellSince(change.host, change.host, change.visibleSinceNs)) {
                     change.fedNs[change.host.index] = nowNs;
-                    change.isNoticedAfterBreak = wellSinceNs[change.host.index][change.host.index] > change.atNs;
+                    change.isNoticedAfterEnd =
+                            change.host.boots != change.boot || !change.host.vms.isRunning(change.spec.vm());
                 }
             }
             isRunNoticed = change.kind == VmChange.Kind.RUN ? change.isNoticed() : isRunNoticed;

@@ -104,6 +104,16 @@ public final class RecoveryCore {
         return names;
     }
 
+    /** The VM's parts as this host last published them, perhaps under an earlier agent. */
+    public List<Part> publishedParts(VmId vm) {
+        return catalog.entries()
+                .vm(vm)
+                .map(VmEntry::machine)
+                .filter(machine -> machine.home().equals(self))
+                .map(Machine::parts)
+                .orElse(List.of());
+    }
+
     /** Whether the VM is wanted and does not run, so that its owner's edits count. */
     public boolean isDown(VmId vm, Scan.Cell cell) {
         return catalog.entries()
