@@ -21,6 +21,9 @@ public final class SimGuests {
     /** A coordinator may take this long to learn that a VM has ended with its host. */
     private static final long NEWS_NS = 12_000 * SimCell.MILLI;
 
+    /** And this long to learn of a change of the record. */
+    private static final long POLL_NS = 2_000 * SimCell.MILLI;
+
     /** What goes on in a guest. Only the first two after {@code WORKS} call for a reset. */
     public enum Condition {
         WORKS,
@@ -47,6 +50,7 @@ public final class SimGuests {
         long bootedNs;
         long ranNs;
         long readyNs;
+        long ignoredNs = Sightings.NEVER;
         int resets;
         boolean isInDoubt;
     }
@@ -111,6 +115,11 @@ public final class SimGuests {
                         >= (policy.waitsForGuestAgent() ? BOOT_NS : policy.readyDelayNs() / 10 * 9);
                 guest.readyNs = isReady ? nowNs : guest.readyNs;
             }
+            if (Optional.ofNullable(cell.oracle.latest())
+                    .filter(record -> record.ignores(vm))
+                    .isPresent()) {
+                guest.ignoredNs = nowNs;
+            }
             guest.isInDoubt |= cell.oracle.fates.isStoppedByOwner(vm)
                     || cell.hosts().stream().anyMatch(host -> host.vms.libvirtHangs);
         });
@@ -168,11 +177,8 @@ public final class SimGuests {
         long nowNs = cell.time.nowNs();
         for (VmEntry other : known.dependencies().of(vm)) {
             Guest first = guest(other.vm());
-            boolean isIgnored = Optional.ofNullable(cell.oracle.latest())
-                    .filter(record -> record.ignores(other.vm()))
-                    .isPresent();
             if (!first.isInDoubt
-                    && !isIgnored
+                    && nowNs - first.ignoredNs > POLL_NS
                     && nowNs - first.readyNs > NEWS_NS
                     && nowNs - guest(vm).ranNs < orderWaitNs(vm) / 10 * 9) {
                 cell.oracle.broken("ORDER", vm + " is asked for while " + other.vm() + " is not ready");
