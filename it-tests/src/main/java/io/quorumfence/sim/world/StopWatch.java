@@ -87,14 +87,16 @@ public final class StopWatch {
         long networkAgeNs = beatNs(host);
         long firstNs = Math.min(c.networkSinceNs + networkAgeNs, c.storageSinceNs + c.storageAgeNs);
         long silentNs = Math.min(nowNs, firstNs) - c.renewedNs;
-        if (nowNs >= c.networkSinceNs + networkAgeNs) {
+        // A simulated agent's timers are coarser than a real one's: a renewal that is due waits for the next tick.
+        long tickedNs = nowNs - Math.max(cell.tickNs, cell.quietTickNs);
+        if (tickedNs >= c.networkSinceNs + networkAgeNs) {
             c.renewedNs = Math.max(c.renewedNs, nowNs - networkAgeNs);
         }
-        if (nowNs >= c.storageSinceNs + c.storageAgeNs) {
+        if (tickedNs >= c.storageSinceNs + c.storageAgeNs) {
             c.renewedNs = Math.max(c.renewedNs, nowNs - c.storageAgeNs);
         }
-        // A simulated agent's timers are coarser than a real one's.
-        silentNs = Math.max(silentNs, nowNs - c.renewedNs) + cell.tickNs + cell.quietTickNs;
+        boolean awaitsTick = tickedNs < firstNs && firstNs <= nowNs;
+        silentNs = Math.max(silentNs, awaitsTick ? 0 : nowNs - c.renewedNs) + cell.tickNs + cell.quietTickNs;
         if (silentNs >= host.config.deadlines().self().toNanos()) {
             lapsedNs = nowNs;
             excuse(c, c.stalledNs >= nowNs - silentNs ? Limit.AGENT_STALLED : c.hindrance);
