@@ -38,6 +38,8 @@ final class Rest {
     /** The claim and the proof. With the permit they make three. */
     private static final int CHANGES_OF_A_FAILOVER = 2;
 
+    private static final int MANY_PROPOSERS = 16;
+
     /** Since when something is owed, the record at that time, and whether the last look found an obstacle. */
     private record Wait(long sinceNs, CellRecord record, boolean isExcused) {}
 
@@ -143,7 +145,10 @@ final class Rest {
         if (latencyNs > deadlines.self().toNanos() / 10) {
             return Optional.of(Limit.VERY_SLOW_STORAGE);
         }
-        boolean busy = record.version() - wait.record.version() > CHANGES_OF_A_FAILOVER;
+        long proposers = cell.hosts().stream()
+                .filter(host -> host.ballotNs > wait.sinceNs())
+                .count();
+        boolean busy = proposers > MANY_PROPOSERS || record.version() - wait.record.version() > CHANGES_OF_A_FAILOVER;
         return busy && 16 * latencyNs > deadlines.beat().toNanos() ? Optional.of(Limit.BUSY_RECORD) : Optional.empty();
     }
 

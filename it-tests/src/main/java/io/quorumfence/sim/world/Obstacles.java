@@ -141,7 +141,9 @@ public final class Obstacles {
                             && (holder.vms.endedUnseen(vm)
                                     || (!cell.oracle.fates.isUsed(permit)
                                             && !holder.vms.isActive(vm)
-                                            && !permit.destinationIncarnation().equals(holder.tmpfs.life)));
+                                            && (cell.calls.isRedeemedLate(permit.id())
+                                                    || !permit.destinationIncarnation()
+                                                            .equals(holder.tmpfs.life))));
                 });
     }
 

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
@@ -7,7 +8,9 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -18,6 +21,7 @@ public final class SimCalls {
 
     private final SimCell cell;
     private final Map<ReplyId, Consumer<ReplyCommand>> open = new HashMap<>();
+    private final Set<Long> redeemedLate = new HashSet<>();
     private long replies;
 
     SimCalls(SimCell cell) {
@@ -215,6 +219,14 @@ public final class SimCalls {
         Consumer<ReplyCommand> answer = open.get(command.reply());
         if (answer != null) {
             answer.accept(command);
+        } else if (command instanceof ReplyCommand.ReplyPermit late
+                && late.permit().stage() == PermitStage.REDEEMED) {
+            redeemedLate.add(late.permit().id());
         }
+    }
+
+    /** Whether an agent confirmed the permit's redemption to a caller that had stopped waiting. */
+    boolean isRedeemedLate(long permit) {
+        return redeemedLate.contains(permit);
     }
 }

@@ -50,6 +50,9 @@ public final class SimHost {
 
     public int boots;
 
+    /** When it last wrote a ballot, in true time. */
+    public long ballotNs;
+
     UUID bootId = new UUID(0, 0);
     public SimTmpfs tmpfs = new SimTmpfs();
     public SimKeeper keeper;

@@ -316,6 +316,7 @@ public final class SimLane {
     private void landed(StorageCommand command, boolean ok) {
         if (ok && command instanceof StorageCommand.BallotRound c) {
             landedBallot = c.block();
+            host.ballotNs = host.cell.time.nowNs();
         }
     }
 
