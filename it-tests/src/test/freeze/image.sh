@@ -6,6 +6,7 @@ set -euo pipefail
 OUT=$1 HERE=$(dirname "$0") LAB=$2/it-tests/src/main/lab SOURCE=$2/host-agent/src/main/native
 MODULES="e1000 virtio_pci virtio_net nfsv4 sch_tbf crc32c_generic nf_tables bonding bridge"
 
+die() { echo "freeze machine image: $*" >&2; exit 1; }
 
 # shellcheck source=/dev/null
 . "$LAB/kernel.sh"
