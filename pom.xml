@@ -295,7 +295,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${argLine.busy} ${hazelcast.jvm.args} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true ${argLine.extra}</argLine>
+            <!-- Huge pages save CPU time on a virtual machine; .mvn/jvm.config gives them to Maven too. -->
+            <argLine>${argLine.busy} -XX:+UseTransparentHugePages ${hazelcast.jvm.args} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true ${argLine.extra}</argLine>
             <forkCount>${test.jvms}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <properties>
