@@ -15,9 +15,10 @@
 
   <properties>
     <test.jvms>3</test.jvms>
-    <!-- Tests of the fence helper wait for each other; side by side, as their names are, they would hold up all JVMs. -->
+    <!-- The FenceHelper tests share a lock, so they block all JVMs if they run together. This seed keeps them apart.
+         A new agent test in real-time-tests.txt changes the order: check it then. -->
     <surefire.runOrder>random</surefire.runOrder>
-    <surefire.runOrder.random.seed>7</surefire.runOrder.random.seed>
+    <surefire.runOrder.random.seed>74</surefire.runOrder.random.seed>
   </properties>
 
   <dependencies>
