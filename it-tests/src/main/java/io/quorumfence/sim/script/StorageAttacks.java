@@ -200,7 +200,8 @@ final class StorageAttacks {
                 stage.cell.tap = null;
             }
         };
-        stage.must(stage.await(45_000, () -> stage.cell.tap == null), "LOST", "the VM is not ended");
+        int limitMs = stage.h(1).tmpfs.isFull ? 45_000 : 30_000;
+        stage.must(stage.await(limitMs, () -> stage.cell.tap == null), "LOST", "the VM is not ended");
         stage.hang(1, 0, 1);
         stage.must(stage.await(2_000, () -> !stage.vmRunsOn(1)), "SCRIPT", "the VM does not end");
         stage.cell.journal.breakIt(stage.h(1), -journalFaults);
