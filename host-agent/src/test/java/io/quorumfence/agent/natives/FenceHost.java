@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorumfence.agent.probe.clock.RawClock;
+import io.quorumfence.testkit.ProcessTableLock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,20 +58,10 @@ final class FenceHost {
     FenceHost(Litter litter, Path programs) throws IOException, InterruptedException {
         this.litter = litter;
         this.programs = programs;
-        alone();
+        litter.later(ProcessTableLock.acquire()::close);
         this.run = litter.memoryDir();
         this.sleeper = NativePrograms.compile("sleeper.c", programs.resolve("qemu-system-test"), "-pthread");
         incarnation(COUNTER);
-    }
-
-    /** The helper looks at every process of the machine, and one without a name may be any VM. */
-    private void alone() throws IOException {
-        FileChannel channel = FileChannel.open(
-                Path.of(System.getProperty("java.io.tmpdir"), "quorumfence-fence-helper.lock"),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE);
-        litter.later(channel::close);
-        channel.lock();
     }
 
     Path run() {

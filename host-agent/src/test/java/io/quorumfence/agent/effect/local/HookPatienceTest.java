@@ -75,7 +75,7 @@ class HookPatienceTest {
     void slowStorageMovesTheDeadline() throws Exception {
         try (HookServer server = serve(30)) {
             Process hook = start();
-            StartAsked asked = (StartAsked) seen.take();
+            StartAsked asked = (StartAsked) Await.next(seen);
 
             assertThat(hook.waitFor(3, TimeUnit.SECONDS))
                     .as("ended by its deadline")
@@ -101,7 +101,7 @@ class HookPatienceTest {
         try (HookServer server = serve(30);
                 SocketChannel hook = SocketChannel.open(UnixDomainSocketAddress.of(dir.resolve(HookServer.SOCKET)))) {
             write(hook, "start v1 vm=" + VM + " incoming=0 remains=0 asked=1\n");
-            StartAsked asked = (StartAsked) seen.take();
+            StartAsked asked = (StartAsked) Await.next(seen);
 
             assertThat(seen.poll(300, TimeUnit.MILLISECONDS)).isNull();
             server.accept(new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50));

@@ -10,6 +10,8 @@ import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
+import io.quorumfence.testkit.ProcessTableLock;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -118,10 +120,13 @@ class HookProgramTest {
     }
 
     @Test
-    void anEnforcingHostStartsWhatItsAgentAllows() {
+    void anEnforcingHostStartsWhatItsAgentAllows() throws IOException {
         serve(HookMode.ENFORCE);
 
-        assertThat(start().code()).isZero();
+        Closeable lock = ProcessTableLock.acquire();
+        try (lock) {
+            assertThat(start().code()).isZero();
+        }
         assertThat(seen)
                 .filteredOn(StartAsked.class::isInstance)
                 .singleElement()

@@ -85,7 +85,14 @@ class VmWatchTest {
     @Test
     void aLifecycleEventBringsANewListAtOnce() throws LibvirtException {
         try (VmWatch watch = VmWatch.start(VmWatchSpec.libvirt("test:///default", NEVER, dir), seen::add)) {
-            await(VmsListed::complete);
+            // The first list can be incomplete on a busy machine, and this watch does not poll.
+            Await.until("a complete list", () -> {
+                boolean complete = await(list -> true).complete();
+                if (!complete) {
+                    watch.list(new ListVms(1));
+                }
+                return complete;
+            });
             Connect operator = new Connect("test:///default");
             Domain domain = operator.domainLookupByName("test");
             domain.suspend();

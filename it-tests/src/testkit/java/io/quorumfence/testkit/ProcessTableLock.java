@@ -1,0 +1,25 @@
+package io.quorumfence.testkit;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Serialises tests across JVMs. The fence helper and the hook scan every process of the machine, and take another
+ * test's qemu without arguments for any VM.
+ */
+public final class ProcessTableLock {
+    private ProcessTableLock() {}
+
+    /** Waits for the lock; closing the result releases it. */
+    public static Closeable acquire() throws IOException {
+        FileChannel channel = FileChannel.open(
+                Path.of(System.getProperty("java.io.tmpdir"), "quorumfence-fence-helper.lock"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE);
+        channel.lock();
+        return channel;
+    }
+}
