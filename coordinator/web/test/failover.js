@@ -27,7 +27,10 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
   await open("Incidents");
   await page.locator(".panel").getByText("1 VM moved.").waitFor();
   // Either peer may be the first to suspect h1.
-  await page.getByText(/h[23] about h1: last heartbeat on a storage/).first().waitFor();
+  await page
+    .getByText(/h[23] about h1: last heartbeat on a storage/)
+    .first()
+    .waitFor();
   await screenshot("incident");
   assert.match((await page.locator(".timeline .badge").allInnerTexts()).join(), /^incident.*fenced.*permit.*moved/);
   await page.locator(".timeline a").first().click();
