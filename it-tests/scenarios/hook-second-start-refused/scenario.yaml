@@ -1,3 +1,4 @@
+tier: nightly
 hosts: 3
 storages: 1
 settings: {hook: {mode: enforce, deadline: 4s}}

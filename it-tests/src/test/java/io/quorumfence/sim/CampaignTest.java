@@ -159,7 +159,7 @@ class CampaignTest {
 
     @Test
     void aStepInPlaceIsTheSameStep() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= (NIGHTLY ? 20 : 5); seed++) {
             Run inPlace = new Run(Schedule.of(seed, Schedule.Wish.NONE), false);
             Run onCopies = new Run(Schedule.of(seed, Schedule.Wish.NONE), false);
             onCopies.cell.copying = true;

@@ -114,6 +114,7 @@ class ClusterTlsTest {
     }
 
     @Test
+    @Nightly
     void aMemberWithoutKeysStaysAloneAndLogsNoError() throws Exception {
         HazelcastInstance first = member(1, Optional.of(host(1)), 1);
 

@@ -11,6 +11,7 @@ import io.quorumfence.agent.setup.AgentView.Life;
 import io.quorumfence.agent.setup.AgentView.Standing;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,6 +151,7 @@ class CellApplyPlanTest {
     }
 
     @Test
+    @Nightly
     void theHookFollowsTheMode() throws IOException {
         assertThat(apply(FILE + "mode: enforce")).contains("run the doctor", "hook.mode: off -> enforce");
         assertThat(plan(FILE).steps()).isEmpty();
@@ -190,6 +192,7 @@ class CellApplyPlanTest {
     }
 
     @Test
+    @Nightly
     void aReinstalledHostGetsItsOwnSettings() throws IOException {
         String file = FILE.replace("0.1}", "0.1, agent: {rho: 9, hook: {mode: warn}}}")
                 .replace("0.2}", "0.2, agent: {watchdog: {device: /dev/watchdog1}}}");
@@ -203,6 +206,7 @@ class CellApplyPlanTest {
     }
 
     @Test
+    @Nightly
     void keysAndMembersNeedCurrentAgentsButSettingsDoNot() throws IOException {
         cell.oldPackage.add("h2");
         cell.oldProcess.add("h3");
@@ -216,6 +220,7 @@ class CellApplyPlanTest {
     }
 
     @Test
+    @Nightly
     void aHostIsRemovedOnlyWithoutVmsOrProvenOff() throws IOException {
         cell.vms.put("h3", 2);
         refuses(hosts(1, 2), ApplyOptions.NONE, "to remove h3: it runs 2 VMs");
@@ -241,6 +246,7 @@ class CellApplyPlanTest {
     }
 
     @Test
+    @Nightly
     void aHostThatIsOffCatchesUpLaterAndHoldsARotationBack() throws IOException {
         cell.down.put("h3", Life.OFF);
         refuses(FILE, ROTATE, "Boot or remove h3");
@@ -258,6 +264,7 @@ class CellApplyPlanTest {
     }
 
     @Test
+    @Nightly
     void certificatesAreRenewedBeforeTheyExpireAndOldAndNewAcceptEachOther() throws Exception {
         Instant late = Instant.now().plus(Duration.ofDays(3600));
         assertThat(plan(FILE, ApplyOptions.NONE, late.minus(Duration.ofDays(60)))
