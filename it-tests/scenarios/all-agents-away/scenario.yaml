@@ -12,8 +12,10 @@ steps:
   - start-agent: all
   - await: {agent-answers: all, within: 60s}
   - kill-agent: all
+  - hold: {agent-silent: all, for: 300ms}
   - await: {agent-answers: all, within: 60s}
   - kill-agent: all
+  - hold: {agent-silent: all, for: 300ms}
   - await: {agent-answers: all, within: 60s}
   - mend: {host: all, storage: [s1, s2, s3]}
   - await: {sees: {host: all, of: all}, within: 60s}

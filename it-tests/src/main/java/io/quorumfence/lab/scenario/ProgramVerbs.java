@@ -48,6 +48,7 @@ final class ProgramVerbs {
                 box.keepAgentDown(keepDown);
                 box.delayNextAgent(after);
                 box.signalAgent("KILL");
+                stage.cell().agents().agentEnded(host);
             }
             return at;
         };

@@ -25,6 +25,7 @@ public final class StatusWatch implements AutoCloseable {
     private final List<View> views = new ArrayList<>();
     private final Map<String, JsonNode> latest = new HashMap<>();
     private final Map<String, View> latestView = new HashMap<>();
+    private final Map<String, Long> endedNs = new HashMap<>();
     private final Set<String> noted = new HashSet<>();
 
     public StatusWatch(Ground ground, Timeline timeline) {
@@ -36,20 +37,34 @@ public final class StatusWatch implements AutoCloseable {
     }
 
     private void look(String host, AgentApi agent) {
+        long askedNs = System.nanoTime();
         Optional<JsonNode> status = agent.status();
         long nowNs = System.nanoTime();
         synchronized (this) {
-            View before = latestView.remove(host);
-            latest.remove(host);
-            if (status.isPresent()) {
-                View view = ViewReader.read(host, status.get(), nowNs);
-                latest.put(host, status.get());
-                latestView.put(host, view);
-                views.add(view);
-                compare(before, view);
-            } else if (before != null) {
-                timeline.noteAt(nowNs, "agent", host, host + "'s agent does not answer", "");
+            if (askedNs - endedNs.getOrDefault(host, askedNs) >= 0) {
+                update(host, status, nowNs);
             }
+        }
+    }
+
+    /** Discards the last answer of an agent that has ended, and one in flight, so that neither counts for the next. */
+    public synchronized void agentEnded(String host) {
+        long nowNs = System.nanoTime();
+        endedNs.put(host, nowNs);
+        update(host, Optional.empty(), nowNs);
+    }
+
+    private void update(String host, Optional<JsonNode> status, long nowNs) {
+        View before = latestView.remove(host);
+        latest.remove(host);
+        if (status.isPresent()) {
+            View view = ViewReader.read(host, status.get(), nowNs);
+            latest.put(host, status.get());
+            latestView.put(host, view);
+            views.add(view);
+            compare(before, view);
+        } else if (before != null) {
+            timeline.noteAt(nowNs, "agent", host, host + "'s agent does not answer", "");
         }
     }
 
