@@ -28,7 +28,6 @@ public final class Catalog {
     private final Table<HostId, Progress> omitted = progress();
     private long sequence;
     private @Nullable DiskUsers diskUsers;
-    private long diskUsersSequence;
     private @Nullable Dependencies dependencies;
     private long dependenciesSequence;
 
@@ -147,7 +146,7 @@ public final class Catalog {
     }
 
     public void merge(Changes changes) {
-        changes.vms().forEach(vms::merge);
+        changes.vms().forEach(this::merge);
         changes.policies().forEach(policies::merge);
         changes.drains().forEach(drains::merge);
         Optional.ofNullable(changes.sync()).ifPresent(this::merge);
@@ -206,9 +205,8 @@ public final class Catalog {
     }
 
     public DiskUsers diskUsers() {
-        if (diskUsers == null || diskUsersSequence != sequence) {
+        if (diskUsers == null) {
             diskUsers = new DiskUsers(vms.since(0));
-            diskUsersSequence = sequence;
         }
         return diskUsers;
     }
@@ -222,6 +220,9 @@ public final class Catalog {
     }
 
     public void merge(VmEntry entry) {
+        if (diskUsers != null && lacks(entry)) {
+            diskUsers.put(entry);
+        }
         vms.merge(entry);
     }
 

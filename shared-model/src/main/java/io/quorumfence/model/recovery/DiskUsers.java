@@ -1,7 +1,7 @@
 package io.quorumfence.model.recovery;
 
 import io.quorumfence.model.HostId;
-import java.util.ArrayList;
+import io.quorumfence.model.VmId;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -9,37 +9,110 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Which VMs use each disk, in one state of the catalog. */
+/** Which VMs use each disk. The catalog keeps it current, so that a lookup does not depend on the number of VMs. */
 public final class DiskUsers {
+    /** Begins the need of a disk that is neither a path nor a volume. Different local disks can have the same one. */
+    private static final String DEVICE = "device ";
+
     private record User(VmEntry entry, Part part) {}
 
-    /** By each disk's name and by each of its ids, and then by use: a base image may have thousands of readers. */
-    private final Map<String, Map<Part.Use, List<User>>> users = new HashMap<>();
+    /**
+     * Two VMs that must not run together.
+     *
+     * @param disk the need of the image, as the writer names it
+     * @param bothWrite false if the image is a backing file of the other VM
+     */
+    public record Clash(VmEntry writer, VmEntry other, String disk, boolean bothWrite) {}
 
-    private final Set<String> needs;
+    /** By each disk's name and by each of its ids, and then by use: a base image may have thousands of readers. */
+    private final Map<String, Map<Part.Use, Map<VmId, User>>> users = new HashMap<>();
+
+    private final Map<VmId, VmEntry> entries = new TreeMap<>();
+    private @Nullable Set<String> needs;
+    private @Nullable List<VmEntry> contested;
 
     DiskUsers(List<VmEntry> entries) {
-        needs = entries.stream()
-                .filter(entry -> entry.state() != VmEntry.State.STOPPED)
-                .flatMap(DiskUsers::images)
-                .map(Part::need)
-                .collect(Collectors.toUnmodifiableSet());
-        for (VmEntry entry : entries) {
-            images(entry)
-                    .forEach(part -> keys(part)
-                            .forEach(key -> users.computeIfAbsent(key, any -> new EnumMap<>(Part.Use.class))
-                                    .computeIfAbsent(part.use(), any -> new ArrayList<>())
-                                    .add(new User(entry, part))));
-        }
+        entries.forEach(this::put);
     }
 
-    /** The images of all VMs that their owners have not stopped. */
+    /** Replaces the VM's earlier entry. */
+    void put(VmEntry entry) {
+        needs = null;
+        contested = null;
+        Stream.ofNullable(entries.put(entry.vm(), entry))
+                .flatMap(DiskUsers::images)
+                .flatMap(DiskUsers::keys)
+                .forEach(key -> users.computeIfPresent(key, (any, byUse) -> {
+                    byUse.values().forEach(byVm -> byVm.remove(entry.vm()));
+                    byUse.values().removeIf(Map::isEmpty);
+                    return byUse.isEmpty() ? null : byUse;
+                }));
+        images(entry)
+                .forEach(part -> keys(part)
+                        .forEach(key -> users.computeIfAbsent(key, any -> new EnumMap<>(Part.Use.class))
+                                .computeIfAbsent(part.use(), any -> new TreeMap<>())
+                                .put(entry.vm(), new User(entry, part))));
+    }
+
+    /** The images of all VMs that their owners have not stopped. Later changes do not show in the result. */
     public Set<String> needs() {
+        if (needs == null) {
+            needs = entries.values().stream()
+                    .filter(entry -> entry.state() != VmEntry.State.STOPPED)
+                    .flatMap(DiskUsers::images)
+                    .map(Part::need)
+                    .collect(Collectors.toUnmodifiableSet());
+        }
         return needs;
+    }
+
+    /** Each pair of running VMs where one writes an image that the other uses, once for each such image. */
+    public List<Clash> clashes(Predicate<VmEntry> runs) {
+        if (contested == null) {
+            contested = entries.values().stream().filter(this::isContested).toList();
+        }
+        return contested.stream()
+                .filter(runs)
+                .flatMap(entry -> clashesOf(entry, runs)
+                        .filter(clash -> clash.writer.vm().equals(entry.vm())
+                                && clash.other.machine() != null
+                                && (!clash.bothWrite || entry.vm().compareTo(clash.other.vm()) < 0)))
+                .distinct()
+                .toList();
+    }
+
+    /** The clashes of a VM that runs on its entry's host with those other VMs that count. It need not be listed. */
+    public Stream<Clash> clashesOf(VmEntry entry, Predicate<VmEntry> counts) {
+        return images(entry)
+                .map(part -> new User(entry, part))
+                .flatMap(mine -> rivals(entry, mine.part)
+                        .filter(other -> isOneImage(mine, other) && counts.test(other.entry))
+                        .map(other -> mine.part.use().writesDisk()
+                                ? new Clash(
+                                        entry,
+                                        other.entry,
+                                        mine.part.need(),
+                                        other.part.use().writesDisk())
+                                : new Clash(other.entry, entry, other.part.need(), false)));
+    }
+
+    /** The same for two VMs that need not be in any catalog. */
+    public static Stream<Clash> clashesBetween(VmEntry entry, VmEntry other) {
+        return new DiskUsers(List.of(other)).clashesOf(entry, any -> true);
+    }
+
+    private static boolean isOneImage(User mine, User other) {
+        if (other.entry.machine() == null && mine.part.use() != Part.Use.DISK) {
+            return false; // An older agent does not say whether its VM shares the disk too.
+        }
+        return isSameDisk(mine, other, mine.entry.home())
+                && !(mine.part.ids().isEmpty() && mine.part.need().startsWith(DEVICE));
     }
 
     /**
@@ -69,7 +142,7 @@ public final class DiskUsers {
         return keys(mine)
                 .flatMap(key -> users.getOrDefault(key, Map.of()).entrySet().stream())
                 .filter(byUse -> byUse.getKey() != mine.use() || mine.use() == Part.Use.DISK)
-                .flatMap(byUse -> byUse.getValue().stream())
+                .flatMap(byUse -> byUse.getValue().values().stream())
                 .filter(other -> !other.entry.vm().equals(entry.vm()));
     }
 
