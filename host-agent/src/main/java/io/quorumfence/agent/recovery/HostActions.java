@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -42,6 +43,9 @@ final class HostActions {
                         restore.vm(),
                         "apply the autostart and snapshots",
                         job -> job.restore(restore.vm(), restore.extras()));
+                if (host.replica().call(core -> core.wasRestarted(restore.vm()))) {
+                    run(restore.vm(), "check the backup checkpoints", job -> dropBrokenCheckpoints(job, restore.vm()));
+                }
                 host.replica().run(core -> core.restored(restore.vm(), System.nanoTime()));
                 host.hypervisor().invalidate(restore.vm());
             });
@@ -50,8 +54,27 @@ final class HostActions {
                 LOG.info("removing the definition of VM {} from this host: {}", old.name(), old.why());
                 job.remove(old.vm(), old.digest());
             });
+        } else if (action instanceof HostAction.AdoptDefinition adopt) {
+            once(action, adopt.vm(), "store the definition", job -> job.adopt(adopt.vm(), adopt.source()));
+        } else if (action instanceof HostAction.UpdateDisks update) {
+            once(
+                    action,
+                    update.vm(),
+                    "update the disks in the definition",
+                    job -> job.updateDisks(update.vm(), update.digest(), update.current(), update.pending()));
         } else if (action instanceof HostAction.AbortArrival abort) {
             once(action, abort.vm(), "end the migration", job -> job.abortArrival(abort.vm(), abort.id()));
+        }
+    }
+
+    private static void dropBrokenCheckpoints(Hypervisor.Session session, VmId vm) throws IOException {
+        List<String> dropped = session.dropBrokenCheckpoints(vm);
+        if (!dropped.isEmpty()) {
+            LOG.warn(
+                    "Recovery deleted the checkpoints {} of VM {}, because their bitmaps did not survive the failure."
+                            + " Its next backup must be a full one.",
+                    dropped,
+                    vm);
         }
     }
 

@@ -154,7 +154,11 @@ final class HostWatch implements Runnable {
                 .map(found -> new Scan.Described(
                         found,
                         resources.identify(found.parts()),
-                        chains.leftovers(vm, found, () -> replica.call(core -> core.publishedParts(vm)))));
+                        chains.leftovers(
+                                vm,
+                                found,
+                                () -> replica.call(core -> core.publishedParts(vm)),
+                                () -> replica.call(core -> core.publishedBackupFiles(vm)))));
     }
 
     private Scan.Ending ending(VmId vm, String name, Optional<Hypervisor.Stored> stored) {

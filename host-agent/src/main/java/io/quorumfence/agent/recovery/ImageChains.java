@@ -9,17 +9,20 @@ import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Adds to descriptions what only the images say. It never waits for a storage. The scan's thread uses it. */
 final class ImageChains {
@@ -62,21 +65,26 @@ final class ImageChains {
         stored.keySet().removeAll(activeVms);
     }
 
-    private Set<String> imagePaths(List<Part> parts) {
-        return parts.stream()
-                .filter(StartCheck::isImage)
-                .flatMap(part -> resources.path(part.need()).stream())
+    private Set<String> imagePaths(List<Part> parts, Collection<String> backupFiles) {
+        return Stream.concat(
+                        parts.stream()
+                                .filter(StartCheck::isImage)
+                                .flatMap(part -> resources.path(part.need()).stream()),
+                        backupFiles.stream())
                 .collect(Collectors.toSet());
     }
 
     /**
-     * The images that have left an active VM's chains, so that a restart does not take them for newer overlays.
+     * The images that have left an active VM's chains, and the files of its backup jobs, so that a restart does not
+     * take them for newer overlays.
      *
      * @param published its parts before this agent first saw it run
+     * @param backupFiles those of its backup job at that time, which may have ended with another host
      */
-    List<Machine.Leftover> leftovers(VmId vm, Description description, Supplier<List<Part>> published) {
-        Chain chain = active.computeIfAbsent(vm, any -> new Chain(imagePaths(published.get())));
-        Set<String> images = imagePaths(description.parts());
+    List<Machine.Leftover> leftovers(
+            VmId vm, Description description, Supplier<List<Part>> published, Supplier<List<String>> backupFiles) {
+        Chain chain = active.computeIfAbsent(vm, any -> new Chain(imagePaths(published.get(), backupFiles.get())));
+        Set<String> images = imagePaths(description.parts(), description.backupFiles());
         boolean hasLost = !images.containsAll(chain.images);
         if (hasLost) {
             chain.departed.addAll(chain.images);
@@ -88,13 +96,26 @@ final class ImageChains {
             chain.leftovers = chain.look.exceptionally(failure -> List.of()).join();
             if (!chain.departed.isEmpty()) {
                 Set<String> paths = Set.copyOf(chain.departed);
-                chain.look = async(() -> StartCheck.modified(paths), hasLost);
+                chain.look = async(() -> modified(paths), hasLost);
             }
             if (System.nanoTime() - chain.departedNs > CLOSING_NS) {
                 chain.departed.clear();
             }
         }
-        return chain.leftovers;
+        return Stream.concat(
+                        chain.leftovers.stream(),
+                        description.backupFiles().stream()
+                                .sorted()
+                                .map(path -> new Machine.Leftover(path, Machine.Leftover.IN_BACKUP)))
+                .toList();
+    }
+
+    /** It names deleted files too, or an overlay that later takes the name of a scratch file would be passed over. */
+    private static List<Machine.Leftover> modified(Set<String> paths) throws IOException {
+        Map<String, Machine.Leftover> all = new TreeMap<>();
+        paths.forEach(path -> all.put(path, new Machine.Leftover(path, Machine.Leftover.DELETED)));
+        StartCheck.modified(paths).forEach(image -> all.put(image.path(), image));
+        return List.copyOf(all.values());
     }
 
     /** The description of a stored VM with its backing files; empty until their headers have been read. */

@@ -12,7 +12,7 @@ final class DefinitionMutants {
     private DefinitionMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(catalog(), images(), owners(), storedDefinitions())
+        return Stream.of(catalog(), images(), owners(), storedDefinitions(), lastDefinitions())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -86,9 +86,13 @@ final class DefinitionMutants {
                         .shownBy("recovery-keeps-newer-edit"),
                 agent("newer-edit-replaced", file, "|| isNewerEdit(copy, entry)", "")
                         .shownBy("recovery-keeps-newer-edit"),
-                agent("other-disks-ignored", file, "!machine.disks().containsAll(copy.disks())", "false")
+                agent(
+                                "other-disks-ignored",
+                                file,
+                                "KeptDefinitions.hasStaleDisk(copy.disks(), pending, machine)",
+                                "false")
                         .shownBy("recovery-removes-spare-copy"),
-                agent("old-definition-stays", file, "!scan.cell().ignores(vm)", "false")
+                agent("old-definition-stays", file, "why.isPresent() &&", "false &&")
                         .shownBy("recovery-refuses-autostart"),
                 agent("hook-admits-old-definition", "RecoveryCore", "stored.refusal(vm)", "Optional.empty()")
                         .shownBy("recovery-refuses-autostart"),
@@ -96,6 +100,21 @@ final class DefinitionMutants {
                         .shownBy("recovery-refuses-cut-off-host"),
                 agent("own-definition-is-an-edit", "VmStarter", "stored.storing(job.entry, job.definition);", "")
                         .shownBy("recovery-after-broken-start"));
+    }
+
+    private static List<Mutant> lastDefinitions() {
+        String file = "KeptDefinitions";
+        return List.of(
+                agent("arrival-stays-transient", "StoredDefinitions", "active.migrated()", "false")
+                        .shownBy("recovery-after-plain-migration"),
+                agent("last-definition-removed", file, "isTransient(entry) ||", "")
+                        .shownBy("recovery-keeps-last-definition"),
+                agent("edit-on-source-removed", file, "copy.upkeepOrNone().unique()", "false")
+                        .shownBy("recovery-keeps-edit-on-source"),
+                agent("own-update-is-an-edit", file, "!followed.isEmpty()", "false")
+                        .shownBy("recovery-after-late-update"),
+                agent("outdated-last-definition-removed", "StoredDefinitions", "|| cell.hookEnforces()", "")
+                        .shownBy("recovery-refuses-last-definition"));
     }
 
     private static Mutant agent(String name, String type, String find, String replace) {

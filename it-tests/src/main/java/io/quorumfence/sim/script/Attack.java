@@ -86,7 +86,8 @@ public record Attack(String name, String what, Supplier<String> script) {
                         GuestAttacks.all(),
                         CatalogAttacks.all(),
                         ImageAttacks.all(),
-                        DefinitionAttacks.all())
+                        DefinitionAttacks.all(),
+                        LastDefinitionAttacks.all())
                 .flatMap(List::stream)
                 .toList();
     }

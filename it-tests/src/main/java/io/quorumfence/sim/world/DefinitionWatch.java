@@ -55,6 +55,21 @@ final class DefinitionWatch {
         }
     }
 
+    /** Recovery has undefined the VM on the host. */
+    void removedByRecovery(SimHost on, VmSpec spec) {
+        VmId vm = spec.vm();
+        boolean isStored = cell.hosts().stream()
+                .anyMatch(host -> recovery.domains(host).stored(vm).isPresent());
+        boolean isPersistent = history.last(vm, DefinitionWatch::isRun)
+                .filter(run -> run.spec.persistent())
+                .isPresent();
+        if (isPersistent
+                && !isStored
+                && history.last(vm, change -> change.kind == Kind.UNDEFINE).isEmpty()) {
+            cell.oracle.broken("DEFINITION", "recovery removes " + spec + " from " + on.id + ", its last definition");
+        }
+    }
+
     /** What has happened since the VM last ran, or was edited, with this definition. */
     private List<VmChange> after(VmSpec spec) {
         if (history.of(spec.vm()).stream().noneMatch(change -> change.spec.equals(spec))) {

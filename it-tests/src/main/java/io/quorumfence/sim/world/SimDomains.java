@@ -22,6 +22,11 @@ public final class SimDomains implements VmEvents {
     /** The run in which a block job is under way. */
     final Map<VmId, Long> jobs = new HashMap<>();
 
+    /** The run that began with a migration. */
+    final Map<VmId, Long> migratedRuns = new HashMap<>();
+    /** VMs that leave this host without their stored definition, as with a plain virsh migrate --live. */
+    public final Set<VmId> leavesDefinition = new TreeSet<>();
+
     /** Since when another export is mounted in place of the share. */
     long otherExportNs = Long.MAX_VALUE;
 
@@ -83,6 +88,15 @@ public final class SimDomains implements VmEvents {
         changed();
     }
 
+    /** Stores the definition, or the current one if it names a disk that the VM has left. */
+    void defineWithDisksOf(VmSpec spec, VmSpec current, boolean isPending) {
+        stored.put(spec.vm(), isPending || spec.disk().equals(current.disk()) ? spec : current);
+        running(spec.vm())
+                .ifPresent(now ->
+                        recovery.history.add(Kind.DETAIL, host, now, recovery.owners.whileItRuns(host, now.vm())));
+        changed();
+    }
+
     /** Starts a VM for recovery. If that fails and its agent still runs, the earlier stored definition is put back. */
     void launch(VmSpec spec, boolean keepsStored, Optional<VmSpec> toStore, Consumer<SimVms.Start> result) {
         VmId vm = spec.vm();
@@ -135,12 +149,15 @@ public final class SimDomains implements VmEvents {
         runs(spec);
     }
 
-    /** The stored definition moves with the VM, and autostart does not. */
+    /** Autostart never moves with the VM. */
     @Override
     public void migrated(VmId vm, SimHost to) {
         SimDomains there = recovery.domains(to);
-        stored(vm).ifPresent(spec -> there.stored.put(vm, spec));
-        undefine(vm);
+        if (!leavesDefinition.remove(vm)) {
+            stored(vm).ifPresent(spec -> there.stored.put(vm, spec));
+            undefine(vm);
+        }
+        there.migratedRuns.put(vm, to.vms.domainId(vm));
         there.runs(Objects.requireNonNull(live.get(vm)));
     }
 

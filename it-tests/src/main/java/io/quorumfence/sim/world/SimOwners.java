@@ -122,6 +122,15 @@ public final class SimOwners {
         return true;
     }
 
+    /** As virsh migrate --offline --persistent --undefinesource does. */
+    public void moveDefinition(SimHost from, SimHost to, VmId vm) {
+        recovery.domains(from).stored(vm).ifPresent(spec -> {
+            recovery.domains(to).stored.put(vm, spec);
+            recovery.domains(to).changed();
+            recovery.domains(from).undefine(vm);
+        });
+    }
+
     /** The successor will be created on the VM's disk. */
     public void passDiskOn(VmId vm, VmId successor) {
         latest(vm)

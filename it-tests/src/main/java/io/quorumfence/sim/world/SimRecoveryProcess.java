@@ -5,6 +5,7 @@ import io.quorumfence.agent.core.AgentState;
 import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
@@ -127,7 +128,12 @@ final class SimRecoveryProcess {
                             .ifPresent(spec -> {
                                 host.note("recovery removes " + spec + ": " + old.why());
                                 domains.undefine(old.vm());
+                                recovery.watch.removedByRecovery(host, spec);
                             }));
+        } else if (action instanceof HostAction.AdoptDefinition adopt) {
+            after(ACTION_NS, () -> adopt(adopt.vm(), adopt.source()));
+        } else if (action instanceof HostAction.UpdateDisks update) {
+            after(ACTION_NS, () -> updateDisks(update));
         } else if (action instanceof HostAction.AbortArrival abort) {
             after(ACTION_NS, () -> {
                 if (host.vms.isArriving(abort.vm()) && host.vms.domainId(abort.vm()) == abort.id()) {
@@ -135,6 +141,30 @@ final class SimRecoveryProcess {
                 }
             });
         }
+    }
+
+    private void adopt(VmId vm, Definition source) {
+        SimDomains domains = recovery.domains(host);
+        domains.running(vm).filter(live -> domains.stored(vm).isEmpty()).ifPresent(live -> {
+            VmSpec spec = recovery.images.read(source.persistent());
+            domains.defineWithDisksOf(
+                    spec,
+                    live,
+                    !spec.disk().equals(recovery.images.read(source.live()).disk()));
+            if (source.extrasOrNone().autostart()) {
+                domains.autostart.add(vm);
+            }
+        });
+    }
+
+    private void updateDisks(HostAction.UpdateDisks update) {
+        SimDomains domains = recovery.domains(host);
+        VmSpec current = domains.running(update.vm())
+                .orElseGet(() -> recovery.images.read(update.current().live()));
+        domains.stored(update.vm())
+                .filter(spec -> spec.text().equals(update.digest()))
+                .ifPresent(spec -> domains.defineWithDisksOf(
+                        spec, current, update.pending().contains(spec.disk().need())));
     }
 
     private void restore(VmId vm, boolean autostart) {

@@ -41,7 +41,13 @@ final class SimScans {
         Map<VmId, Scan.Described> described = new HashMap<>();
         Map<VmId, Scan.Ending> ended = new HashMap<>();
         host.vms.active().forEach(vm -> {
-            active.put(vm, new Hypervisor.Active(host.vms.domainId(vm), domains.isSettled(vm)));
+            active.put(
+                    vm,
+                    new Hypervisor.Active(
+                            host.vms.domainId(vm),
+                            domains.isSettled(vm),
+                            host.vms.isArriving(vm)
+                                    || domains.migratedRuns.getOrDefault(vm, -1L) == host.vms.domainId(vm)));
             domains.running(vm).ifPresent(spec -> described.put(vm, describe(spec, leftovers(spec, core))));
         });
         seen.keySet().retainAll(active.keySet());
@@ -49,7 +55,7 @@ final class SimScans {
             stored.put(
                     vm,
                     new Hypervisor.Stored(
-                            spec.name(), spec.text(), List.of(spec.disk().need()), false));
+                            spec.name(), spec.text(), List.of(spec.disk().need()), false, domains.hasAutostart(vm)));
             if (!active.containsKey(vm) && core.isDown(vm, cell)) {
                 described.put(vm, describe(spec, List.of()));
             }

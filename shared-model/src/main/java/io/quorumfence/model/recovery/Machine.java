@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasSnapshots snapshot or checkpoint metadata travels with its definition
  * @param hold why this description may not be what the VM last was; null if there is no such doubt
  * @param overlaysIgnored an operator has said that the images found on top of its disks do not matter
- * @param leftovers images that have left its disk chains
+ * @param leftovers images that have left its disk chains, and the files of its backup jobs
  */
 public record Machine(
         HostId home,
@@ -27,7 +27,12 @@ public record Machine(
         boolean overlaysIgnored,
         List<Leftover> leftovers) {
     /** An image that the VM no longer uses, as long as nobody modifies it. */
-    public record Leftover(String path, long modifiedNs) {}
+    public record Leftover(String path, long modifiedNs) {
+        /** In place of a time: a backup job writes the file, so it may be modified at any time. */
+        public static final long IN_BACKUP = -1;
+        /** In place of a time: the file no longer exists. */
+        public static final long DELETED = -2;
+    }
 
     /** A reason not to start a VM from its entry. */
     public record Hold(String code, String why) {

@@ -23,7 +23,10 @@ final class Descriptions {
         List<Part> earlier = before != null && before.home().equals(home) ? before.parts() : List.of();
         Map<String, Machine.Leftover> leftovers = new LinkedHashMap<>();
         Stream.concat(before == null ? Stream.empty() : before.leftovers().stream(), found.leftovers().stream())
-                .forEach(image -> leftovers.put(image.path(), image));
+                .forEach(image -> {
+                    leftovers.remove(image.path());
+                    leftovers.put(image.path(), image);
+                });
         String job = found.description().blockJob();
         return new Machine(
                 home,
@@ -38,7 +41,11 @@ final class Descriptions {
                         : new Machine.Hold(Machine.Hold.BLOCK_JOB, job + " may switch the disk at any moment"),
                 false,
                 leftovers.values().stream()
-                        .skip(Math.max(0, leftovers.size() - LEFTOVERS_MAX))
+                        .skip(Math.max(
+                                0,
+                                leftovers.size()
+                                        - Math.max(
+                                                LEFTOVERS_MAX, found.leftovers().size())))
                         .toList());
     }
 

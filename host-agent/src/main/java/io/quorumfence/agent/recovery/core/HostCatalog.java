@@ -9,12 +9,14 @@ import io.quorumfence.model.recovery.Catalog.Change;
 import io.quorumfence.model.recovery.Catalog.Progress;
 import io.quorumfence.model.recovery.Catalog.Sync;
 import io.quorumfence.model.recovery.Confirmations;
+import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +28,17 @@ public final class HostCatalog {
     private static final long STEP = 1 << 12;
 
     private static final int MARKS_MAX = 16;
+    private static final long STOPPED_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final HostId self;
     private final List<HostId> peers;
     private final Catalog catalog = new Catalog();
     private final Confirmations confirmations = new Confirmations();
     private final Map<VmId, Definition> definitions = new HashMap<>();
+    /** The last definitions of VMs that have just stopped. They are neither saved nor sent. */
+    private final Map<VmId, Bundle.Vm> stopped = new HashMap<>();
+
+    private final Map<VmId, Long> stoppedSinceNs = new HashMap<>();
     private long recordVersion;
 
     HostCatalog(HostId self, List<HostId> peers) {
@@ -46,6 +53,27 @@ public final class HostCatalog {
 
     public Optional<Bundle.Vm> find(VmId vm) {
         return catalog.vm(vm).map(entry -> new Bundle.Vm(entry, definitions.get(vm)));
+    }
+
+    /**
+     * The definition that belongs to the VM's entry, also for a minute after a stop: the source of a migration may
+     * report one before the destination has looked at the VM.
+     */
+    Optional<Definition> lastDefinition(VmEntry entry) {
+        return entry.state() != VmEntry.State.STOPPED
+                ? Optional.ofNullable(definitions.get(entry.vm()))
+                : Optional.ofNullable(stopped.get(entry.vm()))
+                        .filter(last -> disks(last.entry()).equals(disks(entry)))
+                        .map(Bundle.Vm::definition);
+    }
+
+    private static Optional<List<String>> disks(VmEntry entry) {
+        return Optional.ofNullable(entry.machine()).map(Machine::disks);
+    }
+
+    void forgetStopped(long nowNs) {
+        stopped.keySet().removeIf(vm -> nowNs - stoppedSinceNs.computeIfAbsent(vm, id -> nowNs) > STOPPED_NS);
+        stoppedSinceNs.keySet().retainAll(stopped.keySet());
     }
 
     public void merge(Bundle bundle) {
@@ -137,6 +165,12 @@ public final class HostCatalog {
         if (!catalog.lacks(entry)) {
             return;
         }
+        stopped.remove(entry.vm());
+        stoppedSinceNs.remove(entry.vm());
+        find(entry.vm())
+                .filter(last ->
+                        entry.state() == VmEntry.State.STOPPED && last.entry().run() == entry.run())
+                .ifPresent(last -> stopped.put(entry.vm(), last));
         catalog.merge(entry);
         // The source of a migration may report its end before the destination has applied the extras.
         definitions.compute(

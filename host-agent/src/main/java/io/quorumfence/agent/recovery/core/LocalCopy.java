@@ -2,7 +2,9 @@ package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.model.VmId;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What this host remembers about a definition that its libvirt has stored. It is kept on the host's disk.
@@ -11,9 +13,41 @@ import java.util.UUID;
  * @param run the latest run of the VM on this host; 0 for none
  * @param basis how the VM was defined in the catalog when its owner wrote this copy; empty if that is not known
  * @param bootId the boot in which the copy was last seen
+ * @param upkeep null from an older agent
  */
 public record LocalCopy(
-        VmId vm, String digest, List<String> disks, Standing standing, long run, String basis, UUID bootId) {
+        VmId vm,
+        String digest,
+        List<String> disks,
+        Standing standing,
+        long run,
+        String basis,
+        UUID bootId,
+        @Nullable Upkeep upkeep) {
+    public LocalCopy(
+            VmId vm, String digest, List<String> disks, Standing standing, long run, String basis, UUID bootId) {
+        this(vm, digest, disks, standing, run, basis, bootId, null);
+    }
+
+    /**
+     * What it takes to keep a definition usable while its VM changes disks on another host.
+     *
+     * @param unique it has edits or autostart that the VM's current host lacks
+     * @param pending disks that its owner has configured for the next start, and that the VM has not used
+     * @param followed the disks from and to which the agent is updating it; empty if no update is due
+     */
+    public record Upkeep(boolean unique, List<String> pending, List<String> followed) {
+        static final Upkeep NONE = new Upkeep(false, List.of(), List.of());
+    }
+
+    Upkeep upkeepOrNone() {
+        return Objects.requireNonNullElse(upkeep, Upkeep.NONE);
+    }
+
+    LocalCopy with(Standing newStanding, Upkeep newUpkeep) {
+        return new LocalCopy(vm, digest, disks, newStanding, run, basis, bootId, newUpkeep);
+    }
+
     /** The VM's past on this host. */
     public enum Standing {
         RUNNING,

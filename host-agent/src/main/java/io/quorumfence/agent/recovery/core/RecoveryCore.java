@@ -114,6 +114,15 @@ public final class RecoveryCore {
                 .orElse(List.of());
     }
 
+    /** The files that the catalog still attributes to a backup job of the VM, on whichever host that ran. */
+    public List<String> publishedBackupFiles(VmId vm) {
+        return catalog.entries().vm(vm).map(VmEntry::machine).stream()
+                .flatMap(machine -> machine.leftovers().stream())
+                .filter(image -> image.modifiedNs() == Machine.Leftover.IN_BACKUP)
+                .map(Machine.Leftover::path)
+                .toList();
+    }
+
     /** Whether the VM is wanted and does not run, so that its owner's edits count. */
     public boolean isDown(VmId vm, Scan.Cell cell) {
         return catalog.entries()
@@ -131,11 +140,15 @@ public final class RecoveryCore {
         hookEnforces = scan.cell().hookEnforces();
         scan.cell().record().ifPresent(record -> catalog.recordIsAt(record.version()));
         List<HostAction> out = new ArrayList<>();
+        catalog.forgetStopped(nowNs);
+        stored.noteArrivals(scan, jobs);
         stored.scan(scan, jobs, tracker.scan(scan, jobs, out, nowNs), out);
         starter.endUnused(scan, nowNs - answeringSinceNs, out);
         jobs.scanned(scan);
         shutOff = scan.stored().entrySet().stream()
                 .filter(vm -> !scan.active().containsKey(vm.getKey())
+                        && !jobs.isMigrating(vm.getKey())
+                        && !jobs.hasOvertaken(vm.getKey(), scan)
                         && catalog.entries()
                                 .vm(vm.getKey())
                                 .filter(entry -> !entry.home().equals(self))
@@ -152,6 +165,11 @@ public final class RecoveryCore {
 
     public boolean isAnswering(long nowNs) {
         return isAnswering && nowNs - answeredNs < SILENT_NS;
+    }
+
+    /** Whether the pending {@link HostAction.Restore} follows a restart. A migration damages no checkpoint. */
+    public boolean wasRestarted(VmId vm) {
+        return tracker.wasRestarted(vm);
     }
 
     /** {@link HostAction.Restore} is done, well or not. */

@@ -21,6 +21,7 @@ final class StoredDefinitions {
     private final UUID bootId;
     private final HostCatalog catalog;
     private final OwnerActs acts;
+    private final Arrivals arrivals;
     private final Map<VmId, LocalCopy> copies = new TreeMap<>();
 
     /** The copies from before {@link #storing}, while those starts last. */
@@ -35,10 +36,14 @@ final class StoredDefinitions {
         this.bootId = bootId;
         this.catalog = catalog;
         this.acts = acts;
+        arrivals = new Arrivals(catalog);
     }
 
+    /** While the disk is full the file is loaded again and again, and lists copies that are long gone. */
     void remember(List<LocalCopy> saved) {
-        saved.forEach(copy -> copies.putIfAbsent(copy.vm(), copy));
+        if (!hasPast) {
+            saved.forEach(copy -> copies.putIfAbsent(copy.vm(), copy));
+        }
         hasPast = true;
     }
 
@@ -56,6 +61,26 @@ final class StoredDefinitions {
 
     boolean runsInThisBoot(LocalCopy copy) {
         return copy.standing() == Standing.RUNNING && copy.bootId().equals(bootId);
+    }
+
+    /** Call it before the scan's VMs are published, while the catalog still says where they come from. */
+    void noteArrivals(Scan scan, Jobs jobs) {
+        scan.active()
+                .forEach((vm, active) -> catalog.entries()
+                        .vm(vm)
+                        .filter(entry -> !entry.home().equals(self)
+                                && !jobs.hasOvertaken(vm, scan)
+                                && !scan.cell().ignores(vm))
+                        .ifPresent(entry -> {
+                            if (active.migrated()) {
+                                arrivals.migrates(entry, scan.cell().hookEnforces());
+                            }
+                            noteIfOutdated(vm);
+                        }));
+    }
+
+    private void noteIfOutdated(VmId vm) {
+        find(vm).filter(copy -> superseded(copy).isPresent()).ifPresent(arrivals::meetsOutdated);
     }
 
     void scan(Scan scan, Jobs jobs, Map<VmId, State> ends, List<HostAction> out) {
@@ -89,9 +114,19 @@ final class StoredDefinitions {
                 inactive(scan, vm, stored, ends.get(vm), out);
             } else if (scan.active().get(vm).settled()) {
                 long run = catalog.entries().vm(vm).map(VmEntry::run).orElse(0L);
-                copies.put(vm, new LocalCopy(vm, stored.digest(), stored.disks(), Standing.RUNNING, run, "", bootId));
+                LocalCopy.Upkeep upkeep = KeptDefinitions.whileRunning(
+                        stored,
+                        catalog.entries()
+                                .vm(vm)
+                                .map(VmEntry::machine)
+                                .filter(machine -> machine.stored().equals(stored.digest()))
+                                .orElse(null));
+                copies.put(
+                        vm,
+                        new LocalCopy(vm, stored.digest(), stored.disks(), Standing.RUNNING, run, "", bootId, upkeep));
             }
         });
+        arrivals.scan(scan, jobs, out);
         if (!hasPast || !before.equals(all())) {
             revision++;
         }
@@ -100,14 +135,16 @@ final class StoredDefinitions {
 
     private void inactive(Scan scan, VmId vm, Stored stored, @Nullable State end, List<HostAction> out) {
         LocalCopy before = copies.get(vm);
-        boolean isEdited = before == null ? hasPast : !before.digest().equals(stored.digest());
+        boolean isChanged = before == null ? hasPast : !before.digest().equals(stored.digest());
+        boolean isEdited = isChanged && !KeptDefinitions.isUpdate(before, stored);
         boolean isLeftOver = before != null && isLeftOver(before);
         if (!isLeftOver && !acts.takeEdit(scan, vm, stored, isEdited, out)) {
             return; // The copy stays as it was, so no start passes over the edit, and the next scan tries again.
         }
         VmEntry entry = catalog.entries().vm(vm).orElse(null);
         boolean isHome = entry != null && entry.home().equals(self);
-        String basis = isEdited && entry != null && !isHome ? basis(entry) : before == null ? "" : before.basis();
+        String basis =
+                isEdited && entry != null && !isHome ? basis(entry) : before == null || isChanged ? "" : before.basis();
         LocalCopy copy = new LocalCopy(
                 vm,
                 stored.digest(),
@@ -117,11 +154,46 @@ final class StoredDefinitions {
                         : standing(before, end, entry),
                 entry != null && isHome ? entry.run() : before == null ? 0 : before.run(),
                 isHome ? "" : basis,
-                bootId);
+                bootId,
+                upkeep(before, stored, isEdited, entry));
+        // A stopped transient VM is what an owner's deletion leaves, and that VM must not come back.
+        if (entry != null
+                && isLeftOver(copy)
+                && KeptDefinitions.isTransient(entry)
+                && entry.state() != State.STOPPED
+                && !stored.saved()) {
+            copy = copy.with(Standing.SPARE, copy.upkeepOrNone());
+        }
         copies.put(vm, copy);
-        superseded(copy)
-                .filter(why -> !scan.cell().ignores(vm))
-                .ifPresent(why -> out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), why)));
+        Optional<String> why = superseded(copy);
+        if (entry != null && why.isPresent() && !scan.cell().ignores(vm)) {
+            if (stored.saved() || !keep(copy, entry, scan.cell(), out)) {
+                out.add(new HostAction.RemoveDefinition(vm, stored.name(), stored.digest(), why.get()));
+            }
+        }
+    }
+
+    private LocalCopy.Upkeep upkeep(
+            @Nullable LocalCopy before, Stored stored, boolean isEdited, @Nullable VmEntry entry) {
+        if (entry == null || entry.machine() == null || entry.home().equals(self)) {
+            return before == null
+                    ? LocalCopy.Upkeep.NONE
+                    : new LocalCopy.Upkeep(false, before.upkeepOrNone().pending(), List.of());
+        }
+        return KeptDefinitions.whileAway(before, stored, isEdited, entry.machine(), catalog.lastDefinition(entry));
+    }
+
+    /** Whether a superseded copy stays. One that cannot be updated may stay only where the hook refuses its start. */
+    private boolean keep(LocalCopy copy, VmEntry entry, Scan.Cell cell, List<HostAction> out) {
+        Machine machine = entry.machine();
+        if (machine == null || !KeptDefinitions.mustStay(copy, entry)) {
+            return false;
+        }
+        Optional<Definition> current = catalog.lastDefinition(entry);
+        copies.put(copy.vm(), KeptDefinitions.following(copy, machine));
+        current.ifPresent(definition -> out.add(new HostAction.UpdateDisks(
+                copy.vm(), copy.digest(), definition, copy.upkeepOrNone().pending())));
+        return current.isPresent() || cell.hookEnforces();
     }
 
     private Standing standing(@Nullable LocalCopy before, @Nullable State end, @Nullable VmEntry entry) {
@@ -151,7 +223,8 @@ final class StoredDefinitions {
     /** Whether a start by recovery leaves this host's stored definition as it is. */
     boolean isKept(VmEntry entry, Definition definition) {
         return find(entry.vm())
-                .filter(copy -> superseded(copy).isEmpty())
+                .filter(copy ->
+                        superseded(copy).isEmpty() || (KeptDefinitions.isTransient(entry) && !isLeftBehind(copy)))
                 .filter(copy -> entry.home().equals(self)
                         || isNewerEdit(copy, entry)
                         || definition.persistent().isEmpty())
@@ -163,6 +236,9 @@ final class StoredDefinitions {
      * must not take that for its owner's edit.
      */
     void storing(VmEntry entry, Definition definition) {
+        if (isKept(entry, definition)) {
+            noteIfOutdated(entry.vm());
+        }
         Machine machine = entry.machine();
         if (machine == null
                 || entry.home().equals(self)
@@ -196,10 +272,12 @@ final class StoredDefinitions {
             return Optional.of("the VM has since moved to " + entry.home());
         }
         Machine machine = entry.machine();
+        List<String> pending =
+                KeptDefinitions.mustStay(copy, entry) ? copy.upkeepOrNone().pending() : List.of();
         boolean hasOtherDisks = machine != null
                 && entry.run() >= copy.run()
                 && !machine.stored().equals(copy.digest())
-                && !machine.disks().containsAll(copy.disks());
+                && KeptDefinitions.hasStaleDisk(copy.disks(), pending, machine);
         return hasOtherDisks && !isNewerEdit(copy, entry)
                 ? Optional.of("the VM uses other disks on " + entry.home())
                 : Optional.empty();

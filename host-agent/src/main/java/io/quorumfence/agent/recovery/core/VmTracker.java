@@ -10,9 +10,11 @@ import io.quorumfence.model.recovery.VmEntry.Location;
 import io.quorumfence.model.recovery.VmEntry.State;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,9 @@ final class VmTracker {
     private final Map<VmId, Long> missingSinceNs = new HashMap<>();
     /** When the extras that came with a VM were applied. */
     private final Map<VmId, Long> restoredNs = new HashMap<>();
+
+    /** The VMs that this process has started, until their extras are applied. */
+    private final Set<VmId> restarted = new HashSet<>();
 
     VmTracker(HostId self, UUID bootId, HostCatalog catalog) {
         this.self = self;
@@ -69,6 +74,7 @@ final class VmTracker {
         missingSinceNs.keySet().retainAll(scan.ended().keySet());
         runningSinceNs.keySet().retainAll(scan.active().keySet());
         restoredNs.keySet().retainAll(scan.active().keySet());
+        restarted.removeIf(vm -> !scan.active().containsKey(vm) && !jobs.hasOvertaken(vm, scan));
         return states;
     }
 
@@ -82,7 +88,12 @@ final class VmTracker {
         runningSinceNs.put(vm, nowNs);
     }
 
+    boolean wasRestarted(VmId vm) {
+        return restarted.contains(vm);
+    }
+
     void restored(VmId vm, long nowNs) {
+        restarted.remove(vm);
         restoredNs.replace(vm, nowNs);
     }
 
@@ -91,6 +102,7 @@ final class VmTracker {
         Machine machine = entry.machine();
         runningSinceNs.put(entry.vm(), nowNs);
         restoredNs.remove(entry.vm());
+        restarted.add(entry.vm());
         catalog.publishRun(
                 entry.started(new Location(self, bootId, id), entry.profile())
                         .described(entry.profile(), machine == null ? null : machine.on(self)),

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,32 +13,67 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Keeps what recovery removes from libvirt, one directory each time. Calls block. */
-record Backups(Path root) {
+/**
+ * Keeps what recovery removes from libvirt, one directory each time. Calls block.
+ *
+ * @param spare takes a backup that cannot be written below the root
+ */
+record Backups(Path root, Path spare) {
+    private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
     private static final Path SAVED_IMAGES = Path.of("/var/lib/libvirt/qemu/save");
+
+    Backups(Path root) {
+        this(root, Path.of("/var/lib/libvirt/quorumfence-backup"));
+    }
 
     /** Returns the directory. Snapshots and checkpoints are numbered in the order in which to define them. */
     Path keep(VmId vm, String definition, Definition.Extras extras) throws IOException {
-        Optional<Path> same = same(vm, definition, extras);
+        try {
+            return keepIn(root, vm, definition, extras);
+        } catch (IOException e) {
+            LOG.warn("Recovery cannot back up VM {} in {}, and tries {}: {}", vm, root, spare, Causes.of(e));
+            return keepIn(spare, vm, definition, extras);
+        }
+    }
+
+    /** For what the catalog has too, so that nothing is lost without the backup. */
+    void keepIfPossible(VmId vm, String definition, Definition.Extras extras) {
+        try {
+            keep(vm, definition, extras);
+        } catch (IOException e) {
+            LOG.warn("Recovery goes on without a backup of VM {}, which the catalog describes: {}", vm, Causes.of(e));
+        }
+    }
+
+    private static Path keepIn(Path root, VmId vm, String definition, Definition.Extras extras) throws IOException {
+        Optional<Path> same = same(root, vm, definition, extras);
         if (same.isPresent()) {
             return same.get();
         }
         String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
         Path directory = PrivateFiles.directory(root.resolve(vm + "-" + time));
-        PrivateFiles.write(directory.resolve("definition.xml"), definition.getBytes(StandardCharsets.UTF_8));
-        if (extras.autostart()) {
-            PrivateFiles.write(directory.resolve("autostart"), new byte[0]);
+        try {
+            PrivateFiles.write(directory.resolve("definition.xml"), definition.getBytes(StandardCharsets.UTF_8));
+            if (extras.autostart()) {
+                PrivateFiles.write(directory.resolve("autostart"), new byte[0]);
+            }
+            write(directory, "snapshot", extras.snapshots());
+            write(directory, "checkpoint", extras.checkpoints());
+            PrivateFiles.force(directory);
+            PrivateFiles.force(root);
+        } catch (IOException e) {
+            discard(directory);
+            throw e;
         }
-        write(directory, "snapshot", extras.snapshots());
-        write(directory, "checkpoint", extras.checkpoints());
-        PrivateFiles.force(directory);
-        PrivateFiles.force(root);
         return directory;
     }
 
     /** A start that is retried for hours must not fill the disk with copies of one plain definition. */
-    private Optional<Path> same(VmId vm, String definition, Definition.Extras extras) throws IOException {
+    private static Optional<Path> same(Path root, VmId vm, String definition, Definition.Extras extras)
+            throws IOException {
         if (extras.hasHistory() || !Files.isDirectory(root)) {
             return Optional.empty();
         }
@@ -70,6 +106,18 @@ record Backups(Path root) {
             PrivateFiles.write(
                     directory.resolve("%s-%03d.xml".formatted(kind, i + 1)),
                     all.get(i).xml().getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** An incomplete backup must not pass for a whole one. */
+    private static void discard(Path directory) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+            Files.delete(directory);
+        } catch (IOException e) {
+            LOG.warn("The backup in {} is incomplete, and cannot be deleted: {}", directory, Causes.of(e));
         }
     }
 }

@@ -20,12 +20,35 @@ final class DiskXml {
     private DiskXml() {}
 
     static List<Part> parts(Element domain) {
+        return Xml.all(domain, "devices", "disk")
+                .flatMap(disk -> parts(domain, disk).stream())
+                .toList();
+    }
+
+    private static List<Part> parts(Element domain, Element disk) {
         List<Part> parts = new ArrayList<>();
-        Xml.all(domain, "devices", "disk").forEach(disk -> {
-            Use use = use(domain, disk);
-            layer(disk, use, use.writesDisk() ? Use.BACKING : use, parts);
-        });
+        Use use = use(domain, disk);
+        layer(disk, use, use.writesDisk() ? Use.BACKING : use, parts);
         return parts;
+    }
+
+    /** The needs of the disks that the domain writes. */
+    static List<String> written(Element domain) {
+        return Xml.all(domain, "devices", "disk")
+                .flatMap(disk -> written(domain, disk).stream())
+                .toList();
+    }
+
+    static List<String> written(Element domain, Element disk) {
+        return parts(domain, disk).stream()
+                .filter(part -> part.use().writesDisk())
+                .map(Part::need)
+                .toList();
+    }
+
+    /** qemu accepts no USB drive without a medium. */
+    static boolean mustHaveMedium(Element disk) {
+        return Xml.attribute(disk, "target", "bus").equals("usb");
     }
 
     /** The copy or active commit that may switch a disk; empty if there is none. */
@@ -103,11 +126,17 @@ final class DiskXml {
         return Xml.first(disk, "shareable").isPresent() ? Use.SHARED_DISK : Use.DISK;
     }
 
+    /** A boot list means the first drive of each kind. If it names a hard disk too, the guest boots from that. */
     private static boolean bootsFrom(Element domain, Element disk) {
-        String firstDevice = Xml.first(domain, "os", "boot")
+        String kind = disk.getAttribute("device");
+        List<String> order = Xml.all(domain, "os", "boot")
                 .map(boot -> boot.getAttribute("dev"))
-                .orElse("");
-        return firstDevice.equals(disk.getAttribute("device").equals("floppy") ? "fd" : "cdrom")
+                .toList();
+        boolean isFirstDrive = Xml.all(domain, "devices", "disk")
+                .filter(other -> other.getAttribute("device").equals(kind))
+                .limit(1)
+                .anyMatch(disk::isSameNode);
+        return (isFirstDrive && order.indexOf(kind.equals("floppy") ? "fd" : "cdrom") == 0 && !order.contains("hd"))
                 || Xml.attribute(disk, "boot", "order").equals("1")
                 || Xml.all(domain, "devices", "disk").allMatch(DiskXml::isRemovable);
     }

@@ -11,6 +11,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.libvirt.Domain;
@@ -44,6 +45,7 @@ final class DomainReader {
     private String persistent = "";
     private String variables = "";
     private boolean autostart;
+    private Set<String> backupFiles = Set.of();
 
     DomainReader(FileSeal seal) {
         firmware = new FirmwareState(seal);
@@ -89,20 +91,22 @@ final class DomainReader {
         boolean isSaved = !xml.isEmpty() && !isActive && domain.hasManagedSaveImage() == 1;
         if (xml.isEmpty()) {
             stored = Optional.empty();
-        } else if (!xml.equals(persistent) || stored.isEmpty() || stored.get().saved() != isSaved) {
+        } else if (!xml.equals(persistent)
+                || stored.isEmpty()
+                || stored.get().saved() != isSaved
+                || stored.get().autostart() != autostart) {
             Element definition = Xml.parse(xml);
             variables = FirmwareState.variables(definition);
-            List<String> disks = DiskXml.parts(definition).stream()
-                    .filter(part -> part.use().writesDisk())
-                    .map(Part::need)
-                    .toList();
-            stored = Optional.of(new Stored(domain.getName(), digest(xml), disks, isSaved));
+
+            stored = Optional.of(
+                    new Stored(domain.getName(), digest(xml), DiskXml.written(definition), isSaved, autostart));
         }
         persistent = xml;
     }
 
     /** Call {@link #readStored} first. */
     void readDescription(Domain domain, boolean isActive, Mounts mounts) throws LibvirtException, IOException {
+        backupFiles = isActive ? BackupJobs.files(domain) : Set.of();
         Texts texts = isActive
                 ? new Texts(domain.getXMLDesc(0), liveXml(domain), persistent, Snapshots.names(domain))
                 : new Texts(persistent, persistent, persistent, Snapshots.names(domain));
@@ -141,7 +145,8 @@ final class DomainReader {
                     known.profile,
                     Stream.concat(known.parts.stream(), state.parts().stream()).toList(),
                     stored.map(Stored::digest).orElse(""),
-                    known.job);
+                    known.job,
+                    backupFiles);
         });
     }
 

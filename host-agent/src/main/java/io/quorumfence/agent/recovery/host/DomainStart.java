@@ -59,7 +59,8 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
             setSavedImageAside(launch.vm());
         }
         boolean defines = !launch.keepsStored() && !definition.persistent().isEmpty();
-        Optional<Definition> replaced = launch.keepsStored() ? Optional.empty() : remove(launch.vm(), launch.stored());
+        Optional<Definition> replaced =
+                launch.keepsStored() ? Optional.empty() : remove(launch.vm(), launch.stored(), Optional.of(definition));
         FirmwareInstall installed = new FirmwareInstall();
         try {
             if (defines) {
@@ -105,8 +106,13 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
         }
     }
 
-    /** Returns what it has removed. */
-    Optional<Definition> remove(VmId vm, String digest) throws LibvirtException, IOException {
+    /**
+     * Returns what it has removed.
+     *
+     * @param next the definition that takes its place
+     */
+    Optional<Definition> remove(VmId vm, String digest, Optional<Definition> next)
+            throws LibvirtException, IOException {
         if (!isAsExpected(vm, digest)) {
             return Optional.empty();
         }
@@ -115,14 +121,56 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
             Definition.Extras history = Snapshots.read(domain, Snapshots.names(domain));
             Definition.Extras extras = new Definition.Extras(
                     domain.getAutostart(), List.of(), history.snapshots(), history.checkpoints(), false);
-            Path backup = backups.keep(vm, xml, extras);
-            if (domain.hasManagedSaveImage() == 1) {
-                Backups.takeSavedImage(domain.getName(), backup);
+            Definition old = new Definition(xml, xml, false, extras);
+            boolean isSaved = domain.hasManagedSaveImage() == 1;
+            if (!isSaved && next.filter(other -> includes(other, old)).isPresent()) {
+                backups.keepIfPossible(vm, xml, extras);
+            } else {
+                Path backup = backups.keep(vm, xml, extras);
+                if (isSaved) {
+                    Backups.takeSavedImage(domain.getName(), backup);
+                }
+                LOG.info("the old definition of VM {} is now in {}", vm, backup);
             }
             undefine(domain);
-            LOG.info("the old definition of VM {} is now in {}", vm, backup);
-            return new Definition(xml, xml, false, extras);
+            return old;
         });
+    }
+
+    private static boolean includes(Definition next, Definition old) {
+        Definition.Extras has = next.extrasOrNone();
+        Definition.Extras had = old.extrasOrNone();
+        return next.persistent().equals(old.persistent())
+                && (has.autostart() || !had.autostart())
+                && has.snapshots().containsAll(had.snapshots())
+                && has.checkpoints().containsAll(had.checkpoints());
+    }
+
+    /**
+     * libvirt receives no VM that it has stored under another name. The connection may be to another host, so a
+     * definition with a saved image stays.
+     *
+     * @param isReplaced the VM brings a stored definition. Otherwise this one is renamed
+     */
+    void clearOtherName(VmId vm, String name, boolean isReplaced) throws LibvirtException, IOException {
+        String xml = with(
+                        connection,
+                        vm,
+                        domain -> domain.getName().equals(name) || domain.hasManagedSaveImage() == 1
+                                ? ""
+                                : DomainReader.storedXml(domain))
+                .orElse("");
+        Optional<Definition> old =
+                xml.isEmpty() ? Optional.empty() : remove(vm, DomainReader.digest(xml), Optional.empty());
+        if (old.isPresent() && !isReplaced) {
+            try {
+                connection.domainDefineXML(DomainXml.named(xml, name)).free();
+            } catch (LibvirtException e) {
+                undo(vm, new FirmwareInstall(), false, old);
+                throw e;
+            }
+            with(connection, vm, domain -> restore(domain, old.get().extrasOrNone()));
+        }
     }
 
     /** UEFI variables and TPM state stay, because other hosts may share them. */

@@ -62,7 +62,13 @@ final class DomainXml {
                 warnings.stream().distinct().toList());
     }
 
-    /** The XML with these removable media ejected. */
+    static String named(String xml, String name) throws IOException {
+        Element domain = Xml.parse(xml);
+        Xml.first(domain, "name").ifPresent(element -> element.setTextContent(name));
+        return Xml.print(domain);
+    }
+
+    /** The XML with these removable media ejected, and without their drives if those cannot be empty. */
     static String without(String xml, Set<String> media) throws IOException {
         if (media.isEmpty()) {
             return xml;
@@ -78,6 +84,9 @@ final class DomainXml {
                         .toList()
                         .forEach(disk::removeChild);
                 disk.setAttribute("type", "file");
+                if (DiskXml.mustHaveMedium(disk)) {
+                    disk.getParentNode().removeChild(disk);
+                }
             }
         }
         return Xml.print(domain);

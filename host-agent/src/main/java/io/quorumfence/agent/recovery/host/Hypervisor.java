@@ -19,8 +19,13 @@ public interface Hypervisor {
      *
      * @param id differs between two starts
      * @param settled false while it starts or is handed over in a migration
+     * @param migrated libvirt gives a migration as the reason for its state
      */
-    record Active(long id, boolean settled) {}
+    record Active(long id, boolean settled, boolean migrated) {
+        public Active(long id, boolean settled) {
+            this(id, settled, false);
+        }
+    }
 
     /**
      * A definition that this host has stored.
@@ -28,7 +33,11 @@ public interface Hypervisor {
      * @param disks the needs of the disks that it writes
      * @param saved whether the host also has a saved image of the VM's memory
      */
-    record Stored(String name, String digest, List<String> disks, boolean saved) {}
+    record Stored(String name, String digest, List<String> disks, boolean saved, boolean autostart) {
+        public Stored(String name, String digest, List<String> disks, boolean saved) {
+            this(name, digest, disks, saved, false);
+        }
+    }
 
     /**
      * A VM's definition, and the part of it that is no secret.
@@ -36,8 +45,19 @@ public interface Hypervisor {
      * @param parts with only those ids that the definition itself gives
      * @param stored the digest of its stored definition; empty for a transient VM
      * @param blockJob a copy or commit that may switch a disk; empty if there is none
+     * @param backupFiles the paths of the scratch and target files of its backup job
      */
-    record Description(Definition definition, VmProfile profile, List<Part> parts, String stored, String blockJob) {
+    record Description(
+            Definition definition,
+            VmProfile profile,
+            List<Part> parts,
+            String stored,
+            String blockJob,
+            Set<String> backupFiles) {
+        public Description(Definition definition, VmProfile profile, List<Part> parts, String stored, String blockJob) {
+            this(definition, profile, parts, stored, blockJob, Set.of());
+        }
+
         public Description(Definition definition, VmProfile profile) {
             this(definition, profile, List.of(), "", "");
         }
@@ -123,6 +143,22 @@ public interface Hypervisor {
 
         /** Gives an active VM its autostart, and the snapshots and checkpoints that it lacks. */
         default void restore(VmId vm, Definition.Extras extras) throws IOException {}
+
+        /** Gives an active, transient VM the stored definition and extras of the source, with its current disks. */
+        default void adopt(VmId vm, Definition source) throws IOException {}
+
+        /**
+         * Puts the VM's current disks into its stored definition, if that has this digest.
+         *
+         * @param current names those disks, unless the VM is active here
+         * @param pending the needs of disks to leave as they are
+         */
+        default void updateDisks(VmId vm, String digest, Definition current, List<String> pending) throws IOException {}
+
+        /** Deletes an active VM's checkpoints whose bitmaps are missing or inconsistent, and returns their names. */
+        default List<String> dropBrokenCheckpoints(VmId vm) throws IOException {
+            return List.of();
+        }
 
         /** Ends this run of the VM if it is still waiting for an incoming migration. */
         default void abortArrival(VmId vm, long id) throws IOException {}

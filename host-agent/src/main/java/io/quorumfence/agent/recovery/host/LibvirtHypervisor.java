@@ -41,7 +41,11 @@ public final class LibvirtHypervisor implements Hypervisor {
     private static final long POLL_NS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long INACTIVE_POLL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int RUNNING = 1;
     private static final int PAUSED = 3;
+    /** The same number for a running and a paused domain. */
+    private static final int BY_MIGRATION = 2;
+
     private static final int PAUSED_BY_USER = 1;
     private static final int SHUT_OFF = 5;
 
@@ -118,7 +122,13 @@ public final class LibvirtHypervisor implements Hypervisor {
                 .collect(Collectors.toMap(
                         DomainState::vm,
                         state -> new Active(
-                                state.id(), state.state() != 0 && state.state() != SHUT_OFF && !state.isInFlight())));
+                                state.id(),
+                                state.state() != 0 && state.state() != SHUT_OFF && !state.isInFlight(),
+                                isMigrated(state))));
+    }
+
+    private static boolean isMigrated(DomainState state) {
+        return (state.state() == RUNNING || state.state() == PAUSED) && state.reason() == BY_MIGRATION;
     }
 
     @Override
@@ -169,7 +179,8 @@ public final class LibvirtHypervisor implements Hypervisor {
                                 found.profile().startingAtBoot(),
                                 found.parts(),
                                 found.stored(),
-                                found.blockJob()));
+                                found.blockJob(),
+                                found.backupFiles()));
     }
 
     @Override

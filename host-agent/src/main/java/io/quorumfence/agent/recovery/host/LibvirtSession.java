@@ -5,9 +5,12 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.libvirt.Connect;
 import org.libvirt.Domain;
@@ -74,7 +77,7 @@ final class LibvirtSession implements Hypervisor.Session {
 
     @Override
     public void remove(VmId vm, String digest) throws IOException {
-        call(() -> starts.remove(vm, digest));
+        call(() -> starts.remove(vm, digest, Optional.empty()));
     }
 
     @Override
@@ -83,6 +86,23 @@ final class LibvirtSession implements Hypervisor.Session {
         if (!refused.isEmpty()) {
             throw new IOException(String.join("; ", refused) + "; the metadata is in " + backups.keep(vm, "", extras));
         }
+    }
+
+    @Override
+    public void adopt(VmId vm, Definition source) throws IOException {
+        if (with(vm, domain -> new DefinitionUpdates(connection).adopt(domain, source))) {
+            restore(vm, source.extrasOrNone());
+        }
+    }
+
+    @Override
+    public void updateDisks(VmId vm, String digest, Definition current, List<String> pending) throws IOException {
+        with(vm, domain -> new DefinitionUpdates(connection).updateDisks(domain, digest, current, pending));
+    }
+
+    @Override
+    public List<String> dropBrokenCheckpoints(VmId vm) throws IOException {
+        return with(vm, BrokenCheckpoints::drop);
     }
 
     @Override
@@ -112,10 +132,10 @@ final class LibvirtSession implements Hypervisor.Session {
         Identities identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
         boolean sharesTpm = FirmwareState.tpmStates(Xml.parse(live)).anyMatch(identities::isShared);
         boolean isPersistent = domain.isPersistent() == 1;
-        refreshPools(uri, Xml.parse(live));
+        prepareDestination(uri, vm, Xml.parse(live), isPersistent);
         Snapshots.Names history = Snapshots.names(domain);
         if (!history.snapshots().isEmpty() || !history.checkpoints().isEmpty()) {
-            backups.keep(vm, DomainReader.storedXml(domain), Snapshots.read(domain, history));
+            backups.keepIfPossible(vm, DomainReader.storedXml(domain), Snapshots.read(domain, history));
             Snapshots.forget(domain, history);
         }
         long flags = LIVE
@@ -125,31 +145,67 @@ final class LibvirtSession implements Hypervisor.Session {
                 | (unsafe ? UNSAFE : 0)
                 | (isPersistent ? PERSIST_DESTINATION : 0)
                 | (isPersistent && !sharesTpm ? UNDEFINE_SOURCE : 0);
-        domain.migrateToURI(
-                uri, "tcp://" + address, DomainXml.forMigration(live, sharesTpm).orElse(null), flags, null, 0);
+        Set<String> unplugged = new HashSet<>();
+        while (true) {
+            try {
+                String xml = DomainXml.forMigration(DomainReader.liveXml(domain), sharesTpm)
+                        .orElse(null);
+                domain.migrateToURI(uri, "tcp://" + address, xml, flags, null, 0);
+                break;
+            } catch (LibvirtException e) {
+                if (!unplugRefusedDrive(domain, String.valueOf(e.getMessage()), unplugged)) {
+                    throw e;
+                }
+            }
+        }
         if (isPersistent && sharesTpm) {
             starts.undefine(domain);
         }
     }
 
-    /** If this fails, the migration gives libvirt's own reason. */
-    private static void refreshPools(String uri, Element domain) {
+    /** The destination ejects a medium that it lacks, and its qemu then names the USB drive that it refuses. */
+    private static boolean unplugRefusedDrive(Domain domain, String error, Set<String> unplugged)
+            throws LibvirtException, IOException {
+        if (!error.contains("drive property not set")) {
+            return false;
+        }
+        Element running = Xml.parse(domain.getXMLDesc(0));
+        for (Element disk : Xml.all(running, "devices", "disk").toList()) {
+            String alias = Xml.attribute(disk, "alias", "name");
+            if (DiskXml.mustHaveMedium(disk)
+                    && DiskXml.use(running, disk) == Part.Use.OPTIONAL
+                    && Pattern.compile(Pattern.quote(alias) + "[\",]")
+                            .matcher(error)
+                            .find()
+                    && unplugged.add(alias)) {
+                LOG.warn(
+                        "The drain unplugs USB drive {} of VM {}, because the destination lacks its medium.",
+                        Xml.attribute(disk, "target", "dev"),
+                        domain.getName());
+                domain.detachDevice(Xml.print(disk));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** If libvirt refuses this, the migration gives libvirt's own reason. */
+    private void prepareDestination(String uri, VmId vm, Element domain, boolean isPersistent) throws IOException {
         Set<String> volumes = DiskXml.parts(domain).stream()
                 .map(Part::need)
                 .filter(need -> need.startsWith(DiskXml.VOLUME))
                 .collect(Collectors.toSet());
-        if (volumes.isEmpty()) {
-            return;
-        }
         try {
             LibvirtConnection destination = LibvirtConnection.open(uri);
             try {
                 LibvirtPlaces.locate(destination, volumes, true, new HashMap<>());
+                new DomainStart(destination, backups, starts.firmware())
+                        .clearOtherName(vm, Xml.text(domain, "name"), isPersistent);
             } finally {
                 close(destination);
             }
         } catch (LibvirtException e) {
-            LOG.warn("cannot refresh the pools of {}: {}", uri, e.getMessage());
+            LOG.warn("cannot prepare {} for the migration of VM {}: {}", uri, vm, e.getMessage());
         }
     }
 

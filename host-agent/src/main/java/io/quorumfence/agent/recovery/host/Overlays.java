@@ -92,7 +92,8 @@ final class Overlays {
             list(place, askedNs).forEach((file, modifiedNs) -> {
                 if (modifiedNs >= earliestNs
                         && !known.contains(file.toString())
-                        && !leftovers.contains(new Machine.Leftover(file.toString(), modifiedNs))) {
+                        && !leftovers.contains(new Machine.Leftover(file.toString(), modifiedNs))
+                        && !leftovers.contains(new Machine.Leftover(file.toString(), Machine.Leftover.IN_BACKUP))) {
                     candidates.put(file, modifiedNs);
                 }
             });
@@ -101,7 +102,16 @@ final class Overlays {
                 .filter(image -> image.getKey().equals(image.getValue())
                         || candidates.getOrDefault(image.getKey(), 0L)
                                 >= sinceNs.getOrDefault(image.getValue(), Long.MAX_VALUE))
+                .filter(image -> !isUnusedBackupFile(image.getKey(), image.getValue()))
                 .map(Map.Entry::getKey)
                 .findFirst();
+    }
+
+    /**
+     * A backup may have begun too late to be published. A snapshot can have the same name, so the file must also be
+     * empty: then the disk below has all the data either way.
+     */
+    private static boolean isUnusedBackupFile(Path image, Path disk) {
+        return BackupJobs.hasDefaultName(image, disk) && Qcow2.isEmpty(image);
     }
 }

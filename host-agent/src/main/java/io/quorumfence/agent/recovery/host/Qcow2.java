@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
-/** Reads which file a qcow2 image lies on, from its header. */
+/** Reads which file a qcow2 image lies on, and whether it holds data. */
 final class Qcow2 {
     private static final int HEAD = 8192;
     private static final int MAGIC = 0x514649fb;
@@ -24,6 +25,9 @@ final class Qcow2 {
                 head -c 8192
             done
             """;
+    /** With the default cluster size, the L1 table of a new image ends well within that. */
+    private static final String READ_TABLES = FileLooks.AS_OWNER + "on \"$0\" head -c 1048576 \"$0\"";
+
     private static final Pattern JSON_FILE = Pattern.compile("json:.*\"(?:file\\.)?filename\" ?: ?\"([^\"]+)\".*");
 
     private Qcow2() {}
@@ -70,5 +74,24 @@ final class Qcow2 {
         } catch (InvalidPathException e) {
             return Optional.empty();
         }
+    }
+
+    /** True only if its L1 table can be read and maps no cluster. Blocks for as long as the file system does. */
+    static boolean isEmpty(Path image) {
+        ByteBuffer start;
+        try (InputStream out = FileLooks.shell(READ_TABLES, image.toString(), List.of())) {
+            start = ByteBuffer.wrap(out.readAllBytes());
+        } catch (IOException e) {
+            return false;
+        }
+        if (start.limit() < HEAD || start.getInt(0) != MAGIC) {
+            return false;
+        }
+        int entries = start.getInt(36);
+        long table = start.getLong(40);
+        return entries > 0
+                && table > 0
+                && table <= start.limit() - (long) entries * Long.BYTES
+                && IntStream.range(0, entries).allMatch(i -> start.getLong((int) table + i * Long.BYTES) == 0);
     }
 }
