@@ -1,13 +1,20 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.agent.recovery.core.Obstacles;
+import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.Vitals;
+import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,9 +32,11 @@ final class HostSurvey {
     private static final long CPU_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Host host;
+    private final Optional<GuestAccess> guests;
     private final AtomicBoolean isLocating = new AtomicBoolean();
     private volatile HostResources.Memory memory = new HostResources.Memory(0, 0);
     private volatile Set<String> located = Set.of();
+    private volatile List<RecoveryCalls.Obstacle> obstacles = List.of();
     private Map<String, Hypervisor.Place> places = Map.of();
     private Set<String> probed = Set.of();
     private long probedNs;
@@ -35,16 +44,19 @@ final class HostSurvey {
 
     HostSurvey(Host host) {
         this.host = host;
+        guests = host.hypervisor().guests();
     }
 
     /** Begins the probes that are due. The scan's thread calls it. */
-    void renew() throws IOException {
+    void renew(Scan scan) throws IOException {
         memory = HostResources.memory();
+        List<VmEntry> vms = host.replica().call(core -> core.catalog().entries().wanted());
+        boolean needsPorts = vms.stream().anyMatch(vm -> !Port.fixed(vm).isEmpty());
+        obstacles = Obstacles.find(vms, scan, needsPorts ? Listeners.read() : List.of(), host.bootId());
         Set<String> needs = host.replica()
                 .call(core -> Stream.concat(
                                 core.parts().stream().map(Part::need),
-                                core.catalog().entries().wanted().stream()
-                                        .flatMap(entry -> entry.profile().needs().stream()))
+                                vms.stream().flatMap(entry -> entry.profile().needs().stream()))
                         .collect(Collectors.toSet()));
         long nowNs = System.nanoTime();
         boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;
@@ -53,9 +65,27 @@ final class HostSurvey {
             host.threads().execute(() -> locate(hidden));
         }
         if (isDue || !probed.containsAll(needs) || !host.resources().covers(needs)) {
-            host.resources().probe(needs, host.hypervisor().resources());
+            host.resources()
+                    .probe(
+                            needs,
+                            host.hypervisor().resources(),
+                            networkDevices(needs),
+                            host.hypervisor().hasSiteHook());
             probed = needs;
             probedNs = nowNs;
+        }
+    }
+
+    private Map<String, List<String>> networkDevices(Set<String> needs) {
+        Set<String> names = needs.stream()
+                .filter(need -> need.startsWith(Vitals.NETWORK))
+                .map(need -> need.substring(Vitals.NETWORK.length()))
+                .collect(Collectors.toSet());
+        try {
+            return names.isEmpty() || guests.isEmpty() ? Map.of() : guests.get().devices(names);
+        } catch (IOException e) {
+            LOG.debug("cannot ask libvirt for the bridges of its networks: {}", e.getMessage());
+            return Map.of();
         }
     }
 
@@ -76,7 +106,11 @@ final class HostSurvey {
                     memory.availableMiB(),
                     missing,
                     core.mover().underWay(),
-                    core.survey(host.resources()::sight, System.nanoTime()));
+                    core.survey(
+                                    part -> host.resources()
+                                            .beforeStart(part, host.resources().sight(part)),
+                                    System.nanoTime())
+                            .with(obstacles));
         });
     }
 

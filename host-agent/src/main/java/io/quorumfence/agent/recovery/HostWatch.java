@@ -99,7 +99,7 @@ final class HostWatch implements Runnable {
                     })
                     .forEach(actions::carryOut);
             replica.updateMarks();
-            survey.renew();
+            survey.renew(scan);
             trouble = "";
         } catch (IOException | RuntimeException e) {
             String now = "cannot list its VMs: " + e.getMessage();

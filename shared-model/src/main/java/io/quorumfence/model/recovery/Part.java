@@ -14,6 +14,7 @@ import java.util.Optional;
 public record Part(String need, Use use, List<String> ids) {
     public static final String PATH = "path ";
     public static final String CPU = "cpu ";
+    public static final String SECRET = "secret ";
     /** Begins the id of a file on a server, which goes on with {@code SERVER:/PATH}. */
     public static final String EXPORT = "export ";
     /** Begins the id of a file's contents, which goes on with {@code SIZE:DIGEST}. */
@@ -54,7 +55,9 @@ public record Part(String need, Use use, List<String> ids) {
         MISSING,
         /** The same path on a server of another name, which may be another address of the same server. */
         OTHER_SERVER,
-        DIFFERENT
+        DIFFERENT,
+        /** Missing, on a host where the site has a libvirt hook that may make it at the start. */
+        UNPREPARED
     }
 
     /**
@@ -123,12 +126,23 @@ public record Part(String need, Use use, List<String> ids) {
                     case HUNG -> use == Use.OPTIONAL ? null : "gets no answer from the storage of " + need;
                     case UNCHECKED -> "has not checked " + label() + " yet";
                     case MISSING -> use == Use.OPTIONAL ? null : missing();
+                    case UNPREPARED ->
+                        hostIsNamed || use == Use.OPTIONAL
+                                ? null
+                                : missing()
+                                        + " (if a libvirt hook makes it at the start, name the hosts with qf vm policy --hosts)";
                     case OTHER_SERVER -> hostIsNamed ? null : "has " + need + " from another server";
                     case DIFFERENT -> "has something else under " + need;
                 });
     }
 
     private String missing() {
+        if (need.startsWith(SECRET)) {
+            return "does not see " + need + ", or it has no value";
+        }
+        if (need.startsWith(Vitals.NETWORK)) {
+            return "does not see " + need + " or its bridge";
+        }
         return label().equals(need) ? "does not see " + need : "cannot run " + label();
     }
 

@@ -15,6 +15,9 @@ public final class RecoveryCalls {
     /** Takes a {@link Run} that {@link Vitals#ailing} lists. The agent checks the guest again. May be repeated. */
     public static final String RESET = "/v1/recovery/reset";
 
+    /** Takes {@link Alerts}, also where recovery is off. */
+    public static final String RAISE = "/v1/recovery/alerts";
+
     /** Begins the request id of a permit that its destination's agent redeems, uses and ends by itself. */
     public static final String REQUEST_PREFIX = "qf-recovery:";
 
@@ -38,6 +41,9 @@ public final class RecoveryCalls {
 
     /** Asks for a report, and names the alerts that this agent shall raise for the cell. */
     public record Poll(Cursor cursor, List<Notice> alerts) {}
+
+    /** Alerts that the agent raises for the cell until 5 s after the last call that names them. */
+    public record Alerts(List<Notice> alerts) {}
 
     /** One alert. */
     public record Notice(String code, String text) {}
@@ -73,12 +79,18 @@ public final class RecoveryCalls {
      * @param shutOff names of the VMs that are defined here and do not run; listed only while the host is drained
      * @param vitals null if the agent does not watch them
      * @param direct true if the agent takes {@link #isDirect direct} requests; null from an older one
+     * @param obstacles null from an older agent
      */
     public record Survey(
             List<Finding> findings,
             List<String> shutOff,
             @Nullable Vitals vitals,
-            @Nullable Boolean direct) {
+            @Nullable Boolean direct,
+            @Nullable List<Obstacle> obstacles) {
+        public Survey(List<Finding> findings, List<String> shutOff, @Nullable Vitals vitals, @Nullable Boolean direct) {
+            this(findings, shutOff, vitals, direct, null);
+        }
+
         public Survey(List<Finding> findings, List<String> shutOff, @Nullable Vitals vitals) {
             this(findings, shutOff, vitals, null);
         }
@@ -86,10 +98,34 @@ public final class RecoveryCalls {
         public Survey(List<Finding> findings, List<String> shutOff) {
             this(findings, shutOff, null);
         }
+
+        public Survey with(List<Obstacle> found) {
+            return new Survey(findings, shutOff, vitals, direct, found);
+        }
     }
 
-    /** The flaw of the part with this {@link Part#key}. */
-    public record Finding(String part, Part.Flaw flaw) {}
+    /**
+     * Something else on the host has the VM's name or one of its ports.
+     *
+     * @param why completes "the host ..."
+     */
+    public record Obstacle(VmId vm, String why) {}
+
+    /**
+     * The flaw of the part with this {@link Part#key}.
+     *
+     * @param unprepared stands for {@link Part.Flaw#UNPREPARED}, which an older coordinator cannot read
+     */
+    public record Finding(
+            String part, Part.Flaw flaw, @Nullable Boolean unprepared) {
+        public Finding(String part, Part.Flaw flaw) {
+            this(part, flaw == Part.Flaw.UNPREPARED ? Part.Flaw.MISSING : flaw, flaw == Part.Flaw.UNPREPARED);
+        }
+
+        public Part.Flaw exactFlaw() {
+            return Boolean.TRUE.equals(unprepared) ? Part.Flaw.UNPREPARED : flaw;
+        }
+    }
 
     /**
      * Redeem the permit and start the VM, if its latest run is still this one. May be repeated.

@@ -36,6 +36,7 @@ final class Drains {
     private final Map<VmId, Sent> sent = new TreeMap<>();
     private final Map<Long, Long> endedNs = new TreeMap<>();
     private final Map<VmId, Long> underWayNs = new TreeMap<>();
+    private final FixedPortsFirst ports = new FixedPortsFirst(VmFailure.Kind.MIGRATION);
 
     /** Reserves the destinations of migrations under way, before anything else is placed. */
     void reserve(Pass pass) {
@@ -51,11 +52,20 @@ final class Drains {
 
     void step(Pass pass) {
         endedNs.values().removeIf(atNs -> pass.nowNs - atNs > ORDER_NS);
-        for (VmEntry entry :
-                pass.inOrder(entry -> pass.catalog.isDrained(entry.at().host())
-                        && pass.runs(entry)
-                        && !pass.outlooks.containsKey(entry.vm()))) {
-            move(pass, entry, pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of()));
+        List<VmEntry> leaving =
+                pass.inOrder(entry -> pass.catalog.isDrained(entry.at().host()) && pass.runs(entry));
+        ports.observe(leaving.stream()
+                .filter(entry -> pass.reports.containsKey(entry.at().host()))
+                .toList());
+        for (VmEntry entry : leaving) {
+            if (!pass.outlooks.containsKey(entry.vm())) {
+                Optional<HostId> destination = pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of());
+                destination
+                        .flatMap(host -> ports.objection(pass, entry, host))
+                        .ifPresentOrElse(
+                                why -> pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", why)),
+                                () -> move(pass, entry, destination));
+            }
         }
         if (pass.settings.mode() == RecoverySettings.Mode.RESTART) {
             endFailedEvacuations(pass);

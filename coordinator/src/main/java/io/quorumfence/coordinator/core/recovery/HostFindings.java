@@ -1,8 +1,10 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
@@ -20,6 +22,7 @@ final class HostFindings {
     private final HostId host;
     private final Set<String> missing;
     private final Map<String, Part.Flaw> flaws = new HashMap<>();
+    private final Map<VmId, String> obstacles = new HashMap<>();
     /** Spares making the key of each sound part. */
     private final Set<String> flawedNeeds = new HashSet<>();
 
@@ -30,7 +33,10 @@ final class HostFindings {
                 capacity.survey() == null ? null : capacity.survey().vitals());
         missing = Set.copyOf(capacity.missing());
         Optional.ofNullable(capacity.survey())
-                .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found.flaw())));
+                .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found.exactFlaw())));
+        Optional.ofNullable(capacity.survey())
+                .map(RecoveryCalls.Survey::obstacles)
+                .ifPresent(all -> all.forEach(found -> obstacles.put(found.vm(), found.why())));
         flaws.keySet().forEach(key -> flawedNeeds.add(Part.needOf(key)));
     }
 
@@ -73,6 +79,10 @@ final class HostFindings {
                 .findFirst();
     }
 
+    Optional<String> obstacle(VmEntry entry) {
+        return Optional.ofNullable(obstacles.get(entry.vm()));
+    }
+
     boolean isSlowFor(VmEntry entry) {
         return has(entry, flaw -> flaw == Part.Flaw.SLOW);
     }
@@ -93,6 +103,8 @@ final class HostFindings {
     }
 
     private Optional<Part.Flaw> flaw(Part part) {
-        return flawedNeeds.contains(part.need()) ? Optional.ofNullable(flaws.get(part.key())) : Optional.empty();
+        return flawedNeeds.contains(part.need()) && !Port.isPort(part)
+                ? Optional.ofNullable(flaws.get(part.key()))
+                : Optional.empty();
     }
 }

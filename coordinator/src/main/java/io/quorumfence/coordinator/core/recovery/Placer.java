@@ -5,6 +5,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -38,13 +39,18 @@ final class Placer {
     private final Map<VmId, Traits> traits = new HashMap<>();
 
     /** What is the same for a start of the VM on any host. */
-    private record Traits(VmPolicy policy, Optional<String> tie, boolean isContested) {}
+    private record Traits(VmPolicy policy, Optional<String> tie, boolean isContested, List<Port> fixedPorts) {}
 
     private static final class Load {
         private final Set<VmId> vms = new HashSet<>();
         private final Map<String, VmEntry> groups = new HashMap<>();
+        private final Occupants occupants;
         private long committedMiB;
         private long arrivingMiB;
+
+        Load(HostId host) {
+            occupants = new Occupants(host);
+        }
     }
 
     Placer(RecoverySettings settings, Catalog catalog, CellFacts facts, Map<HostId, HostFindings> reports) {
@@ -155,6 +161,11 @@ final class Placer {
                 .count();
     }
 
+    /** How many VMs run on the host or are placed there. */
+    int vmsOn(HostId host) {
+        return load(host).vms.size();
+    }
+
     /** What the host can give to VMs of other hosts. */
     long freeMiB(HostId host) {
         return unavailable(host).isPresent() ? 0 : Math.max(0, Math.min(availableMiB(host), uncommittedMiB(host)));
@@ -224,13 +235,15 @@ final class Placer {
                         .objection(
                                 entry,
                                 move,
-                                traits(entry).policy().hostsOrDefault().contains(host)));
+                                traits(entry).policy().hostsOrDefault().contains(host)))
+                .or(() -> load(host).occupants.objection(entry, traits(entry).fixedPorts()))
+                .or(() -> report(host).obstacle(entry));
     }
 
     private Traits traits(VmEntry entry) {
         return traits.computeIfAbsent(entry.vm(), vm -> {
             VmPolicy policy = catalog.policy(entry);
-            return new Traits(policy, entry.tie(policy), catalog.diskUsers().isContested(entry));
+            return new Traits(policy, entry.tie(policy), catalog.diskUsers().isContested(entry), Port.fixed(entry));
         });
     }
 
@@ -257,6 +270,7 @@ final class Placer {
         if (!load.vms.add(entry.vm())) {
             return false;
         }
+        load.occupants.add(entry);
         load.committedMiB += entry.profile().memoryMiB();
         catalog.policy(entry).apartOrDefault().forEach(group -> load.groups.put(group, entry));
         return true;
@@ -271,6 +285,6 @@ final class Placer {
     }
 
     private Load load(HostId host) {
-        return loads.computeIfAbsent(host, id -> new Load());
+        return loads.computeIfAbsent(host, Load::new);
     }
 }

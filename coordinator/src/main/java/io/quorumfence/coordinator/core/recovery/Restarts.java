@@ -9,6 +9,8 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.message.StartRefusal;
+import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -34,6 +36,7 @@ final class Restarts {
     private final StartPace pace = new StartPace();
     private final EditPause edits = new EditPause();
     private final StartOrder order = new StartOrder();
+    private final FixedPortsFirst ports = new FixedPortsFirst(VmFailure.Kind.START);
     private final Map<VmId, Attempt> attempts = new TreeMap<>();
     private List<Health> healthSeen = List.of();
     private long requests;
@@ -76,6 +79,10 @@ final class Restarts {
         List<VmEntry> due = new ArrayList<>(pass.inOrder(pass.facts::isDown));
         due.addAll(pass.inOrder(entry -> pass.facts.mayBeDown(entry) && !pass.facts.isDown(entry)));
         edits.observe(due, pass.nowNs);
+        ports.observe(due.stream()
+                .filter(entry ->
+                        !Port.of(entry).isEmpty() && pass.exclusion(entry).isEmpty())
+                .toList());
         order.observe(
                 pass,
                 due.stream()
@@ -149,6 +156,11 @@ final class Restarts {
             return outlook(entry, Phase.WAITING, StartOrder.CODE, awaited.get()).to(destination);
         }
         if (!attempt.isPending && attempt.permit == null && attempt.isDue(pass.nowNs)) {
+            Optional<String> rival = ports.objection(pass, entry, destination);
+            if (rival.isPresent()) {
+                return outlook(entry, Phase.WAITING, StartRefusal.THROTTLED.code(), rival.get())
+                        .to(destination);
+            }
             if (!hasTurn(pass, entry)) {
                 return outlook(
                                 entry,

@@ -81,7 +81,9 @@ final class PlannerRig {
     }
 
     VmEntry vm(HostId host, long memoryMiB, VmPolicy policy) {
-        return vm(host, new VmProfile("vm", memoryMiB, List.of(), policy, false, "", false, List.of()));
+        return vm(
+                host,
+                new VmProfile("vm" + catalog.sequence(), memoryMiB, List.of(), policy, false, "", false, List.of()));
     }
 
     VmEntry vm(HostId host) {

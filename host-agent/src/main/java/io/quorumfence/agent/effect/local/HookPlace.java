@@ -26,14 +26,19 @@ import java.util.stream.Stream;
  */
 public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file) {
     private static final String OURS = "urn:quorumfence:hook:1";
+    private static final Path HOOKS = Path.of("/etc/libvirt/hooks");
+    private static final List<Path> DAEMONS = List.of(Path.of("/run/libvirtd.pid"), Path.of("/run/virtqemud.pid"));
 
     /** On a host as distributions lay it out. */
     public static HookPlace ofHost(Path program, Path file) {
-        return new HookPlace(
-                Path.of("/etc/libvirt/hooks"),
-                List.of(Path.of("/run/libvirtd.pid"), Path.of("/run/virtqemud.pid")),
-                program,
-                file);
+        return new HookPlace(HOOKS, DAEMONS, program, file);
+    }
+
+    /** Whether this host's libvirt has a qemu or network hook besides ours. */
+    public static boolean hasOthers() throws IOException {
+        DaemonRoot root = rootOfDaemon(DAEMONS);
+        return !installed(root, HOOKS.resolve("qemu"), false).isEmpty()
+                || !installed(root, HOOKS.resolve("network"), false).isEmpty();
     }
 
     /**
@@ -52,8 +57,8 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
 
     public Found look() {
         try {
-            DaemonRoot root = rootOfDaemon();
-            List<Path> installed = installed(root);
+            DaemonRoot root = rootOfDaemon(daemons);
+            List<Path> installed = installed(root, hooks.resolve("qemu"), true);
             return new Found(mode(), installed, trouble(root, installed));
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new Found(HookMode.OFF, List.of(), Optional.of("the hook cannot be checked: " + Causes.of(e)));
@@ -71,22 +76,22 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
                 .orElse(HookMode.OFF);
     }
 
-    private List<Path> installed(DaemonRoot root) throws IOException {
-        List<Path> candidates = new ArrayList<>(List.of(hooks.resolve("qemu")));
-        Path more = hooks.resolve("qemu.d");
+    private static List<Path> installed(DaemonRoot root, Path hook, boolean ours) throws IOException {
+        List<Path> candidates = new ArrayList<>(List.of(hook));
+        Path more = Path.of(hook + ".d");
         if (Files.isDirectory(root.find(more))) {
             try (Stream<Path> entries = Files.list(root.find(more))) {
                 entries.sorted().forEach(entry -> candidates.add(more.resolve(entry.getFileName())));
             }
         }
-        List<Path> ours = new ArrayList<>();
+        List<Path> matching = new ArrayList<>();
         for (Path candidate : candidates) {
             Path found = root.find(candidate);
-            if (Files.isRegularFile(found) && Files.isExecutable(found) && isOurs(found)) {
-                ours.add(candidate);
+            if (Files.isRegularFile(found) && Files.isExecutable(found) && isOurs(found) == ours) {
+                matching.add(candidate);
             }
         }
-        return ours;
+        return matching;
     }
 
     /** Of any release: each has the name of its mark in it. */
@@ -122,7 +127,7 @@ public record HookPlace(Path hooks, List<Path> daemons, Path program, Path file)
     }
 
     /** A daemon in a container has its own /etc. One that is not running will start with the host's. */
-    private DaemonRoot rootOfDaemon() throws IOException {
+    private static DaemonRoot rootOfDaemon(List<Path> daemons) throws IOException {
         for (Path daemon : daemons) {
             Optional<DaemonRoot> root = rootOf(daemon);
             if (root.isPresent()) {

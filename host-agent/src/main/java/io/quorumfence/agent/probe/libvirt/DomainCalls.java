@@ -4,6 +4,7 @@ import com.sun.jna.Library;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.IntByReference;
+import com.sun.jna.ptr.NativeLongByReference;
 import com.sun.jna.ptr.PointerByReference;
 import org.jspecify.annotations.Nullable;
 import org.libvirt.jna.ConnectionPointer;
@@ -60,4 +61,17 @@ interface DomainCalls extends Library {
             int flags);
 
     int virDomainFree(Pointer domain);
+
+    @Nullable
+    Pointer virSecretLookupByUUIDString(ConnectionPointer connection, String uuid);
+
+    /** For the caller to free. */
+    @Nullable
+    Pointer virSecretGetXMLDesc(Pointer secret, int flags);
+
+    /** For the caller to free; null if the secret has no value or is private. */
+    @Nullable
+    Pointer virSecretGetValue(Pointer secret, NativeLongByReference size, int flags);
+
+    int virSecretFree(Pointer secret);
 }

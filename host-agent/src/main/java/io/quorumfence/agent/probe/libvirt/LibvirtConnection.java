@@ -3,6 +3,7 @@ package io.quorumfence.agent.probe.libvirt;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.IntByReference;
+import com.sun.jna.ptr.NativeLongByReference;
 import com.sun.jna.ptr.PointerByReference;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
@@ -71,6 +72,26 @@ public final class LibvirtConnection extends Connect {
         }
         Native.free(Pointer.nativeValue(capabilities));
         return cpu.isEmpty() || calls.virConnectCompareHypervisorCPU(vcp, binary, arch, machine, type, cpu, 0) != 0;
+    }
+
+    /** True for any private secret, of which libvirt does not tell. The value never reaches the Java heap. */
+    public boolean secretMayHaveValue(String uuid) throws LibvirtException {
+        DomainCalls calls = LibvirtRuntime.get().calls();
+        Pointer secret = calls.virSecretLookupByUUIDString(vcp, uuid);
+        if (secret == null) {
+            return false;
+        }
+        Pointer xml = calls.virSecretGetXMLDesc(secret, 0);
+        boolean isPrivate = xml != null && xml.getString(0).contains("private='yes'");
+        Native.free(Pointer.nativeValue(xml));
+        NativeLongByReference size = new NativeLongByReference();
+        Pointer value = isPrivate ? null : calls.virSecretGetValue(secret, size, 0);
+        if (value != null) {
+            value.clear(size.getValue().longValue());
+            Native.free(Pointer.nativeValue(value));
+        }
+        calls.virSecretFree(secret);
+        return isPrivate || value != null;
     }
 
     /** All domains, active or not. One whose state cannot be read has state 0. */

@@ -62,12 +62,15 @@ final class DeviceXml {
                 .forEach(device -> found.add(DiskXml.DEVICE + device.getAttribute("type") + " passthrough", Use.SAME));
         for (String tag : List.of("secret", "encryption")) {
             Xml.elements(started.getElementsByTagName(tag)).forEach(secret -> {
-                found.named("secret ", secret.getAttribute("uuid") + secret.getAttribute("secret"));
+                found.named(Part.SECRET, secret.getAttribute("uuid") + secret.getAttribute("secret"));
                 found.named(SECRET_USAGE, secret.getAttribute("usage"));
             });
         }
         found.cpu(started, running);
         found.tuning(started);
+        Xml.all(started, "devices", "graphics", "listen")
+                .forEach(listen -> found.named(Vitals.NETWORK, listen.getAttribute("network")));
+        PortXml.ports(started, running).forEach(port -> found.parts.add(port.asPart()));
         return found.parts;
     }
 

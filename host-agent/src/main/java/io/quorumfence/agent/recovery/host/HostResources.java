@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Flaw;
 import io.quorumfence.model.recovery.Part.Sight;
+import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.Vitals;
 import java.io.IOException;
 import java.net.NetworkInterface;
@@ -40,6 +41,8 @@ public final class HostResources {
     private final Map<Path, MountProbe> probes = new ConcurrentHashMap<>();
     private volatile Map<String, MountProbe> probeOfPath = Map.of();
     private volatile Set<String> others = Set.of();
+    private volatile Set<String> bridgeless = Set.of();
+    private volatile boolean hasSiteHook;
     private volatile Map<String, Optional<Place>> places = Map.of();
     private volatile Identities identities = new Identities(new Mounts(List.of()), BlockDevices.OF_HOST);
 
@@ -125,6 +128,19 @@ public final class HostResources {
         return sights;
     }
 
+    /** Tells a missing part that the site's hook may still make from one that will stay missing. Does not block. */
+    public Sight beforeStart(Part part, Sight sight) {
+        boolean isMissing = sight.flaw().equals(Optional.of(Flaw.MISSING)) && part.use() != Part.Use.OPTIONAL;
+        return hasSiteHook && isMissing && canBeMade(part.need()) ? Sight.of(Flaw.UNPREPARED) : sight;
+    }
+
+    /** A file that a mounted share lacks is gone, or the share is another one. */
+    private boolean canBeMade(String need) {
+        return path(need)
+                .map(path -> !identities.isShared(path) && !path.startsWith("/sys/"))
+                .orElse(need.startsWith(INTERFACE) || bridgeless.contains(need));
+    }
+
     /** The file or device behind a need, if that is known. Does not block. */
     public Optional<String> path(String need) {
         return path(need, places.getOrDefault(need, Optional.empty()));
@@ -150,6 +166,18 @@ public final class HostResources {
 
     /** Begins to look for these needs. */
     public void probe(Set<String> needs, Set<String> ofHypervisor) throws IOException {
+        probe(needs, ofHypervisor, Map.of(), false);
+    }
+
+    /**
+     * The same on a libvirt host.
+     *
+     * @param networks by name, the bridge of each active network, or the devices of which it needs one
+     * @param siteHook as {@link Hypervisor#hasSiteHook}
+     */
+    public void probe(Set<String> needs, Set<String> ofHypervisor, Map<String, List<String>> networks, boolean siteHook)
+            throws IOException {
+        hasSiteHook = siteHook;
         Set<String> found = new HashSet<>(ofHypervisor);
         try (Stream<Path> interfaces = Files.list(Path.of("/sys/class/net"))) {
             interfaces.forEach(nic -> found.add(INTERFACE + nic.getFileName()));
@@ -161,6 +189,12 @@ public final class HostResources {
         }
         hugePages("nr_hugepages")
                 .forEach((kiB, count) -> found.addAll(List.of(HUGE_PAGES, HUGE_PAGES + " of " + kiB + "kB")));
+        bridgeless = networks.entrySet().stream()
+                .filter(network -> !network.getValue().isEmpty()
+                        && network.getValue().stream().noneMatch(device -> found.contains(INTERFACE + device)))
+                .map(network -> Vitals.NETWORK + network.getKey())
+                .collect(Collectors.toSet());
+        found.removeAll(bridgeless);
         others = found;
         Mounts mounts = Mounts.read();
         identities = new Identities(mounts, BlockDevices.OF_HOST);
@@ -192,7 +226,7 @@ public final class HostResources {
 
     /** For a part that is no file or device. */
     Sight named(Part part, Optional<Place> place) {
-        if (part.need().startsWith(DiskXml.DEVICE)) {
+        if (part.need().startsWith(DiskXml.DEVICE) || Port.isPort(part)) {
             return Sight.present(part.ids());
         }
         return place.map(found -> Sight.present(found.ids()))

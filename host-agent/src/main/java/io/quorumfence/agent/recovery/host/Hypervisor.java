@@ -194,6 +194,11 @@ public interface Hypervisor {
         return false;
     }
 
+    /** Whether a hook other than ours runs before each start, and may make a bridge or volume for it. */
+    default boolean hasSiteHook() {
+        return false;
+    }
+
     /** Empty if its VMs have no guests. */
     default Optional<GuestAccess> guests() {
         return Optional.empty();

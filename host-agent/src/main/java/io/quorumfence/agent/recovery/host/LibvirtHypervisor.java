@@ -1,9 +1,11 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.effect.local.HookPlace;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection.DomainState;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -229,7 +231,9 @@ public final class LibvirtHypervisor implements Hypervisor {
         return Stream.of(
                         names("network ", Connect::listNetworks),
                         names("pool ", Connect::listStoragePools),
-                        names("secret ", Connect::listSecrets))
+                        names(
+                                Part.SECRET,
+                                libvirt -> LibvirtSecrets.withValue(libvirt).toArray(String[]::new)))
                 .flatMap(Function.identity())
                 .collect(Collectors.toSet());
     }
@@ -249,8 +253,18 @@ public final class LibvirtHypervisor implements Hypervisor {
         return hookEnforces.getAsBoolean();
     }
 
+    @Override
+    public boolean hasSiteHook() {
+        try {
+            return HookPlace.hasOthers();
+        } catch (IOException e) {
+            LOG.debug("cannot read libvirt's hooks: {}", e.getMessage());
+            return false;
+        }
+    }
+
     private interface Listing {
-        String[] of(Connect connect) throws LibvirtException;
+        String[] of(LibvirtConnection connection) throws LibvirtException;
     }
 
     private Stream<String> names(String kind, Listing listing) {

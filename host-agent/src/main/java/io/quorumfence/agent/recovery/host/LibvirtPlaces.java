@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.libvirt.LibvirtException;
 import org.libvirt.Secret;
 import org.libvirt.StoragePool;
@@ -30,6 +31,7 @@ final class LibvirtPlaces {
     private final boolean refreshes;
     private final Map<String, Long> rescannedNs;
     private final Map<String, Element> pools = new HashMap<>();
+    private @Nullable List<String> secrets;
 
     private LibvirtPlaces(LibvirtConnection connection, boolean refreshes, Map<String, Long> rescannedNs) {
         this.rescannedNs = rescannedNs;
@@ -71,7 +73,10 @@ final class LibvirtPlaces {
     }
 
     private boolean hasSecretFor(String usage) throws LibvirtException {
-        for (String uuid : connection.listSecrets()) {
+        if (secrets == null) {
+            secrets = LibvirtSecrets.withValue(connection);
+        }
+        for (String uuid : secrets) {
             Secret secret = connection.secretLookupByUUIDString(uuid);
             try {
                 if (usage.equals(secret.getUsageID())) {

@@ -66,6 +66,8 @@ public final class StartCheck {
                 disks.put(path, file.look());
             }
         });
+        parts.forEach(
+                part -> sights.computeIfPresent(part.need(), (need, sight) -> resources.beforeStart(part, sight)));
         Set<String> accounted =
                 known.stream().flatMap(need -> resources.path(need).stream()).collect(Collectors.toSet());
         // Only now are the mounts known that the look has set off.
