@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         exitCodeOnExecutionException = Exit.SOFTWARE,
         footer = {
             "",
-            "With the agent's package also: doctor, cell init|apply|enforce|rejoin|connect, record, replay, config.",
+            "With the agent's package also: doctor, cell init|apply|enforce|rejoin|connect, record, replay, config,",
+            "vm dumpxml|edit|define.",
             "",
             "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;",
             "64 the command line or the request is wrong; 69 no coordinator answers; 70 internal error;",

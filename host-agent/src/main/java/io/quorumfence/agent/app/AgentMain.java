@@ -9,6 +9,7 @@ import io.quorumfence.agent.cli.Rehearsal;
 import io.quorumfence.agent.cli.ReplayCommand;
 import io.quorumfence.agent.cli.StorageCheck;
 import io.quorumfence.agent.cli.StorageInit;
+import io.quorumfence.agent.cli.VmDefinitionCommand;
 import io.quorumfence.agent.cli.record.RecordCommand;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
@@ -54,6 +55,7 @@ import picocli.CommandLine.Spec;
             KeysCommand.class,
             CellSetupCommand.class,
             DoctorCommand.class,
+            VmDefinitionCommand.class,
             Rehearsal.class,
             AutoComplete.GenerateCompletion.class
         },

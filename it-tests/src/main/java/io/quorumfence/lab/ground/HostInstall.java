@@ -20,7 +20,7 @@ final class HostInstall {
                 .map(word -> "'" + word + "'")
                 .collect(Collectors.joining(" "));
         Path fresh = box.control().resolve("agent-command.new");
-        LabBoot.write(fresh, "#!/bin/sh\nexport QF_NATIVE='" + build.hostPrograms() + "'\nexec " + words + "\n");
+        LabBoot.write(fresh, "#!/bin/sh\nexport QF_NATIVE='" + build.hostPrograms() + "'\nexec " + words + " \"$@\"\n");
         try {
             Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
             Files.move(fresh, box.control().resolve("agent-command"), StandardCopyOption.ATOMIC_MOVE);

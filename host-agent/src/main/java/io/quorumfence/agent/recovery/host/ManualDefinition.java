@@ -1,0 +1,73 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
+import java.io.IOException;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.libvirt.Domain;
+import org.libvirt.LibvirtException;
+import org.w3c.dom.Element;
+import org.xml.sax.SAXParseException;
+
+/** Stores a definition that an operator has chosen in this host's libvirt. Calls block. */
+public final class ManualDefinition {
+    private ManualDefinition() {}
+
+    /** Whether the VM last wrote other disks than its stored definition names, as after a hot-plug. */
+    public static boolean disksDiffer(Definition definition) throws IOException {
+        return !definition.persistent().isEmpty() && !disks(definition.live()).equals(disks(definition.persistent()));
+    }
+
+    /** Without its UUID, libvirt would make a second VM on the same disks. */
+    public static void requireUuid(String xml, VmId vm) throws IOException {
+        Element domain;
+        try {
+            domain = Xml.parse(xml);
+        } catch (IOException e) {
+            throw new IOException(
+                    "the definition is not well-formed XML"
+                            + (e.getCause() instanceof SAXParseException at ? " in line " + at.getLineNumber() : ""),
+                    e);
+        }
+        if (!Xml.text(domain, "uuid").strip().equalsIgnoreCase(vm.toString())) {
+            throw new IOException("the definition must keep <uuid>" + vm + "</uuid>");
+        }
+    }
+
+    /**
+     * Touches no disk and no firmware state.
+     *
+     * @param extras the autostart, snapshots and checkpoints to apply
+     * @param warnings gets libvirt's reason for each of them that it refuses
+     * @return the digest of what libvirt has stored
+     */
+    public static String define(String uri, String xml, Definition.Extras extras, Consumer<String> warnings)
+            throws IOException {
+        try {
+            LibvirtConnection connection = LibvirtConnection.open(uri);
+            try {
+                Domain domain = connection.domainDefineXML(xml);
+                try {
+                    DomainStart.restore(domain, extras).forEach(warnings);
+                    return DomainReader.digest(DomainReader.storedXml(domain));
+                } finally {
+                    domain.free();
+                }
+            } finally {
+                LibvirtSession.close(connection);
+            }
+        } catch (LibvirtException e) {
+            throw new IOException("libvirt: " + e.getMessage(), e);
+        }
+    }
+
+    private static Set<String> disks(String xml) throws IOException {
+        return DiskXml.parts(Xml.parse(xml)).stream()
+                .filter(part -> part.use().writesDisk())
+                .map(Part::need)
+                .collect(Collectors.toSet());
+    }
+}
