@@ -168,6 +168,7 @@ public final class Coordinator implements AutoCloseable {
             Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, config, registry);
             CoordinatorWatch others = new CoordinatorWatch(vertx, config.cells());
             CellPictures pictures = new CellPictures(gate, recovery, others::of);
+            new AlertRelay(gate, calls, pictures).start(vertx);
             FailoverMetrics.bind(registry, gate, pictures::risks, others::of);
             config.cells().keySet().forEach(cell -> ConditionMetrics.bind(registry, pictures, cell));
             GateApi api = new GateApi(vertx, gate, history, registry::scrape, document, pictures);

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine;
@@ -20,7 +21,11 @@ final class RecoveryScreens {
     static List<String> table(List<PlannedVm> vms) {
         Table table = new Table().row("VM", "HOST", "STATE", "TO", "REASON");
         vms.forEach(vm -> table.row(
-                vm.name(), vm.host(), vm.state(), Objects.requireNonNullElse(vm.destination(), "-"), reason(vm)));
+                vm.name(),
+                vm.host(),
+                RecoveryRefusal.RESTARTED_PAUSED.is(vm.code()) ? "paused" : vm.state(),
+                Objects.requireNonNullElse(vm.destination(), "-"),
+                reason(vm)));
         return vms.isEmpty() ? List.of() : table.lines();
     }
 }

@@ -71,7 +71,7 @@ public final class CellAlerts {
 
     /** An agent raises these for a coordinator. They concern VMs, not that agent's host. */
     private static boolean isRelayed(String code) {
-        return repeatsRecovery(code) || AlertCode.START_ORDER_TIMEOUT.is(code);
+        return repeatsRecovery(code) || AlertCode.START_ORDER_TIMEOUT.is(code) || AlertCode.TWO_WRITERS.is(code);
     }
 
     /** Whether the alert only repeats the {@link HostState} of a host. */

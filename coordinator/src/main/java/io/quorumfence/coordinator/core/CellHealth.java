@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.core;
 
 import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.model.message.AlertCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +20,7 @@ public record CellHealth(Level level, List<String> problems) {
         HEALTHY,
         /** Something is wrong, or would be when the next host is lost. */
         DEGRADED,
-        /** Nothing could be decided now. */
+        /** Nothing could be decided now, or a disk has two writers. */
         CRITICAL
     }
 
@@ -41,7 +42,8 @@ public record CellHealth(Level level, List<String> problems) {
                 .forEach(host -> problems.add(HostSentences.text(host, view)));
         problems.addAll(ofVms);
         alerts.stream().filter(alert -> alert.host() != null).forEach(alert -> problems.add(line(alert)));
-        boolean isCritical = CellAlerts.critical(view).isPresent();
+        boolean isCritical = CellAlerts.critical(view).isPresent()
+                || alerts.stream().anyMatch(alert -> AlertCode.TWO_WRITERS.is(alert.code()));
         return new CellHealth(
                 isCritical ? Level.CRITICAL : problems.isEmpty() ? Level.HEALTHY : Level.DEGRADED, problems);
     }

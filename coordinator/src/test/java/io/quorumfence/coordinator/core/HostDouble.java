@@ -34,6 +34,7 @@ final class HostDouble {
     final List<VmId> vms = new ArrayList<>();
     final Set<VmId> bestEffort = new HashSet<>();
     boolean vmsComplete = true;
+    String vmState = "running";
     List<AgentStatus.StorageLane> storages = List.of(new AgentStatus.StorageLane("s1", "ok", 100L, 2L, ""));
 
     @Nullable
@@ -66,7 +67,7 @@ final class HostDouble {
                 new OwnVms(
                         vms.stream()
                                 .map(vm -> new OwnVms.OwnVm(
-                                        vm, "vm", 4711, "running", bestEffort.contains(vm) ? "best-effort" : ""))
+                                        vm, "vm", 4711, vmState, bestEffort.contains(vm) ? "best-effort" : ""))
                                 .toList(),
                         vmsComplete),
                 record,

@@ -6,6 +6,7 @@ import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
+import io.quorumfence.agent.recovery.core.VmLookup;
 import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
@@ -207,6 +208,12 @@ public final class RecoveryAgent {
                 immediate(RecoveryCalls.MIGRATE, false, RecoveryCalls.Migrate.class, migrator::migrate),
                 immediate(RecoveryCalls.RESET, false, RecoveryCalls.Run.class, health::reset),
                 immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
+                immediate(RecoveryCalls.RAISE, false, RecoveryCalls.Alerts.class, this::raise),
+                immediate(
+                        VmLookup.PATH,
+                        true,
+                        VmLookup.Request.class,
+                        request -> replica.call(core -> VmLookup.of(request, core, cell.get()))),
                 new ApiCall<>(
                         PeerFeed.CHANGES,
                         true,
@@ -231,16 +238,24 @@ public final class RecoveryAgent {
 
     private CompletableFuture<Record> poll(RecoveryCalls.Poll poll) {
         enable();
-        alerts.polled(
-                poll.alerts().stream()
-                        .map(alert -> new ActiveAlert(alert.code(), alert.text(), AlertSubject.CELL))
-                        .toList(),
-                System.nanoTime());
+        alerts.polled(ofCell(poll.alerts()), System.nanoTime());
         return loaded.thenCompose(done -> replica.changed(poll.cursor(), POLL_WAIT_MS))
                 .thenApplyAsync(
                         news -> new RecoveryCalls.Report(
                                 replica.since(poll.cursor()), survey.capacity(watch.trouble())),
                         calls);
+    }
+
+    /** Kept with the agent's own alerts, which expire without a further call. */
+    private Receipt raise(RecoveryCalls.Alerts raised) {
+        ownAlerts.polled(ofCell(raised.alerts()), System.nanoTime());
+        return Receipt.ACCEPTED;
+    }
+
+    private static List<ActiveAlert> ofCell(List<RecoveryCalls.Notice> notices) {
+        return notices.stream()
+                .map(alert -> new ActiveAlert(alert.code(), alert.text(), AlertSubject.CELL))
+                .toList();
     }
 
     private Receipt edit(RecoveryCalls.Edit edit) {

@@ -194,6 +194,10 @@ public enum AlertCode implements Message {
             "too-few-hosts",
             "Fewer than half of the hosts are up, so no host can be fenced.",
             "Bring hosts back. For a dead host, run qf host confirm-dead HOST --why TEXT."),
+    TWO_WRITERS(
+            "two-writers",
+            "Two VMs use one disk, or one VM runs on two hosts. Data is being damaged now.",
+            "Stop one of them at once with virsh destroy on its host. Then check the guest's file systems."),
     UPLINK_DOWN(
             "uplink-down",
             "The uplink of a VM network has no carrier.",

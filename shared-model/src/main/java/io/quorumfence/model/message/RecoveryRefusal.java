@@ -5,7 +5,8 @@ public enum RecoveryRefusal implements RefusalCode {
     NO_HOST(
             "no-host",
             "No host can take the VM.",
-            "Fix the cause on any one host. The VM then starts there by itself."),
+            "Fix the cause on any one host. The VM then starts there by itself."
+                    + " To change its definition, run qf vm edit VM as root on a host."),
     NOT_MIGRATED(
             "not-migrated",
             "No host accepted the VM's migration.",
@@ -17,7 +18,8 @@ public enum RecoveryRefusal implements RefusalCode {
     START_FAILED(
             "start-failed",
             "libvirt failed to start the VM on every host that was tried.",
-            "Fix the cause that libvirt gives, then run qf vm retry VM."),
+            "Fix the cause that libvirt gives, then run qf vm retry VM."
+                    + " To change its definition, run qf vm edit VM as root on a host."),
     CRASH_LOOP(
             "crash-loop",
             "The VM crashed too many times in a row.",
@@ -83,6 +85,10 @@ public enum RecoveryRefusal implements RefusalCode {
             "mode-manual",
             "The VM is down, and recovery.mode is manual.",
             "Start it by hand, or set recovery.mode to restart."),
+    RESTARTED_PAUSED(
+            "restarted-paused",
+            "The VM was restarted paused, and its guest has not booted.",
+            "Run virsh resume VM on HOST."),
     AT_RISK(
             "at-risk",
             "The VM would not come back after the loss of its host.",

@@ -1,5 +1,6 @@
 package io.quorumfence.model.recovery;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,6 +23,10 @@ public record VmProfile(
         String pinned,
         boolean startsAtBoot,
         List<String> warnings) {
+    /** One of the {@code warnings}, so that every release keeps and shows it. */
+    public static final String CAME_BACK_PAUSED =
+            "it came back paused, as it was before the failure, and its guest has not booted";
+
     private static final String SAVED = "its memory was saved there when the host shut down";
 
     public VmProfile {
@@ -44,6 +49,20 @@ public record VmProfile(
     /** Saved while its host shut down. Every release leaves a VM that starts at boot on its own host. */
     public VmProfile saved() {
         return new VmProfile(name, memoryMiB, needs, policy, bestEffort, SAVED, true, warnings);
+    }
+
+    /** Whether recovery started it paused, and nobody has resumed it since. */
+    public boolean cameBackPaused() {
+        return warnings.contains(CAME_BACK_PAUSED);
+    }
+
+    public VmProfile withCameBackPaused(boolean isPaused) {
+        List<String> next = new ArrayList<>(warnings);
+        next.remove(CAME_BACK_PAUSED);
+        if (isPaused) {
+            next.add(CAME_BACK_PAUSED);
+        }
+        return new VmProfile(name, memoryMiB, needs, policy, bestEffort, pinned, startsAtBoot, next);
     }
 
     public boolean resumes() {

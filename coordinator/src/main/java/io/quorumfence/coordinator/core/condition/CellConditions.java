@@ -27,6 +27,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.VmNames;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -36,11 +37,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes the pictures of one cell. It remembers only which VMs each failed host had. One thread owns it. */
+/** Makes the pictures of one cell. It remembers failed hosts and suspected second writers. One thread owns it. */
 public final class CellConditions {
     private static final int VMS_SHOWN_MAX = 200;
 
     private final Failures failures = new Failures();
+    private final TwoWriters writers = new TwoWriters();
 
     /**
      * Call it about once a second at least.
@@ -55,9 +57,13 @@ public final class CellConditions {
     public CellPicture next(CellView view, Optional<Planner> recovery, Risks risks, CoordinatorCensus coordinators) {
         VmNames names = names(view.state(), recovery);
         FailoverOutlook outlook = FailoverOutlook.of(view);
-        List<Alert> raised = Stream.concat(
-                        CellAlerts.of(view, outlook, names).stream(), coordinators.alert(outlook).stream())
-                .toList();
+        List<Alert> damage = writers.next(view, recovery, names);
+        List<Alert> raised = new ArrayList<>(damage);
+        // An agent only repeats what a coordinator has found, and goes on for some seconds after the end.
+        CellAlerts.of(view, outlook, names).stream()
+                .filter(alert -> !AlertCode.TWO_WRITERS.is(alert.code()))
+                .forEach(raised::add);
+        coordinators.alert(outlook).ifPresent(raised::add);
         List<Alert> alerts = raised.stream()
                 .filter(alert -> !AlertCode.FAILOVER_SUSPENDED.is(alert.code()))
                 .filter(alert -> recovery.isEmpty() || !CellAlerts.repeatsRecovery(alert.code()))
@@ -76,7 +82,7 @@ public final class CellConditions {
                 view.state().cell().value(),
                 Health.valueOf(health.level().name()),
                 Stream.concat(
-                                view.hold().text().stream(),
+                                Stream.concat(damage.stream().limit(1).map(Alert::text), view.hold().text().stream()),
                                 Headlines.summary(incidents, List.copyOf(hosts.values()), VmCounts.of(all)).stream())
                         .toList(),
                 incidents,
@@ -110,7 +116,18 @@ public final class CellConditions {
                 .filter(vm -> vm.state() == VmState.DOWN && !VmConditions.isLeftAlone(vm))
                 .map(VmCondition::name)
                 .toList();
-        return down.isEmpty() ? List.of() : List.of(Headlines.areDown(down.size()) + ": " + Phrases.some(down) + ".");
+        List<String> paused = vms.stream()
+                .filter(VmConditions::cameBackPaused)
+                .map(VmCondition::name)
+                .toList();
+        List<String> problems = new ArrayList<>();
+        if (!down.isEmpty()) {
+            problems.add(Headlines.areDown(down.size()) + ": " + Phrases.some(down) + ".");
+        }
+        if (!paused.isEmpty()) {
+            problems.add(Phrases.count(paused.size(), "VM") + " came back paused: " + Phrases.some(paused) + ".");
+        }
+        return problems;
     }
 
     private static Map<HostId, HostCondition> hosts(

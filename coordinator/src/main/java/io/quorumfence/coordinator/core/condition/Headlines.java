@@ -43,7 +43,10 @@ final class Headlines {
         Long restartInMs = restartInMs(host, view).orElse(null);
         VmCounts counts = VmCounts.of(vms);
         String ago = agoMs == null ? "" : " " + Phrases.roughly(agoMs) + " ago";
-        String ofVms = ofVms(counts, moved, restarts, restartInMs);
+        long paused = vms.stream().filter(VmConditions::cameBackPaused).count();
+        String ofVms = Phrases.joined(
+                ofVms(counts, moved, restarts, restartInMs),
+                paused == 0 ? "" : Phrases.count(paused, "VM") + " came back paused.");
         String headline = host.state() == HostState.SUSPECTED
                         && view.hold().remainingMs(host.host()).isPresent()
                 ? host.host() + " fell silent" + ago + " and may still be running. "

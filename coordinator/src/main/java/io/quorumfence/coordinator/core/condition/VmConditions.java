@@ -19,6 +19,7 @@ import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.StartRefusal;
@@ -96,6 +97,10 @@ final class VmConditions {
 
     static boolean isLeftAlone(VmCondition vm) {
         return LEFT_ALONE.contains(vm.code());
+    }
+
+    static boolean cameBackPaused(VmCondition vm) {
+        return vm.state() == VmState.PAUSED && RecoveryRefusal.RESTARTED_PAUSED.is(vm.code());
     }
 
     /** The VMs in the newest heartbeat that a peer has read. */
@@ -204,7 +209,9 @@ final class VmConditions {
         HostId destination = outlook != null && outlook.phase() == VmOutlook.Phase.MIGRATING
                 ? outlook.destination()
                 : place.incoming();
-        if (destination != null && !destination.equals(place.host())) {
+        boolean hasTwoWriters = alerts.getOrDefault(vm.vm(), List.of()).stream()
+                .anyMatch(alert -> AlertCode.TWO_WRITERS.is(alert.code()));
+        if (destination != null && !destination.equals(place.host()) && !hasTwoWriters) {
             return condition(vm, VmState.MIGRATING, place.host(), destination, VmReasons.NONE);
         }
         VmReasons.Why why = outlook != null && outlook.host().equals(place.host())
@@ -214,7 +221,12 @@ final class VmConditions {
             return condition(vm, VmState.RUNNING, place.host(), null, why);
         }
         boolean isExplained = !why.code().isEmpty() && !VmOutlook.isAboutRisk(why.code());
-        return condition(vm, VmState.PAUSED, place.host(), null, isExplained ? why : VmReasons.paused(libvirtState));
+        return condition(
+                vm,
+                VmState.PAUSED,
+                place.host(),
+                null,
+                isExplained ? why : reasons.paused(vm, place.host(), libvirtState));
     }
 
     /** No host lists it, and it is not proven to have stopped. */

@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Rung;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
@@ -14,6 +15,7 @@ import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +48,13 @@ final class VmReasons {
         this.recovery = recovery;
     }
 
-    static Why paused(String libvirtState) {
+    Why paused(VmRef vm, HostId host, String libvirtState) {
+        if (recovery.flatMap(planner -> planner.catalog().vm(VmId.of(vm.vm())))
+                .filter(entry -> entry.profile().cameBackPaused())
+                .isPresent()) {
+            String code = RecoveryRefusal.RESTARTED_PAUSED.code();
+            return new Why(code, sentence(VmProfile.CAME_BACK_PAUSED), Remedies.ofRefusal(code, host, vm));
+        }
         return new Why("", "libvirt reports it as " + libvirtState + ".", "");
     }
 

@@ -3,8 +3,10 @@ package io.quorumfence.coordinator.core.recovery;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmProfile;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -106,6 +108,10 @@ final class LossPlans {
                 .map(why -> "it restarts only on its own host: " + why)
                 .or(() -> Optional.ofNullable(plans.get(entry.at().host())).map(plan -> plan.risks.get(entry.vm())))
                 .ifPresent(risks::add);
+        if (entry.profile().cameBackPaused() && (risks.size() == 1 || !pass.counts(entry))) {
+            return VmOutlook.of(
+                    entry, Phase.RUNNING, RecoveryRefusal.RESTARTED_PAUSED.code(), VmProfile.CAME_BACK_PAUSED);
+        }
         if (risks.isEmpty() || pass.isLeftAlone(entry)) {
             boolean isOlder = entry.machine() == null && !pass.isLeftAlone(entry);
             return VmOutlook.of(entry, Phase.RUNNING, isOlder ? VmOutlook.OLDER_AGENT : "", isOlder ? OLDER : "");

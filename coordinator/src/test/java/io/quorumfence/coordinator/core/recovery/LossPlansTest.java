@@ -12,6 +12,7 @@ import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -155,5 +156,13 @@ class LossPlansTest {
         }
         rig.run(hosts.size());
         assertThat(rig.planner.outlooks()).hasSize(600).allMatch(vm -> vm.code().equals(VmOutlook.AT_RISK));
+    }
+
+    @Test
+    void saysThatAVmCameBackPaused() {
+        VmEntry vm = rig.vm(H1, VmProfile.plain("db", 128).withCameBackPaused(true));
+        rig.run(8);
+        assertThat(rig.outlook(vm).code()).isEqualTo("restarted-paused");
+        assertThat(rig.alerts()).isEmpty();
     }
 }

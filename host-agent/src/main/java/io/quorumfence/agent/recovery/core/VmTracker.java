@@ -105,7 +105,11 @@ final class VmTracker {
         restarted.add(entry.vm());
         catalog.publishRun(
                 entry.started(new Location(self, bootId, id), entry.profile())
-                        .described(entry.profile(), machine == null ? null : machine.on(self)),
+                        .described(
+                                entry.profile()
+                                        .withCameBackPaused(definition.paused()
+                                                && !entry.profile().resumes()),
+                                machine == null ? null : machine.on(self)),
                 definition.with(definition.extrasOrNone().sent()));
     }
 
@@ -142,7 +146,10 @@ final class VmTracker {
         Definition definition = found.description().definition().with(extras);
         Machine machine = Descriptions.machine(
                 self, found, extras, known == null ? null : known.entry().machine());
-        VmProfile profile = Descriptions.profile(found.description().profile(), machine);
+        VmProfile profile = Descriptions.profile(found.description().profile(), machine)
+                .withCameBackPaused(definition.paused()
+                        && known != null
+                        && known.entry().profile().cameBackPaused());
         if (known == null
                 || known.entry().state() != State.RUNNING
                 || !known.entry().at().equals(at)) {

@@ -1,0 +1,65 @@
+package io.quorumfence.coordinator.app;
+
+import io.quorumfence.coordinator.agents.AgentAddress;
+import io.quorumfence.coordinator.agents.HttpAgentCalls;
+import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.live.CellPictures;
+import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.recovery.RecoveryCalls;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Has one agent per cell deliver alerts about two writers, with or without recovery. Runs on the gate's loop. */
+final class AlertRelay {
+    private static final Logger LOG = LoggerFactory.getLogger(AlertRelay.class);
+    private static final long PERIOD_MS = 1_000;
+    private static final long CALL_MS = 2_000;
+
+    private final GateLoop gate;
+    private final HttpAgentCalls calls;
+    private final CellPictures pictures;
+    private final Set<CellId> busy = new HashSet<>();
+
+    AlertRelay(GateLoop gate, HttpAgentCalls calls, CellPictures pictures) {
+        this.gate = gate;
+        this.calls = calls;
+        this.pictures = pictures;
+    }
+
+    void start(Vertx vertx) {
+        vertx.setPeriodic(
+                PERIOD_MS,
+                timer -> gate.state()
+                        .cells()
+                        .keySet()
+                        .forEach(cell -> pictures.latest(cell).ifPresent(picture -> relay(cell, picture))));
+    }
+
+    /** All coordinators try the agents in one order, so that an alert is delivered once. An older agent refuses. */
+    private void relay(CellId cell, CellPicture picture) {
+        RecoveryCalls.Alerts body = new RecoveryCalls.Alerts(picture.status().alerts().stream()
+                .filter(alert -> AlertCode.TWO_WRITERS.is(alert.code()))
+                .map(alert -> new RecoveryCalls.Notice(alert.code(), Phrases.joined(alert.text(), alert.nextStep())))
+                .toList());
+        if (body.alerts().isEmpty() || !busy.add(cell)) {
+            return;
+        }
+        Future<byte[]> taken = Future.failedFuture("no agent answers");
+        for (AgentAddress agent : picture.view().hosts().stream()
+                .sorted()
+                .filter(host -> picture.view().recent(host).isPresent())
+                .flatMap(host -> gate.address(cell, host).stream())
+                .toList()) {
+            taken = taken.recover(cause -> calls.post(agent, RecoveryCalls.RAISE, body, CALL_MS));
+        }
+        taken.onFailure(cause -> LOG.debug("no agent of {} takes the alert: {}", cell, cause.getMessage()))
+                .onComplete(result -> busy.remove(cell));
+    }
+}

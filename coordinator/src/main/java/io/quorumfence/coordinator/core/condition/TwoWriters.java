@@ -1,0 +1,156 @@
+package io.quorumfence.coordinator.core.condition;
+
+import io.quorumfence.coordinator.core.AgentReport;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.VmRefs;
+import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.OwnVms;
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.VmNames;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.DiskUsers;
+import io.quorumfence.model.recovery.VmEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds what no hook has prevented: one VM that runs on two hosts, and two VMs that use one disk. */
+final class TwoWriters {
+    /** Hosts are polled at different moments, so both may list a VM as running just after its migration. */
+    private static final long CONFIRM_NS = TimeUnit.MILLISECONDS.toNanos(2_500);
+
+    private static final int ALERTS_MAX = 20;
+
+    /** One side of a live migration is always paused. A "process" is a qemu that libvirt does not know. */
+    private static final Set<String> EXECUTING = Set.of("running", "blocked", "process");
+
+    /** @param polledNs when its host was asked */
+    private record Copy(HostId host, boolean executes, long polledNs) {}
+
+    /** Without names, on which two hosts may disagree. */
+    private record Case(List<VmId> vms, List<HostId> hosts, String disk) {}
+
+    private record Finding(List<VmId> vms, List<Copy> copies, String disk, String text) {
+        Case key() {
+            return new Case(vms, copies.stream().map(Copy::host).toList(), disk);
+        }
+    }
+
+    private final Map<Case, Long> sinceNs = new HashMap<>();
+    private List<DiskUsers.Clash> clashes = List.of();
+    private long clashesSequence = -1;
+
+    List<Alert> next(CellView view, Optional<Planner> recovery, VmNames names) {
+        Map<VmId, List<Copy>> copies = copies(view);
+        List<Finding> found = new ArrayList<>();
+        copies.forEach((vm, all) -> {
+            if (all.size() > 1) {
+                runsTwice(vm, all, view).ifPresent(found::add);
+            }
+        });
+        recovery.ifPresent(planner -> clashes(planner.catalog())
+                .forEach(clash -> sharesDisk(clash, copies).ifPresent(found::add)));
+        sinceNs.keySet().retainAll(found.stream().map(Finding::key).collect(Collectors.toSet()));
+        return found.stream()
+                .filter(finding -> isConfirmed(finding, view.nowNs()))
+                .sorted(Comparator.comparing(Finding::text))
+                .limit(ALERTS_MAX)
+                .map(finding -> new Alert(
+                        AlertCode.TWO_WRITERS.code(),
+                        "Data is being damaged now: " + finding.text + ".",
+                        AlertCode.TWO_WRITERS.remedy(),
+                        null,
+                        finding.vms.stream().map(vm -> VmRefs.of(names, vm)).toList(),
+                        List.of()))
+                .toList();
+    }
+
+    private boolean isConfirmed(Finding finding, long nowNs) {
+        long firstNs = sinceNs.computeIfAbsent(finding.key(), key -> nowNs);
+        return finding.copies.stream().allMatch(copy -> copy.polledNs - firstNs >= CONFIRM_NS);
+    }
+
+    private static Map<VmId, List<Copy>> copies(CellView view) {
+        Map<VmId, List<Copy>> copies = new HashMap<>();
+        view.state().agents().forEach((host, track) -> {
+            AgentReport.Answered answer = track.lastAnswer();
+            if (answer != null
+                    && view.recent(host).filter(TwoWriters::hasTrueStates).isPresent()) {
+                for (OwnVms.OwnVm vm : answer.status().own().vms()) {
+                    copies.computeIfAbsent(vm.vm(), id -> new ArrayList<>())
+                            .add(new Copy(host, EXECUTING.contains(vm.state()), answer.startedNs()));
+                }
+            }
+        });
+        return copies;
+    }
+
+    /** An incomplete list repeats libvirt's last answer, and libvirt takes a frozen VM for a running one. */
+    private static boolean hasTrueStates(AgentStatus status) {
+        return status.own().complete()
+                && status.alerts().stream().noneMatch(alert -> AlertCode.VMS_FROZEN.is(alert.code()));
+    }
+
+    private static Optional<Finding> runsTwice(VmId vm, List<Copy> all, CellView view) {
+        List<Copy> running = all.stream().filter(Copy::executes).distinct().toList();
+        List<String> writers = running.stream()
+                .map(copy -> named(
+                        view.recent(copy.host)
+                                .flatMap(status -> status.own().find(vm))
+                                .map(OwnVms.OwnVm::name)
+                                .filter(name -> !name.isEmpty())
+                                .orElseGet(vm::toString),
+                        copy.host))
+                .toList();
+        return running.size() < 2
+                ? Optional.empty()
+                : Optional.of(
+                        new Finding(List.of(vm), running, "", Phrases.list(writers) + " are running copies of one VM"));
+    }
+
+    /** One of the two may be paused: it would resume on a disk that has changed under it. */
+    private static Optional<Finding> sharesDisk(DiskUsers.Clash clash, Map<VmId, List<Copy>> copies) {
+        List<Copy> both = Stream.of(clash.writer(), clash.other())
+                .flatMap(entry -> copies.getOrDefault(entry.vm(), List.of()).stream()
+                        .filter(copy -> copy.host.equals(entry.at().host()))
+                        .limit(1))
+                .toList();
+        if (both.size() < 2 || both.stream().noneMatch(Copy::executes)) {
+            return Optional.empty();
+        }
+        String writer =
+                named(clash.writer().profile().name(), clash.writer().at().host());
+        String other = named(clash.other().profile().name(), clash.other().at().host());
+        return Optional.of(new Finding(
+                List.of(clash.writer().vm(), clash.other().vm()),
+                both,
+                clash.disk(),
+                clash.bothWrite()
+                        ? writer + " and " + other + " both write " + clash.disk()
+                        : writer + " writes " + clash.disk() + ", a backing file of " + other));
+    }
+
+    private List<DiskUsers.Clash> clashes(Catalog catalog) {
+        if (clashesSequence != catalog.sequence()) {
+            clashesSequence = catalog.sequence();
+            clashes = catalog.diskUsers().clashes(entry -> entry.state() == VmEntry.State.RUNNING);
+        }
+        return clashes;
+    }
+
+    private static String named(String name, HostId host) {
+        return "VM " + name + " on " + host;
+    }
+}
