@@ -27,9 +27,9 @@ steps:
       run: |
         virsh checkpoint-create-as app first
         virsh qemu-monitor-command app --hmp 'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "write 0 2M"'
-  - slow: {host: h2, storage: vm, path: increment, what: writes, by: 300ms}
+  - slow: {host: h2, storage: vm, path: /increment, what: writes, by: 300ms}
   - shell: {on: h2, run: "virsh backup-begin app {here}/push.xml; sleep 1; virsh domjobinfo app"}
-  - mend: {host: h2, storage: vm, path: increment}
+  - mend: {host: h2, storage: vm, path: /increment}
   - shell:
       on: h2
       run: |

@@ -107,6 +107,8 @@ final class DefinitionMutants {
         return List.of(
                 agent("arrival-stays-transient", "StoredDefinitions", "active.migrated()", "false")
                         .shownBy("recovery-after-plain-migration"),
+                agent("arrival-keeps-old-disks", "Arrivals", "outdated.put(copy.vm(), copy);", "")
+                        .shownBy("recovery-updates-on-arrival"),
                 agent("last-definition-removed", file, "isTransient(entry) ||", "")
                         .shownBy("recovery-keeps-last-definition"),
                 agent("edit-on-source-removed", file, "copy.upkeepOrNone().unique()", "false")

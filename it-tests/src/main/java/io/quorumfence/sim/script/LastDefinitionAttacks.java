@@ -33,10 +33,11 @@ final class LastDefinitionAttacks {
                         "recovery-after-late-update",
                         "the disks change again meanwhile",
                         LastDefinitionAttacks::lateUpdate),
+                attack("recovery-refuses-last-definition", "its host missed a snapshot", LastDefinitionAttacks::missed),
                 attack(
-                        "recovery-refuses-last-definition",
-                        "its host missed a snapshot",
-                        LastDefinitionAttacks::missed));
+                        "recovery-updates-on-arrival",
+                        "the VM meets an outdated definition",
+                        LastDefinitionAttacks::outdated));
     }
 
     private static void migratePlainly(RecoveryStage cell, int from, int to) {
@@ -112,5 +113,14 @@ final class LastDefinitionAttacks {
         cell.run(2 * START_MS);
         mustStore(cell, 2, old);
         cell.stage.must(!cell.runs(VM), "DEFINITION", "the old definition has started");
+    }
+
+    private static void outdated(RecoveryStage cell) {
+        migratePlainly(cell, 1, 2);
+        cell.recovery.stallFeeds(cell.h(1), true);
+        cell.run(6 * START_MS);
+        snapshot(cell);
+        migratePlainly(cell, 2, 1);
+        mustStore(cell, 1, cell.live());
     }
 }

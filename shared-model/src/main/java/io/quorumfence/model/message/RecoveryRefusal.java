@@ -39,7 +39,8 @@ public enum RecoveryRefusal implements RefusalCode {
     NEWER_OVERLAY(
             "newer-overlay",
             "An unknown image lies on top of one of the VM's disks.",
-            "If the VM last wrote it, define the VM with it. If not, move it away and run qf vm retry VM."),
+            "If a backup job made it, move it away and run qf vm retry VM."
+                    + " Define the VM with it only if an external snapshot made it and the VM ran on it."),
     DEFINITION_GONE(
             "definition-gone",
             "The VM's definition disappeared from its host across a reboot.",

@@ -17,7 +17,7 @@ final class Arrivals {
     private final HostCatalog catalog;
     /** How the sources of migrations had their VMs defined. */
     private final Map<VmId, Definition> sources = new TreeMap<>();
-    /** The copies that were out of date when their VMs came. */
+    /** The copies that may have been out of date when their VMs came. */
     private final Map<VmId, LocalCopy> outdated = new TreeMap<>();
 
     Arrivals(HostCatalog catalog) {

@@ -54,13 +54,12 @@ final class KeptDefinitions {
             Optional<Definition> current) {
         Upkeep old = before == null ? Upkeep.NONE : before.upkeepOrNone();
         List<String> named = before == null ? List.of() : before.disks();
+        boolean isSame = machine.stored().equals(stored.digest());
         List<String> pending = unused(stored.disks(), machine).stream()
-                .filter(disk -> old.pending().contains(disk) || (isEdited && !named.contains(disk)))
+                .filter(disk -> isSame || old.pending().contains(disk) || (isEdited && !named.contains(disk)))
                 .toList();
         // Once the disks differ, the digests no longer tell whether anything else does.
-        boolean hasEdits = hasStaleDisk(stored.disks(), pending, machine)
-                ? old.unique() || isEdited
-                : !machine.stored().equals(stored.digest());
+        boolean hasEdits = hasStaleDisk(stored.disks(), pending, machine) ? old.unique() || isEdited : !isSame;
         boolean hasOnlyAutostart = stored.autostart()
                 && current.map(known -> !known.extrasOrNone().autostart()).orElse(old.unique());
         return new Upkeep(

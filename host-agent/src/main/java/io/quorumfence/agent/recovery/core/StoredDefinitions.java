@@ -74,8 +74,11 @@ final class StoredDefinitions {
                         .ifPresent(entry -> {
                             if (active.migrated()) {
                                 arrivals.migrates(entry, scan.cell().hookEnforces());
+                                // The VM may be here before the news of its last snapshot.
+                                find(vm).ifPresent(arrivals::meetsOutdated);
+                            } else {
+                                noteIfOutdated(vm);
                             }
-                            noteIfOutdated(vm);
                         }));
     }
 

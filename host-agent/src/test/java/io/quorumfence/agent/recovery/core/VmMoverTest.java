@@ -11,6 +11,8 @@ import io.quorumfence.agent.recovery.host.Definition.Extras;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.List;
@@ -111,5 +113,26 @@ class VmMoverTest {
 
     private static HostEntry joinedIn(UUID boot) {
         return new HostEntry(H1, new Incarnation(1, boot), false);
+    }
+
+    @Test
+    void doesNotListAVmAsShutOffWhileLibvirtStillUndefinesIt() {
+        source.core
+                .catalog()
+                .merge(new Bundle(
+                        List.of(), List.of(), List.of(new Catalog.Drain(CoreHost.H1, 1, true, "", "")), null));
+        source.definition = new Definition("<domain/>", "<domain/>", false);
+        send();
+        source.end(Hypervisor.End.MOVED, false, false);
+        assertThat(source.core
+                        .survey(part -> Part.Sight.present(List.of()), source.nowNs)
+                        .shutOff())
+                .isEmpty();
+        mover.ended(ORDER, Optional.empty(), source.nowNs);
+        source.scan();
+        assertThat(source.core
+                        .survey(part -> Part.Sight.present(List.of()), source.nowNs)
+                        .shutOff())
+                .containsExactly("v1");
     }
 }

@@ -149,4 +149,33 @@ class DomainPartsTest {
                 .extracting(Part::need)
                 .containsExactly("cpu kvm\tx86_64\tq35\t\t");
     }
+
+    @Test
+    void needsOnlyTheFirstCdOfABootListWithoutAHardDisk() throws IOException {
+        String xml = "<domain><os><boot dev='cdrom'/></os><devices>" + DISK + CDROM + CDROM + "</devices></domain>";
+        assertThat(DiskXml.parts(Xml.parse(xml)))
+                .extracting(Part::use)
+                .endsWith(Part.Use.AS_AT_HOME, Part.Use.OPTIONAL);
+        assertThat(DiskXml.parts(Xml.parse(xml.replace("</os>", "<boot dev='hd'/></os>"))))
+                .extracting(Part::use)
+                .endsWith(Part.Use.OPTIONAL, Part.Use.OPTIONAL);
+    }
+
+    @Test
+    void leavesOutAUsbDriveWithItsMedium() throws IOException {
+        String usb = CDROM.replace("<readonly/>", "<readonly/><target bus='usb'/>");
+        assertThat(DomainXml.without(domain(DISK + usb), Set.of("path /i.iso"))).doesNotContain("cdrom");
+    }
+
+    @Test
+    void updatesSwitchedAndDetachedDisksAndKeepsPendingOnes() throws IOException {
+        String stored = domain(disk("vda", "/base") + disk("vdb", "/detached") + disk("vdc", "/next") + CDROM);
+        String live = domain(disk("vda", "/top") + disk("vdc", "/old"));
+        assertThat(parts(DefinitionUpdates.withDisksOf(stored, live, List.of("path /next"))))
+                .isEqualTo(parts(domain(disk("vda", "/top") + disk("vdc", "/next") + CDROM)));
+    }
+
+    private static String disk(String target, String file) {
+        return "<disk type='file'><source file='" + file + "'/><target dev='" + target + "'/></disk>";
+    }
 }

@@ -140,4 +140,25 @@ class StartCheckTest {
         return part.flawIn(
                 requireNonNull(check(part, List.of(), Set.of()).sights().get(part.need())));
     }
+
+    @Test
+    void passesOverAScratchFileUntilItIsKnownToBeDeleted() throws IOException {
+        String scratch = overlay("scratch", disk.toString()).toString();
+        assertThat(found(List.of(new Machine.Leftover(scratch, Machine.Leftover.IN_BACKUP)), Set.of()))
+                .isEmpty();
+        assertThat(found(List.of(new Machine.Leftover(scratch, Machine.Leftover.DELETED)), Set.of()))
+                .isPresent();
+    }
+
+    @Test
+    void passesOverAnUnpublishedBackupFileOnlyWhileItIsEmpty() throws IOException {
+        ByteBuffer image = ByteBuffer.allocate(16_384)
+                .put(header(disk.toString()))
+                .putInt(36, 2)
+                .putLong(40, 8_192);
+        Path scratch = Files.write(Path.of(disk + ".1700000000"), image.array());
+        assertThat(found(List.of(), Set.of())).isEmpty();
+        Files.write(scratch, image.putLong(8_200, 1 << 16).array());
+        assertThat(found(List.of(), Set.of())).contains(scratch.toString());
+    }
 }
