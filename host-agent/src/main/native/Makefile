@@ -25,8 +25,8 @@ HELPER = helper.c helper_line.c helper_incarnation.c helper_run.c helper_list.c 
 	helper_targets.c helper_virsh.c helper_verdict.c helper_found.c helper_blows.c helper_disks.c helper_late.c \
 	helper_reader.c helper_sockets.c helper_report.c helper_kernel.c pidfd.c descriptors.c words.c
 POWER = power.c descriptors.c words.c
-HOOK = hook.c hook_files.c hook_ask.c hook_mark.c helper_list.c helper_identity.c helper_proc.c pidfd.c \
-	descriptors.c words.c
+HOOK = hook.c hook_files.c hook_ask.c hook_mark.c hook_start.c hook_ticket.c helper_list.c helper_identity.c \
+	helper_proc.c pidfd.c descriptors.c words.c
 STAND_IN_CORE = stand_in_core.c stand_in_brief.c stand_in_wire.c payload.c hmac.c
 STAND_IN = stand_in.c stand_in_host.c stand_in_net.c $(STAND_IN_CORE) keeper_realtime.c pidfd.c helper_proc.c \
 	descriptors.c words.c

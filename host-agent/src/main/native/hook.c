@@ -17,6 +17,7 @@
 #include "descriptors.h"
 #include "exits.h"
 #include "hook.h"
+#include "hook_start.h"
 #include "pidfd.h"
 #include "rawclock.h"
 
@@ -24,111 +25,10 @@
 #define REFUSED 1
 #define CONF_PATH "/var/lib/quorumfence/hook"
 #define CONF_S 3 /* for reading that */
-/* Of the deadline this much is kept from the agent, for what is to be done after its answer. */
-#define AFTER_NS (150 * QF_NS_PER_MS)
 
 static const char usage[] = "usage: qf-hook [--conf FILE] DOMAIN OPERATION SUB-OPERATION EXTRA < XML (by libvirt)\n"
                             "       qf-hook [--conf FILE] --let UUID --for SECONDS --why TEXT\n"
                             "       qf-hook [--conf FILE] --show";
-
-/* Shared with the supervisor, which speaks for a worker that hangs. */
-struct outcome {
-    char uuid[UUID_CHARS + 1];
-    bool told;     /* the worker has come to its end */
-    bool allowed;
-    bool let;      /* root lets this VM start */
-    bool spent;    /* and that word is used up for this start */
-    volatile unsigned wait_ms; /* the deadline, as the agent has moved it */
-    char glass[256];
-    char text[400];
-};
-
-static void refuse(struct outcome *outcome, const char *text) {
-    (void)snprintf(outcome->text, sizeof outcome->text, "%s", text);
-    outcome->allowed = false;
-}
-
-/* "TOKEN", and for a migration "TOKEN reservation NUMBER". */
-static bool read_allow(char *words, bool incoming, uint64_t *spent, uint64_t *reservation) {
-    static const char tail[] = " reservation ";
-    char *at = strstr(words, tail);
-    if (incoming != (at != NULL))
-        return false;
-    if (at == NULL)
-        return word_number(words, spent);
-    *at = '\0';
-    return word_number(words, spent) && word_number(at + sizeof tail - 1, reservation) && *reservation > 0;
-}
-
-/* "allow ..." or "refuse CODE TEXT". */
-static void read_answer(const struct hook_conf *conf, char *answer, bool incoming, struct outcome *outcome) {
-    uint64_t spent = 0;
-    uint64_t reservation = 0;
-    if (strncmp(answer, "allow ", 6) == 0 && read_allow(answer + 6, incoming, &spent, &reservation)) {
-        outcome->allowed = !barrier_stands(conf, spent); /* the last thing before the exec (rule 10) */
-        if (!outcome->allowed)
-            refuse(outcome, "fenced: another host is fencing this one over SSH");
-        else if (incoming && !xml_marked(STDOUT_FILENO, reservation))
-            refuse(outcome, "no-mark: the hook cannot add its marker to the VM's definition (1 MiB at most)");
-    } else if (strncmp(answer, "refuse ", 7) == 0) {
-        refuse(outcome, answer + 7);
-    } else {
-        refuse(outcome, "no-answer: the hook does not understand the agent's answer");
-    }
-}
-
-/* An older agent does not know the word "patient", and is asked again without it. */
-static void ask(const struct hook_conf *conf, const char *question, bool incoming, int64_t begun_ns,
-                struct outcome *outcome) {
-    static const char unknown[] = "refuse not-understood";
-    char line[200];
-    char answer[512];
-    char text[200];
-    const char *why = "";
-    int64_t since_ns = begun_ns - AFTER_NS;
-    (void)snprintf(line, sizeof line, "%s patient\n", question);
-    bool answered = agent_await(conf, line, since_ns, &outcome->wait_ms, answer, sizeof answer, &why);
-    if (answered && strncmp(answer, unknown, sizeof unknown - 1) == 0) {
-        (void)snprintf(line, sizeof line, "%s\n", question);
-        answered = agent_await(conf, line, since_ns, &outcome->wait_ms, answer, sizeof answer, &why);
-    }
-    if (answered) {
-        read_answer(conf, answer, incoming, outcome);
-        return;
-    }
-    if (raw_now() - since_ns >= (int64_t)outcome->wait_ms * QF_NS_PER_MS)
-        (void)snprintf(text, sizeof text, "no-answer: %s, within %u ms", why, outcome->wait_ms);
-    else
-        (void)snprintf(text, sizeof text, "no-answer: %s", why);
-    refuse(outcome, text);
-}
-
-static void start(const struct hook_conf *conf, bool incoming, int64_t begun_ns, struct outcome *outcome) {
-    char line[160];
-    int64_t deadline_ns = begun_ns + (int64_t)conf->deadline_ms * QF_NS_PER_MS - AFTER_NS;
-    if (!xml_uuid(STDIN_FILENO, deadline_ns, outcome->uuid)) {
-        outcome->uuid[0] = '\0';
-        refuse(outcome, "no-uuid: libvirt's XML did not name a UUID");
-        return;
-    }
-    /* Libvirt reads our output to its end, and looking at processes may hang in the kernel. */
-    if (!incoming && !descriptors_detach()) {
-        refuse(outcome, "no-answer: /dev/null cannot be opened");
-        return;
-    }
-    outcome->let = glass_stands(conf, outcome->uuid, outcome->glass, sizeof outcome->glass);
-    int64_t remains = incoming ? 0 : remains_of(outcome->uuid, begun_ns + (deadline_ns - begun_ns) / 3);
-    uint64_t reservation = incoming ? 0 : xml_reservation();
-    remains = remains < 0 ? 1 : remains;
-    if (reservation > 0)
-        (void)snprintf(line, sizeof line,
-                       "arrival v1 vm=%s reservation=%" PRIu64 " remains=%" PRId64 " asked=%" PRId64,
-                       outcome->uuid, reservation, remains, begun_ns);
-    else
-        (void)snprintf(line, sizeof line, "start v1 vm=%s incoming=%d remains=%" PRId64 " asked=%" PRId64,
-                       outcome->uuid, incoming ? 1 : 0, remains, begun_ns);
-    ask(conf, line, incoming, begun_ns, outcome);
-}
 
 static void log_it(int level, const char *what, const char *domain, const struct outcome *outcome) {
     openlog("qf-hook", LOG_PID, LOG_DAEMON);
@@ -138,7 +38,7 @@ static void log_it(int level, const char *what, const char *domain, const struct
 
 /* What root has let pass leaves its trace before it passes. Of a migration the start of its process uses it up. */
 static void let_pass(const struct hook_conf *conf, const char *domain, bool incoming, struct outcome *outcome) {
-    char text[700];
+    char text[ANSWER_CHARS + 300];
     char answer[64];
     const char *why = "";
     if (incoming) {
@@ -157,11 +57,18 @@ static void let_pass(const struct hook_conf *conf, const char *domain, bool inco
     (void)agent_ask(conf, "glass v1\n", raw_now() + AFTER_NS / 2, answer, sizeof answer, &why);
 }
 
-static void work(const struct hook_conf *conf, const char *domain, const char *operation, int64_t begun_ns,
-                 struct outcome *outcome) {
+static void work(const struct hook_conf *conf, const char *domain, const char *operation, struct outcome *outcome) {
     bool warn = conf->mode == MODE_WARN;
     bool incoming = strcmp(operation, "migrate") == 0;
-    start(conf, incoming, begun_ns, outcome);
+    if (xml_uuid(STDIN_FILENO, deadline_of(outcome), outcome->uuid)) {
+        if (incoming)
+            begin_migration(conf, domain, outcome);
+        else
+            begin_start(conf, outcome);
+    } else {
+        outcome->uuid[0] = '\0';
+        refuse(outcome, "no-uuid: libvirt's XML did not name a UUID");
+    }
     if (!outcome->allowed && outcome->let && !warn)
         let_pass(conf, domain, incoming, outcome);
     else if (!outcome->allowed)
@@ -170,14 +77,15 @@ static void work(const struct hook_conf *conf, const char *domain, const char *o
 }
 
 /* Libvirt is done with a VM: the agent may give its claim back. Nobody is refused anything for it. */
-static void release(const struct hook_conf *conf, int64_t begun_ns, struct outcome *outcome) {
+static void release(const struct hook_conf *conf, struct outcome *outcome) {
     char line[160];
     char answer[64];
     const char *why = "";
-    int64_t deadline_ns = begun_ns + (int64_t)conf->deadline_ms * QF_NS_PER_MS - AFTER_NS;
+    int64_t deadline_ns = deadline_of(outcome);
     outcome->allowed = true;
     if (xml_uuid(STDIN_FILENO, deadline_ns, outcome->uuid)) {
         int64_t said_ns = raw_now();
+        (void)ticket_discard(conf, mark_read(xml_text()));
         (void)snprintf(line, sizeof line, "released v1 vm=%s said=%" PRId64 "\n", outcome->uuid, said_ns);
         released_note(conf, outcome->uuid, said_ns); /* an agent that hears it may end before it has acted on it */
         (void)agent_ask(conf, line, deadline_ns, answer, sizeof answer, &why);
@@ -187,32 +95,32 @@ static void release(const struct hook_conf *conf, int64_t begun_ns, struct outco
 
 static bool is(const char *word, const char *other) { return strcmp(word, other) == 0; }
 
-static bool ends_in_time(int worker_fd, int64_t begun_ns, const struct outcome *outcome) {
-    unsigned waited_ms = 0;
-    while (waited_ms < outcome->wait_ms) {
-        waited_ms = outcome->wait_ms;
-        int64_t left = begun_ns + (int64_t)waited_ms * QF_NS_PER_MS - raw_now();
+/* The worker may move the deadline meanwhile. */
+static bool ends_in_time(int worker_fd, const struct outcome *outcome) {
+    int64_t waited_ns = 0;
+    while (waited_ns < deadline_of(outcome)) {
+        waited_ns = deadline_of(outcome);
+        int64_t left = waited_ns + AFTER_NS - raw_now();
         if (left > 0 && pidfd_await(worker_fd, (int)(left / QF_NS_PER_MS)))
             return true;
     }
     return false;
 }
 
-static void supervise(const struct hook_conf *conf, char **words, bool asks, int64_t begun_ns,
-                      struct outcome *outcome) {
+static void supervise(const struct hook_conf *conf, char **words, bool asks, struct outcome *outcome) {
     pid_t self = getpid();
     pid_t worker = fork();
     if (worker == 0) {
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != self)
             _exit(EXIT_UNAVAILABLE);
         if (asks)
-            work(conf, words[0], words[1], begun_ns, outcome);
+            work(conf, words[0], words[1], outcome);
         else
-            release(conf, begun_ns, outcome);
+            release(conf, outcome);
         _exit(EXIT_OK);
     }
     int fd = worker > 0 ? pidfd_of(worker) : -1;
-    if (fd < 0 || !ends_in_time(fd, begun_ns, outcome)) {
+    if (fd < 0 || !ends_in_time(fd, outcome)) {
         if (worker > 0)
             (void)kill(worker, SIGKILL); /* our child, not reaped */
         return;
@@ -225,6 +133,22 @@ static bool is_incoming(char **words) { return is(words[1], "migrate") && is(wor
 /* What may be refused. Any other refusal hurts what runs: libvirt stops a VM whose `reconnect` fails. */
 static bool is_start(char **words) { return is_incoming(words) || (is(words[1], "start") && is(words[2], "begin")); }
 
+/* An offline migration that breaks off stores nothing, but leaves a valid ticket in libvirt's memory. If a start has
+ * used that, this refusal makes libvirt end the new qemu while its guest is still in the firmware. */
+static int confirm_arrival(const struct hook_conf *conf, const char *domain) {
+    if (!ticket_discard(conf, mark_read(xml_text())) || conf->mode != MODE_ENFORCE || libvirt_receives(conf, domain))
+        return EXIT_OK;
+    say(NAME, "VM %.64s does not start here: permit-exists: another host owns it, and this start is no migration",
+        domain);
+    return REFUSED;
+}
+
+static bool has_started_with_mark(char **words) {
+    char uuid[UUID_CHARS + 1];
+    return is(words[1], "started") && xml_uuid(STDIN_FILENO, raw_now() + CONF_S * QF_NS_PER_S, uuid) &&
+           mark_read(xml_text()) != 0;
+}
+
 static int hook(const char *path, char **words) {
     bool incoming = is_incoming(words);
     bool asks = is_start(words);
@@ -232,13 +156,16 @@ static int hook(const char *path, char **words) {
     int64_t begun_ns = raw_now();
     struct hook_conf conf;
     memset(&conf, 0, sizeof conf);
-    if (!asks && !ends)
+    bool started = has_started_with_mark(words);
+    if (!asks && !ends && !started)
         return EXIT_OK;
     (void)alarm(CONF_S); /* a disk that hangs ends the hook by a signal, and that refuses too */
     enum conf_read read = conf_read(path, &conf);
     (void)alarm(0);
-    if (read == CONF_NONE || (read == CONF_OK && conf.mode == MODE_OFF) || (read == CONF_WRONG && ends))
+    if (read == CONF_NONE || (read == CONF_OK && conf.mode == MODE_OFF) || (read == CONF_WRONG && !asks))
         return EXIT_OK;
+    if (started)
+        return confirm_arrival(&conf, words[0]);
     if (read == CONF_WRONG) {
         say(NAME, "VM %.64s does not start here: %s cannot be used; start the agent, which rewrites it", words[0],
             path);
@@ -251,7 +178,8 @@ static int hook(const char *path, char **words) {
         return forgiving ? EXIT_OK : REFUSED;
     refuse(outcome, "no-answer: the deadline has passed");
     outcome->wait_ms = conf.deadline_ms;
-    supervise(&conf, words, asks, begun_ns, outcome);
+    outcome->since_ns = begun_ns;
+    supervise(&conf, words, asks, outcome);
     if (forgiving || (outcome->told && outcome->allowed))
         return EXIT_OK;
     if (outcome->let && (outcome->spent || (!outcome->told && !incoming && glass_spend(&conf, outcome->uuid)))) {

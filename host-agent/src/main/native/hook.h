@@ -15,6 +15,7 @@ struct hook_conf {
     char socket[100]; /* a socket's address holds no more */
     char run[100];
     unsigned deadline_ms;
+    char libvirt_root[100]; /* above etc/libvirt and run/libvirt; empty for "/" */
 };
 
 enum conf_read { CONF_OK, CONF_NONE, CONF_WRONG };
@@ -25,21 +26,37 @@ enum conf_read conf_read(const char *path, struct hook_conf *conf);
 /* Takes the UUID from a domain's XML on fd, and reads the rest of it away. False: there is none, or no end by then. */
 bool xml_uuid(int fd, int64_t deadline_ns, char uuid[UUID_CHARS + 1]);
 
-/* The reservation of a migration that the XML read last tells of, by xml_marked on this host; 0 if it tells of none. */
-uint64_t xml_reservation(void);
+/* The XML read last, or its first MiB. */
+const char *xml_text(void);
 
-/* Writes the XML read last to fd with the reservation in its metadata: libvirt takes it as the VM's definition, so that
- * the start of the process that takes the VM in can be told from any other start. False: it cannot be written. */
-bool xml_marked(int fd, uint64_t reservation);
+/* Writes the XML read last to fd with the ticket in its metadata, and libvirt takes that as the VM's definition.
+ * False: it cannot be written. */
+bool xml_marked(int fd, uint64_t ticket);
 
-/* What those two do, for a domain's XML in memory. Only the domain's own metadata counts, and it keeps one mark. */
+/* Makes the XML read last tell libvirt not to delete the state of its emulated TPM. */
+void xml_keep_tpm_state(void);
+
+/* The ticket in a domain's XML, or 0. Only the domain's own metadata counts, and it keeps one mark. */
 uint64_t mark_read(const char *xml);
-bool mark_write(int fd, const char *xml, uint64_t reservation);
+bool mark_write(int fd, const char *xml, uint64_t ticket);
+
+/* Makes the ticket of a migration that begins. NULL, or what the hook could not do, with errno. */
+const char *ticket_issue(const struct hook_conf *conf, const char *domain, uint64_t *ticket);
+
+/* True for the first start with this ticket, unless libvirt has stored the VM's definition meanwhile. */
+bool ticket_use(const struct hook_conf *conf, uint64_t ticket);
+
+/* Removes what is left of a ticket. After a start, true means that this start used it. */
+bool ticket_discard(const struct hook_conf *conf, uint64_t ticket);
+
+/* Whether libvirt's status file shows an incoming migration. libvirt writes it only after qemu has started. */
+bool libvirt_receives(const struct hook_conf *conf, const char *domain);
 
 /* A qemu of this VM, or one that does not say whose it is; 0 if there is none. Looks again until then. */
 int64_t remains_of(const char *uuid, int64_t until_ns);
 
-/* One line to the agent and one back, by the deadline. False with a reason. */
+/* One line to the agent and one back, by the deadline. False with a reason. An agent that answers "send" gets the XML
+ * read last, and then gives its answer. */
 bool agent_ask(const struct hook_conf *conf, const char *line, int64_t deadline_ns, char *answer, unsigned room,
                const char **why);
 

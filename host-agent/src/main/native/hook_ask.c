@@ -59,12 +59,23 @@ bool xml_uuid(int fd, int64_t deadline_ns, char uuid[UUID_CHARS + 1]) {
     return word_uuid(at, uuid) && at[UUID_CHARS] == '<';
 }
 
-uint64_t xml_reservation(void) {
-    return mark_read(xml);
+const char *xml_text(void) {
+    return xml;
 }
 
-bool xml_marked(int fd, uint64_t reservation) {
-    return xml_whole && mark_write(fd, xml, reservation);
+bool xml_marked(int fd, uint64_t ticket) {
+    return xml_whole && mark_write(fd, xml, ticket);
+}
+
+void xml_keep_tpm_state(void) {
+    static const char backend[] = "<backend type='emulator'";
+    static const char keep[] = " persistent_state='yes'";
+    char *at = strstr(xml, backend);
+    if (at == NULL || strstr(at, " persistent_state=") != NULL || strlen(xml) + sizeof keep > sizeof xml)
+        return;
+    at += sizeof backend - 1;
+    memmove(at + sizeof keep - 1, at, strlen(at) + 1);
+    memcpy(at, keep, sizeof keep - 1);
 }
 
 int64_t remains_of(const char *uuid, int64_t until_ns) {
@@ -134,12 +145,26 @@ static bool read_line(int fd, int64_t deadline_ns, char *line, unsigned room) {
     return false;
 }
 
+static bool send_xml(int fd, int64_t deadline_ns) {
+    for (const char *rest = xml; *rest != '\0';) {
+        if (!ready(fd, POLLOUT, deadline_ns))
+            return false;
+        ssize_t n = send(fd, rest, strlen(rest), MSG_NOSIGNAL);
+        if (n < 0 && errno != EINTR && errno != EAGAIN)
+            return false;
+        rest += n > 0 ? n : 0;
+    }
+    return shutdown(fd, SHUT_WR) == 0;
+}
+
 bool agent_ask(const struct hook_conf *conf, const char *line, int64_t deadline_ns, char *answer, unsigned room,
                const char **why) {
     int fd = asked(conf, line, deadline_ns, why);
     if (fd < 0)
         return false;
     bool answered = read_line(fd, deadline_ns, answer, room);
+    if (answered && strcmp(answer, "send") == 0)
+        answered = send_xml(fd, deadline_ns) && read_line(fd, deadline_ns, answer, room);
     (void)close(fd); /* the answer is in, or is not waited for */
     return answered;
 }

@@ -73,6 +73,8 @@ enum conf_read conf_read(const char *path, struct hook_conf *conf) {
         number > 60000)
         return CONF_WRONG;
     conf->deadline_ms = (unsigned)number;
+    if (!value_of(text, "libvirt-root", conf->libvirt_root, sizeof conf->libvirt_root))
+        conf->libvirt_root[0] = '\0';
     return CONF_OK;
 }
 

@@ -46,7 +46,7 @@ bool word_uuid(const char *text, char out[UUID_CHARS + 1]) {
 }
 
 void say(const char *program, const char *format, ...) {
-    char line[512];
+    char line[1280];
     int used = snprintf(line, sizeof line, "%s: ", program);
     if (used < 0)
         return;

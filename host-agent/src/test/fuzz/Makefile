@@ -3,8 +3,8 @@
 OUT ?= ../../../target/fuzz
 NATIVE = ../../main/native
 
-# hook.c and helper_proc.c are included by the files here.
-PARSERS = helper_line.c helper_list.c helper_identity.c hook_ask.c hook_files.c hook_mark.c lane_frames.c \
+# hook_start.c and helper_proc.c are included by the files here.
+PARSERS = helper_line.c helper_list.c helper_identity.c hook_ask.c hook_files.c hook_mark.c hook_ticket.c lane_frames.c \
 	lane_steps.c stand_in_core.c stand_in_brief.c stand_in_wire.c payload.c hmac.c pidfd.c descriptors.c words.c
 
 ifeq ($(COVERAGE),yes)

@@ -2,11 +2,7 @@
 #include <stdlib.h>
 
 #include "fuzz.h"
-
-int hook_main(int argc, char **argv);
-#define main hook_main
-#include "hook.c" /* for its static parser */
-#undef main
+#include "hook_start.c" /* for its static parser */
 
 #define RESERVATION UINT64_C(18446744073709551615)
 
@@ -24,6 +20,7 @@ void fuzz_domain_xml(const uint8_t *data, size_t size) {
     if (xml_uuid(fd, raw_now() + 60 * QF_NS_PER_S, uuid)) /* it becomes a file name and a word of a request */
         REQUIRE(strlen(uuid) == UUID_CHARS && strspn(uuid, "0123456789abcdef-") == UUID_CHARS);
     (void)close(fd);
+    xml_keep_tpm_state();
 
     char *xml = fuzz_text(data, size);
     (void)mark_read(xml);
@@ -50,12 +47,11 @@ void fuzz_hook_answer(const uint8_t *data, size_t size) {
     uint64_t reservation = 0;
     char *answer = fuzz_text(data, size);
     bool allows = is_allow(answer);
-    read_answer(&conf, answer, false, &outcome);
+    (void)read_answer(&conf, answer, false, &outcome);
     REQUIRE(allows || !outcome.allowed);
     REQUIRE(strnlen(outcome.text, sizeof outcome.text) < sizeof outcome.text);
     free(answer);
 
-    /* For a migration, read_answer would go on to write XML to standard output. */
     answer = fuzz_text(data, size);
     if (strncmp(answer, "allow ", 6) == 0 && read_allow(answer + 6, true, &spent, &reservation))
         REQUIRE(reservation > 0 && !allows);

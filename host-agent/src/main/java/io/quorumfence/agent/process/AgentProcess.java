@@ -209,6 +209,7 @@ public final class AgentProcess {
                 cell.hook(),
                 inbox,
                 recovery::refusal,
+                recovery.disks(),
                 () -> AgentFacts.hookExtraNs(requireLoop().state()),
                 clock::nowNs);
         DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery, local);

@@ -96,7 +96,7 @@ final class PeerFeed {
                 .compose(lacking -> fetch(plane, lacking))
                 .compose(done -> vertx.executeBlocking(
                         () -> {
-                            replica.run(core -> core.catalog().fetched(changes));
+                            replica.run(core -> core.fetched(peer, changes));
                             replica.updateMarks();
                             return changes;
                         },

@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
+import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
@@ -71,6 +72,7 @@ public final class RecoveryAgent {
     private final Supplier<Scan.Cell> cell;
     private final StartRunner starter;
     private final StartGuard guard;
+    private final HookDisks disks;
     private final HostSurvey survey;
     private final VmMigrator migrator;
     private final HostWatch watch;
@@ -119,6 +121,7 @@ public final class RecoveryAgent {
         health = new HealthWatch(replica, threads, host.hypervisor().guests(), ownAlerts);
         starter = new StartRunner(host);
         guard = new StartGuard(host, known, synced);
+        disks = new DiskQuestions(host, () -> known.join() || isEnabled.get(), synced);
         survey = new HostSurvey(host);
         watch = new HostWatch(host, survey, events);
         migrator = new VmMigrator(host, watch, spec.peers().doors());
@@ -161,6 +164,11 @@ public final class RecoveryAgent {
     /** Refuses a start from a definition that is out of date. May block for some seconds after the agent's start. */
     public Optional<ReplyCommand> refusal(RequestObservation.StartAsked asked) {
         return guard.refusal(asked);
+    }
+
+    /** Refuses a start on another VM's disk, while this agent keeps the catalog. */
+    public HookDisks disks() {
+        return disks;
     }
 
     /** False if recovery's catalog rules out a restart of the VM on that host; true without a catalog. */

@@ -40,6 +40,7 @@ public final class Mutants {
                         RecoveryMutants.all(),
                         DirectPermitMutants.all(),
                         DefinitionMutants.all(),
+                        SecondWriterMutants.all(),
                         HealthMutants.all(),
                         HoldMutants.all(),
                         FreezeMutants.all(),

@@ -86,6 +86,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         GuestAttacks.all(),
                         CatalogAttacks.all(),
                         ImageAttacks.all(),
+                        SecondWriterAttacks.all(),
                         DefinitionAttacks.all(),
                         LastDefinitionAttacks.all())
                 .flatMap(List::stream)

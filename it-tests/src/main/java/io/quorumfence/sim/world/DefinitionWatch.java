@@ -29,6 +29,15 @@ final class DefinitionWatch {
             cell.oracle.broken("DISK", start + ", which is a backing file since " + later.get(0));
         }
         judge(on, spec, later, start);
+        judgeDisk(on, spec, start);
+    }
+
+    /** The hook finds no other VM on the disk of one that somebody starts. */
+    void admitsDisk(SimHost on, VmId vm, SimImages.Image disk) {
+        judgeDisk(on, new VmSpec(vm, 0, disk, false), "the hook of " + on.id + " admits " + vm + " on " + disk.path());
+    }
+
+    private void judgeDisk(SimHost on, VmSpec spec, String start) {
         for (SimHost host : cell.hosts()) {
             host.vms.all().stream()
                     .filter(other -> !other.equals(spec.vm()))

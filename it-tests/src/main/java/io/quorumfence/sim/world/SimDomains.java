@@ -167,6 +167,11 @@ public final class SimDomains implements VmEvents {
     }
 
     @Override
+    public void released(VmId vm) {
+        recovery.agent(host).now(running -> running.core.disks().released(vm, host.nowNs()));
+    }
+
+    @Override
     public void stoppedByOwner(VmId vm) {
         int boot = host.boots;
         recovery.history.add(

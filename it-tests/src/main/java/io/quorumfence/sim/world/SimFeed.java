@@ -57,7 +57,7 @@ final class SimFeed {
     }
 
     private void finish(RecoveryCalls.Feed feed) {
-        reader.core.catalog().fetched(feed.changes());
+        reader.core.fetched(peer.host.id, feed.changes());
         cursor = feed.next();
         isTried = true;
         retryNs = 0;

@@ -16,6 +16,8 @@ import java.util.function.Function;
 
 /** The questions that one host's libvirt hook puts to the agent. Each result is the claim, if the VM is admitted. */
 final class SimHook {
+    Consumer<String> listener = question -> {};
+
     private final SimHost host;
     private final Map<VmId, Long> timedOutNs = new HashMap<>();
     /** How to end each question that has no answer yet. */
@@ -30,16 +32,34 @@ final class SimHook {
         return timedOutNs.getOrDefault(vm, Long.MIN_VALUE) >= sinceNs;
     }
 
-    /** Recovery sees the question before the fencing core does. */
-    void askStart(VmId vm, boolean incoming, Consumer<Optional<Long>> result) {
+    /**
+     * Recovery sees the question before the fencing core does.
+     *
+     * @param source the host from which the VM migrates
+     */
+    void askStart(VmId vm, Optional<SimHost> source, Consumer<Optional<Long>> result) {
         long askedNs = host.nowNs();
-        Runnable admit = () -> ask(vm, id -> new RequestObservation.StartAsked(id, vm, incoming, 0, askedNs), result);
+        Runnable admit = () -> {
+            listener.accept(source.isPresent() ? "reserve" : "start");
+            ask(vm, id -> new RequestObservation.StartAsked(id, vm, source.isPresent(), 0, askedNs), result);
+        };
         SimRecovery recovery = host.cell.recovery;
+        Runnable refuse = () -> result.accept(Optional.empty());
         if (recovery == null) {
             admit.run();
+        } else if (host.vms.hasOlderHook) {
+            recovery.agent(host).guard(vm, admit, refuse);
         } else {
-            recovery.agent(host).guard(vm, admit, () -> result.accept(Optional.empty()));
+            listener.accept("disks");
+            new SimDiskQuestion(host, recovery, vm, source)
+                    .ask(() -> recovery.agent(host).guard(vm, admit, refuse), refuse);
         }
+    }
+
+    void askArrival(VmId vm, long reservation, Consumer<Optional<Long>> result) {
+        long askedNs = host.nowNs();
+        listener.accept("arrival");
+        ask(vm, id -> new RequestObservation.ArrivalAsked(id, vm, reservation, 0, askedNs), result);
     }
 
     /** What the agent process that was asked has added to the deadline. */
@@ -51,7 +71,7 @@ final class SimHook {
     }
 
     /** The hook looks at what SSH fencing left as the last thing. */
-    void ask(VmId vm, Function<ReplyId, RequestObservation> question, Consumer<Optional<Long>> result) {
+    private void ask(VmId vm, Function<ReplyId, RequestObservation> question, Consumer<Optional<Long>> result) {
         int process = host.agent.process();
         Runnable hangUp = () -> result.accept(Optional.empty());
         connections.add(hangUp);

@@ -1,12 +1,12 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.observation.RequestObservation;
+import java.util.Optional;
 
 /**
- * A live migration between two hosts whose hooks ask, as libvirt does it: the destination's hook is asked as it begins
- * and again before the process that takes the guest in; that process is there with the source's until the guest has
- * gone over, and whichever is left over ends a while later. No hook on the source is asked.
+ * A live migration between two hosts whose hooks ask, as libvirt does it. The destination's hook asks for a reservation
+ * and then for the process that takes the guest in. That process is there with the source's until the guest has gone
+ * over, and whichever is left over ends a while later. No hook on the source is asked.
  */
 public final class SimMove {
     /** libvirt's default keepalive closes a connection that has been silent for so many seconds. */
@@ -43,15 +43,23 @@ public final class SimMove {
         if (!possible || from.vms.isHandedOver(vm) || to.vms.isRunning(vm) || !from.vms.leaving.add(vm)) {
             return;
         }
+        long mine = to.vms.hasOlderHook ? 0 : to.vms.comes(vm);
+        if (mine == 0 && !to.vms.hasOlderHook) {
+            over();
+            return;
+        }
         to.note("a migration of " + vm + " from " + from.id + " begins");
         watchDestination(to.boots, 0);
-        to.vms.hook.askStart(vm, true, yes -> {
-            if (yes.isEmpty()) {
-                to.note("the hook refuses the migration of " + vm);
-                over();
-            } else {
-                to.after(prepareNs, () -> prepare(yes.get()));
+        to.vms.hook.askStart(vm, Optional.of(from), yes -> {
+            if (yes.isPresent()) {
+                to.after(prepareNs, () -> prepare(yes.get(), mine == 0 ? to.vms.comes(vm) : mine));
+                return;
             }
+            to.note("the hook refuses the migration of " + vm);
+            if (to.vms.isStarting(vm, mine)) {
+                to.vms.fails(vm);
+            }
+            over();
         });
     }
 
@@ -80,14 +88,12 @@ public final class SimMove {
                         .isPresent();
     }
 
-    private void prepare(long reservation) {
-        long mine = to.vms.comes(vm);
-        long askedNs = to.nowNs();
-        if (mine == 0) {
+    private void prepare(long reservation, long mine) {
+        if (!to.vms.isStarting(vm, mine)) {
             over();
             return;
         }
-        to.vms.hook.ask(vm, id -> new RequestObservation.ArrivalAsked(id, vm, reservation, 0, askedNs), yes -> {
+        to.vms.hook.askArrival(vm, reservation, yes -> {
             if (!to.vms.isStarting(vm, mine)) {
                 over();
             } else if (yes.isEmpty()) {

@@ -40,11 +40,8 @@ public final class SimOwners {
     /** Management software starts a VM on a host that has no definition of it. It has the newest one. */
     VmSpec create(SimHost host, VmId vm) {
         Setup setup = setups.apply(vm);
-        VmSpec spec = latest(vm)
-                .filter(change ->
-                        change.kind != Kind.UNDEFINE && change.spec.disk().isOn(host))
-                .map(change -> change.spec)
-                .orElseGet(() -> images.write(vm, firstDisk(host, vm, setup), setup.persistent()));
+        VmSpec spec =
+                newest(host, vm).orElseGet(() -> images.write(vm, firstDisk(host, vm, setup), setup.persistent()));
         if (spec.persistent()) {
             recovery.domains(host).stored.put(vm, spec);
             if (setup.autostart() && host.config.hook().isAsked()) {
@@ -52,6 +49,18 @@ public final class SimOwners {
             }
         }
         return spec;
+    }
+
+    /** The disk that {@link #create} would give the VM, unless it would make a new one. */
+    Optional<Image> existingDisk(SimHost host, VmId vm) {
+        return newest(host, vm).map(VmSpec::disk).or(() -> Optional.ofNullable(inherited.get(vm)));
+    }
+
+    private Optional<VmSpec> newest(SimHost host, VmId vm) {
+        return latest(vm)
+                .filter(change ->
+                        change.kind != Kind.UNDEFINE && change.spec.disk().isOn(host))
+                .map(change -> change.spec);
     }
 
     /** An external snapshot. */
@@ -122,13 +131,18 @@ public final class SimOwners {
         return true;
     }
 
-    /** As virsh migrate --offline --persistent --undefinesource does. */
-    public void moveDefinition(SimHost from, SimHost to, VmId vm) {
+    /** As virsh migrate --offline --persistent does. The hook asks the agent nothing. */
+    public void copyDefinition(SimHost from, SimHost to, VmId vm) {
         recovery.domains(from).stored(vm).ifPresent(spec -> {
             recovery.domains(to).stored.put(vm, spec);
             recovery.domains(to).changed();
-            recovery.domains(from).undefine(vm);
         });
+    }
+
+    /** The same with --undefinesource. */
+    public void moveDefinition(SimHost from, SimHost to, VmId vm) {
+        copyDefinition(from, to, vm);
+        recovery.domains(from).undefine(vm);
     }
 
     /** The successor will be created on the VM's disk. */

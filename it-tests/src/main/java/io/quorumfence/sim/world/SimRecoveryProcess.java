@@ -82,7 +82,11 @@ final class SimRecoveryProcess {
 
     /** Whether it has the peers' catalogs and, by joining, has read their beats. */
     boolean hasNews() {
-        return feeds.stream().allMatch(SimFeed::isTried) && view().hasJoined(host.id, host.bootId);
+        return hasTriedPeers() && view().hasJoined(host.id, host.bootId);
+    }
+
+    boolean hasTriedPeers() {
+        return feeds.stream().allMatch(SimFeed::isTried);
     }
 
     boolean isWatching() {

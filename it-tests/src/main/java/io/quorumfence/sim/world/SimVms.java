@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,7 +54,7 @@ public final class SimVms {
     /** Qemu fails here at each start. */
     public boolean isQemuBroken;
 
-    /** Its hook never waits beyond the deadline. */
+    /** Its hook never waits beyond the deadline, compares no disks, and reserves as soon as a migration begins. */
     public boolean hasOlderHook;
 
     private long starts;
@@ -73,6 +74,11 @@ public final class SimVms {
     SimVms(SimHost host) {
         this.host = host;
         hook = new SimHook(host);
+    }
+
+    /** Tells each question of this host's hook, in the words of the recordings of real libvirt. */
+    public void onQuestion(Consumer<String> listener) {
+        hook.listener = listener;
     }
 
     public boolean isRunning(VmId vm) {
@@ -166,7 +172,7 @@ public final class SimVms {
     }
 
     private void ask(VmId vm, long mine, long execNs) {
-        hook.askStart(vm, false, yes -> {
+        hook.askStart(vm, Optional.empty(), yes -> {
             if (isStarting(vm, mine) && yes.isPresent()) {
                 exec(vm, mine, execNs);
             } else if (isStarting(vm, mine)) {
@@ -257,6 +263,8 @@ public final class SimVms {
     private void released(VmId vm) {
         if (host.config.hook().isAsked() && host.cell.chance(heardEnds)) {
             long saidNs = host.nowNs();
+            hook.listener.accept("released");
+            events.released(vm);
             host.after(host.cell.upTo(5 * SimCell.MILLI), () -> {
                 host.tmpfs.released.put(vm, saidNs);
                 if (host.agent.isUp()) {

@@ -14,6 +14,9 @@ interface VmEvents {
 
     default void migrated(VmId vm, SimHost to) {}
 
+    /** libvirt's release hook reaches the agent. */
+    default void released(VmId vm) {}
+
     default void stoppedByOwner(VmId vm) {}
 
     /** The list of active VMs may have changed. */

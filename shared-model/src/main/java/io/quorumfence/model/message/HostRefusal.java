@@ -36,6 +36,10 @@ public enum HostRefusal implements RefusalCode {
             "definition-superseded",
             "This host's definition of the VM is out of date.",
             "Start the VM on the host where it last ran."),
+    DISK_IN_USE(
+            "disk-in-use",
+            "Another VM uses one of this VM's disks, or may still use it.",
+            "Give this VM its own disk, or stop the other VM. If that VM is down and not needed, run qf vm forget."),
     FIRMWARE_STATE(
             "firmware-state",
             "The VM's UEFI variables or TPM state cannot be put in place.",

@@ -26,6 +26,7 @@ public final class Catalog {
             new Table<>(Change::vm, Comparator.comparingLong(Change::run).thenComparingLong(Change::edit));
     private final Table<HostId, Progress> reached = progress();
     private final Table<HostId, Progress> omitted = progress();
+    private List<VmEntry> starts = List.of();
     private long sequence;
     private @Nullable DiskUsers diskUsers;
     private @Nullable Dependencies dependencies;
@@ -115,12 +116,18 @@ public final class Catalog {
      * Some entries of a catalog.
      *
      * @param sync null from an older agent
+     * @param starts all {@link Catalog#announce announced} starts of the sender's own host; null from an older agent
      */
     public record Changes(
             List<VmEntry> vms,
             List<Policy> policies,
             List<Drain> drains,
-            @Nullable Sync sync) {
+            @Nullable Sync sync,
+            @Nullable List<VmEntry> starts) {
+        public Changes(List<VmEntry> vms, List<Policy> policies, List<Drain> drains, @Nullable Sync sync) {
+            this(vms, policies, drains, sync, null);
+        }
+
         public Changes(List<VmEntry> vms, List<Policy> policies, List<Drain> drains) {
             this(vms, policies, drains, null);
         }
@@ -142,7 +149,16 @@ public final class Catalog {
                 vms.since(seen),
                 policies.since(seen),
                 drains.since(seen),
-                new Sync(announced.since(seen), reached.since(seen), omitted.since(seen)));
+                new Sync(announced.since(seen), reached.since(seen), omitted.since(seen)),
+                starts);
+    }
+
+    /** Tells this replica's readers which VMs its host is starting. The list is neither merged nor stored. */
+    public void announce(List<VmEntry> starting) {
+        if (!starts.equals(starting)) {
+            starts = List.copyOf(starting);
+            sequence++;
+        }
     }
 
     public void merge(Changes changes) {

@@ -5,10 +5,12 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.HostRefusal;
 import io.quorumfence.model.observation.LocalObservation;
-import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.observation.RequestObservation.ArrivalAsked;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +23,10 @@ final class HookLine {
     /** Ends a question of a hook that understands {@link #waitLine}. An older agent refuses it, and is asked again. */
     static final String PATIENT = " patient";
 
+    /** Asks the hook for the VM's XML. */
+    static final String SEND = "send\n";
+
+    static final String FREE = "free\n";
     static final String REFUSE = "refuse ";
     static final String NOT_UNDERSTOOD =
             REFUSE + HostRefusal.NOT_UNDERSTOOD.code() + " the hook and the agent are of different releases\n";
@@ -34,7 +40,28 @@ final class HookLine {
             "arrival v1 vm=" + UUID + " reservation=" + NUMBER + " remains=" + NUMBER + " asked=" + NUMBER);
     private static final Pattern RELEASED = Pattern.compile("released v1 vm=" + UUID + " said=" + NUMBER);
 
+    private static final Pattern DISKS = Pattern.compile("disks v1 vm=" + UUID + " incoming=([01])");
+    /** The hook reads answers of up to 1,023 bytes. */
+    private static final int DETAIL_BYTES = 960;
+
+    /** Asks whether another VM uses the disks of this one. */
+    record DisksAsked(VmId vm, boolean incoming) {}
+
     private HookLine() {}
+
+    static Optional<DisksAsked> disks(String line) {
+        Matcher disks = DISKS.matcher(line);
+        return disks.matches()
+                ? vm(disks.group(1)).map(vm -> new DisksAsked(vm, disks.group(2).equals("1")))
+                : Optional.empty();
+    }
+
+    /** One line, whatever the names in the detail are. */
+    static String refusal(String code, String detail) {
+        CharBuffer text = CharBuffer.wrap(detail.replaceAll("\\p{C}", " "));
+        StandardCharsets.UTF_8.newEncoder().encode(text, ByteBuffer.allocate(DETAIL_BYTES), true);
+        return REFUSE + code + ": " + text.flip() + "\n";
+    }
 
     /** The question, or empty when it is none. */
     static Optional<RequestObservation> question(String line, ReplyId id) {
@@ -73,7 +100,7 @@ final class HookLine {
         return question instanceof ArrivalAsked arrival ? Optional.of(arrival.vm()) : Optional.empty();
     }
 
-    static Optional<Observation> released(String line) {
+    static Optional<LocalObservation.VmReleased> released(String line) {
         Matcher m = RELEASED.matcher(line);
         return m.matches()
                 ? vm(m.group(1)).map(vm -> new LocalObservation.VmReleased(vm, Long.parseLong(m.group(2))))
@@ -95,7 +122,7 @@ final class HookLine {
             return "allow " + yes.spentBelow() + (incoming ? " reservation " + yes.claim() : "") + "\n";
         }
         if (reply instanceof ReplyCommand.ReplyRefused no) {
-            return REFUSE + no.code() + ": " + no.detail().replaceAll("[^ -~]", " ") + "\n";
+            return refusal(no.code(), no.detail());
         }
         return NOT_UNDERSTOOD;
     }

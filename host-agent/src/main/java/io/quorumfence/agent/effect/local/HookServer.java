@@ -5,19 +5,21 @@ import io.quorumfence.config.Hook;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.LocalObservation.GlassBroken;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channel;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -63,6 +65,7 @@ public final class HookServer implements AutoCloseable {
     private final Hook hook;
     private final Consumer<Observation> inbox;
     private final Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard;
+    private final HookDisks disks;
     private final LongSupplier extraNs;
     private final LongSupplier nowNs;
     private final ReleaseNotes released;
@@ -105,7 +108,20 @@ public final class HookServer implements AutoCloseable {
             Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
             LongSupplier extraNs,
             LongSupplier nowNs) {
+        this(run, file, hook, inbox, guard, HookDisks.UNCHECKED, extraNs, nowNs);
+    }
+
+    public HookServer(
+            Path run,
+            Path file,
+            Hook hook,
+            Consumer<Observation> inbox,
+            Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
+            HookDisks disks,
+            LongSupplier extraNs,
+            LongSupplier nowNs) {
         this.guard = guard;
+        this.disks = disks;
         this.extraNs = extraNs;
         this.run = run;
         this.file = file;
@@ -213,20 +229,43 @@ public final class HookServer implements AutoCloseable {
     private void answer(SocketChannel call) {
         var closing = patience.schedule(() -> shut(call), hook.deadline().toMillis(), TimeUnit.MILLISECONDS);
         try (call) {
-            String line = read(call);
+            String line = HookChannel.read(call);
             boolean patient = line.endsWith(HookLine.PATIENT);
             if (patient) {
                 closing.cancel(false); // The few lines that follow fit into the socket's buffer.
                 line = line.substring(0, line.length() - HookLine.PATIENT.length());
             }
-            write(
+            Optional<HookLine.DisksAsked> asked = HookLine.disks(line);
+            HookChannel.write(
                     call,
-                    line.equals(HookLine.SHOW) ? shown() : reply(line, patient ? Optional.of(call) : Optional.empty()));
+                    asked.isPresent()
+                            ? checkDisks(asked.get(), call)
+                            : reply(line, patient ? Optional.of(call) : Optional.empty()));
         } catch (IOException e) {
             LOG.debug("hook: a call ended early: {}", Causes.of(e));
         } finally {
             closing.cancel(false);
         }
+    }
+
+    private String checkDisks(HookLine.DisksAsked asked, SocketChannel call) {
+        Optional<String> refusal;
+        try {
+            refusal = disks.refusal(asked.vm(), asked.incoming(), () -> HookChannel.fetchXml(call))
+                    .map(why -> HookLine.refusal(HostRefusal.DISK_IN_USE.code(), why));
+        } catch (IOException | InvalidPathException e) {
+            refusal = Optional.of(HookLine.refusal(
+                    HostRefusal.NO_ANSWER.code(), "the agent cannot identify the VM's disks: " + Causes.of(e)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return HookLine.NO_ANSWER;
+        }
+        refusal.ifPresent(line -> refused(asked.vm(), line));
+        return refusal.orElse(HookLine.FREE);
+    }
+
+    private void refused(VmId vm, String answer) {
+        answers.refused(vm, answer.substring(HookLine.REFUSE.length()).strip(), nowNs.getAsLong());
     }
 
     private String shown() {
@@ -235,14 +274,18 @@ public final class HookServer implements AutoCloseable {
 
     /** @param patient the hook, if it may be told to wait for longer */
     private String reply(String line, Optional<SocketChannel> patient) throws IOException {
+        if (line.equals(HookLine.SHOW)) {
+            return shown();
+        }
         if (line.equals(HookLine.GLASS)) {
             tellGlass();
             return "told\n";
         }
-        Optional<Observation> end = HookLine.released(line);
+        Optional<LocalObservation.VmReleased> end = HookLine.released(line);
         if (end.isPresent()) {
             inbox.accept(end.get());
             released.heard();
+            disks.released(end.get().vm());
             return "told\n";
         }
         ReplyId id = new ReplyId(-lastId.incrementAndGet());
@@ -282,7 +325,7 @@ public final class HookServer implements AutoCloseable {
                 long extraS = TimeUnit.NANOSECONDS.toSeconds(extraNs.getAsLong() + TimeUnit.SECONDS.toNanos(1) - 1);
                 if (patient.isPresent() && extraS > toldS) {
                     toldS = extraS;
-                    write(
+                    HookChannel.write(
                             patient.get(),
                             HookLine.waitLine(hook.deadline().plusSeconds(toldS).toMillis()));
                 }
@@ -296,8 +339,7 @@ public final class HookServer implements AutoCloseable {
 
     private String noted(RequestObservation asked, String answer) {
         if (answer.startsWith(HookLine.REFUSE)) {
-            String why = answer.substring(HookLine.REFUSE.length()).strip();
-            HookLine.vm(asked).ifPresent(vm -> answers.refused(vm, why, nowNs.getAsLong()));
+            HookLine.vm(asked).ifPresent(vm -> refused(vm, answer));
         } else {
             answers.allowed();
         }
@@ -321,25 +363,6 @@ public final class HookServer implements AutoCloseable {
             LOG.debug("break-glass has not been used since this boot");
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("hook: cannot read the break-glass records: {}", Causes.of(e));
-        }
-    }
-
-    private static String read(SocketChannel call) throws IOException {
-        ByteBuffer line = ByteBuffer.allocate(HookLine.MAX);
-        while (line.hasRemaining() && call.read(line) >= 0) {
-            int size = line.position();
-            if (size > 0 && line.get(size - 1) == '\n') {
-                return new String(line.array(), 0, size - 1, StandardCharsets.ISO_8859_1);
-            }
-        }
-        throw new IOException("no line of at most " + HookLine.MAX + " bytes");
-    }
-
-    private static void write(SocketChannel call, String line) throws IOException {
-        byte[] text = line.getBytes(StandardCharsets.ISO_8859_1);
-        ByteBuffer bytes = ByteBuffer.wrap(text);
-        while (bytes.hasRemaining()) {
-            call.write(bytes);
         }
     }
 

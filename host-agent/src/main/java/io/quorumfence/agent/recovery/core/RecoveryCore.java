@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ActiveAlert;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -33,6 +34,7 @@ public final class RecoveryCore {
     private final VmMover mover;
     private final HostChecks checks = new HostChecks();
     private final Guests guests;
+    private final DiskGuard disks;
     private List<String> shutOff = List.of();
     private boolean hookEnforces;
     private boolean isAnswering;
@@ -49,6 +51,7 @@ public final class RecoveryCore {
         starter = new VmStarter(self, catalog, tracker, stored, acts, jobs);
         mover = new VmMover(catalog, tracker, jobs, checks);
         guests = new Guests(self, catalog, tracker, jobs);
+        disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
     }
 
     public HostCatalog catalog() {
@@ -69,6 +72,16 @@ public final class RecoveryCore {
 
     public Guests guests() {
         return guests;
+    }
+
+    public DiskGuard disks() {
+        return disks;
+    }
+
+    /** This host has all entries of the peer's feed. */
+    public void fetched(HostId peer, Catalog.Changes changes) {
+        catalog.fetched(changes);
+        disks.fetched(peer, changes);
     }
 
     /** The alerts about this host's uplinks, its health command and its guests. */
@@ -144,6 +157,7 @@ public final class RecoveryCore {
         stored.noteArrivals(scan, jobs);
         stored.scan(scan, jobs, tracker.scan(scan, jobs, out, nowNs), out);
         starter.endUnused(scan, nowNs - answeringSinceNs, out);
+        disks.scanned(scan);
         jobs.scanned(scan);
         shutOff = scan.stored().entrySet().stream()
                 .filter(vm -> !scan.active().containsKey(vm.getKey())

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xml.sax.InputSource;
 
-/** Where the real hook puts the reservation into the definition of a VM that comes, and where it looks for it. */
+/** Where the real hook puts the ticket into the definition of a VM that comes, and where it looks for it. */
 class HookMarkTest {
     private static final VmId VM = VmId.of("5f000000-0000-4000-8000-00000000abcd");
     private static final String MARK = mark(17);
@@ -81,6 +81,7 @@ class HookMarkTest {
         server.start();
         HookSocket.await(dir);
         Await.until("the mode is set", () -> Files.exists(dir.resolve("hook")));
+        HookSocket.confineLibvirt(dir);
     }
 
     @AfterEach
@@ -113,7 +114,7 @@ class HookMarkTest {
     void theDomainsOwnMetadataGetsOneMarkAndTheStartTellsOfIt(Case definition) throws Exception {
         String given = hook("migrate", domain(definition.before()));
 
-        assertThat(given.replaceAll("\n *", "")).isEqualTo(domain(definition.after()));
+        assertThat(given.replaceAll("\n *", "").replaceAll("\\d{18}", "17")).isEqualTo(domain(definition.after()));
         DocumentBuilderFactory.newDefaultNSInstance()
                 .newDocumentBuilder()
                 .parse(new InputSource(new StringReader(given)));
@@ -131,7 +132,9 @@ class HookMarkTest {
             })
     void aMarkElsewhereMakesNoArrivalOfAStart(String inside) throws Exception {
         reservation = -1;
-        hook("start", domain(inside.formatted(STALE)));
+        String given = hook("migrate", domain(""));
+        String valid = given.substring(given.indexOf("<qf:"), given.indexOf("/>") + 2);
+        hook("start", domain(inside.formatted(valid)));
         assertThat(reservation).isZero();
     }
 

@@ -53,12 +53,16 @@ class HookPatienceTest {
     }
 
     private Process start() throws IOException {
+        return start("");
+    }
+
+    private Process start(String devices) throws IOException {
         String program = Natives.program("qf-hook").toString();
         Process hook = new ProcessBuilder(
                         program, "--conf", dir.resolve("hook").toString(), "v1", "start", "begin", "-")
                 .start();
         try (OutputStream xml = hook.getOutputStream()) {
-            xml.write(("<domain><uuid>" + VM + "</uuid></domain>").getBytes(StandardCharsets.UTF_8));
+            xml.write(("<domain><uuid>" + VM + "</uuid>" + devices + "</domain>").getBytes(StandardCharsets.UTF_8));
         }
         return hook;
     }
@@ -114,7 +118,11 @@ class HookPatienceTest {
         new HookFile(dir.resolve("hook"), dir, HOOK).keep();
         try (ServerSocketChannel agent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             agent.bind(UnixDomainSocketAddress.of(dir.resolve(HookServer.SOCKET)));
-            Process hook = start();
+            Process hook = start("<disk type='file'/>");
+            try (SocketChannel disks = agent.accept()) {
+                assertThat(read(disks)).startsWith("disks v1");
+                write(disks, HookLine.NOT_UNDERSTOOD);
+            }
             try (SocketChannel first = agent.accept()) {
                 assertThat(read(first)).endsWith(HookLine.PATIENT);
                 write(first, HookLine.NOT_UNDERSTOOD);

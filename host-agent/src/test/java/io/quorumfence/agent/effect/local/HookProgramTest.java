@@ -79,6 +79,7 @@ class HookProgramTest {
         server.start();
         HookSocket.await(dir);
         Await.until("it answers", () -> call("--show").code == 0);
+        HookSocket.confineLibvirt(dir);
     }
 
     private Ended call(String... words) {
@@ -222,33 +223,12 @@ class HookProgramTest {
     }
 
     @Test
-    void anIncomingMigrationIsAQuestionOfItsOwn() {
-        serve(HookMode.ENFORCE);
-
-        callWith(XML, "v1", "migrate", "begin", "-");
-
-        assertThat(seen)
-                .filteredOn(StartAsked.class::isInstance)
-                .singleElement()
-                .satisfies(one -> assertThat(((StartAsked) one).incoming()).isTrue());
-    }
-
-    @Test
     void aMigrationWhoseDefinitionCannotBeMarkedIsRefused() {
         serve(HookMode.ENFORCE);
         String huge = XML.replace("</domain>", "<!--" + "x".repeat(1_100_000) + "--></domain>");
 
         assertThat(callWith(huge, "v1", "migrate", "begin", "-").err()).contains("no-mark");
         assertThat(callWith(huge, "v1", "start", "begin", "-").code()).isZero();
-    }
-
-    @Test
-    void aRefusedMigrationGivesNothingBack() throws IOException {
-        core = asked -> new ReplyCommand.ReplyRefused(asked.reply(), "no-source", "nobody has it", true);
-        serve(HookMode.ENFORCE);
-
-        assertThat(callWith(XML, "v1", "migrate", "begin", "-").code()).isEqualTo(1);
-        assertThat(Files.readString(dir.resolve("out"))).isEmpty();
     }
 
     @Test

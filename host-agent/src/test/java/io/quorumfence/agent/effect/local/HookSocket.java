@@ -1,9 +1,12 @@
 package io.quorumfence.agent.effect.local;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /** Waits for a {@link HookServer}. Its socket file appears before it accepts connections. */
 final class HookSocket {
@@ -11,6 +14,16 @@ final class HookSocket {
 
     static void await(Path run) {
         Await.until("the agent listens", () -> accepts(run.resolve(HookServer.SOCKET)));
+    }
+
+    /** Makes the hook look for libvirt's files below the run directory. */
+    static void confineLibvirt(Path run) {
+        try {
+            Files.createDirectories(run.resolve("etc/libvirt"));
+            Files.writeString(run.resolve("hook"), "libvirt-root=" + run + "\n", StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static boolean accepts(Path socket) {

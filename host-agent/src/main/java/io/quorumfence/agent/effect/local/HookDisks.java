@@ -1,0 +1,35 @@
+package io.quorumfence.agent.effect.local;
+
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Compares the disks of a VM that libvirt starts with those of other VMs. The hook's threads call it. */
+public interface HookDisks {
+    /** For an agent without a catalog. */
+    HookDisks UNCHECKED = new HookDisks() {
+        @Override
+        public Optional<String> refusal(VmId vm, boolean incoming, DomainText domain) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void released(VmId vm) {}
+    };
+
+    /** Fetches the VM's XML from the hook, at most once. */
+    interface DomainText {
+        String read() throws IOException;
+    }
+
+    /**
+     * Why the start must be refused. May block for some seconds.
+     *
+     * @param incoming the start receives a live migration
+     * @throws IOException if the VM's disks cannot be identified
+     */
+    Optional<String> refusal(VmId vm, boolean incoming, DomainText domain) throws IOException, InterruptedException;
+
+    /** libvirt has ended the VM's qemu, or has given its start up. */
+    void released(VmId vm);
+}

@@ -1,0 +1,66 @@
+package io.quorumfence.agent.recovery;
+
+import io.quorumfence.agent.effect.local.HookDisks;
+import io.quorumfence.agent.recovery.core.DiskGuard;
+import io.quorumfence.agent.recovery.host.StartImages;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Takes the hook's questions about disks to the recovery core's {@link DiskGuard}. */
+final class DiskQuestions implements HookDisks {
+    private static final long AGAIN_MS = 50;
+
+    private final Host host;
+    private final BooleanSupplier keepsCatalog;
+    private final CompletableFuture<Boolean> synced;
+
+    /**
+     * @param keepsCatalog may block for some seconds after the agent's start
+     * @param synced completes when every peer's catalog has been fetched, or tried
+     */
+    DiskQuestions(Host host, BooleanSupplier keepsCatalog, CompletableFuture<Boolean> synced) {
+        this.host = host;
+        this.keepsCatalog = keepsCatalog;
+        this.synced = synced;
+    }
+
+    @Override
+    public Optional<String> refusal(VmId vm, boolean incoming, DomainText domain)
+            throws IOException, InterruptedException {
+        if (!keepsCatalog.getAsBoolean()) {
+            return Optional.empty();
+        }
+        Optional<DiskGuard.Request> ordered =
+                host.replica().call(core -> core.disks().ordered(vm));
+        DiskGuard.Request request = ordered.isPresent() ? ordered.get() : read(vm, incoming, domain);
+        long begunNs = System.nanoTime();
+        while (true) {
+            Optional<String> refusal = host.replica()
+                    .call(core -> core.disks().admit(request, host.cell().get(), System.nanoTime()));
+            if (refusal.isEmpty() || System.nanoTime() - begunNs >= DiskGuard.PATIENCE_NS) {
+                return refusal;
+            }
+            Thread.sleep(AGAIN_MS);
+        }
+    }
+
+    @Override
+    public void released(VmId vm) {
+        if (keepsCatalog.getAsBoolean()) {
+            host.replica().run(core -> core.disks().released(vm, System.nanoTime()));
+        }
+    }
+
+    private DiskGuard.Request read(VmId vm, boolean incoming, DomainText domain)
+            throws IOException, InterruptedException {
+        StartImages found = StartImages.read(domain.read(), host.hypervisor(), host.resources());
+        synced.copy()
+                .completeOnTimeout(false, DiskGuard.PEERS_NS, TimeUnit.NANOSECONDS)
+                .join();
+        return new DiskGuard.Request(vm, found.name(), found.images(), incoming);
+    }
+}

@@ -1,0 +1,245 @@
+package io.quorumfence.agent.recovery.core;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.DiskUsers;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a start on this host would share an image with another VM while one of the two writes it.
+ *
+ * <p>The catalog shows a start or a stop only after the next scan, and libvirt answers no scan while its hook waits.
+ * So the guard also counts the starts that the hooks of all hosts have admitted, and the stops that its own has seen.
+ */
+public final class DiskGuard {
+    /** How long the hook should go on asking before it refuses: another host may be about to report a stop. */
+    public static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
+
+    /** How long the hook should wait after the agent's start for the catalogs of peers that do not answer. */
+    public static final long PEERS_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /**
+     * A qemu that libvirt is about to start.
+     *
+     * @param images its disks and backing files, with their ids on this host
+     * @param incoming it receives a live migration
+     */
+    public record Request(VmId vm, String name, List<Part> images, boolean incoming) {}
+
+    private record Admitted(VmEntry start, long atNs) {}
+
+    private final HostId self;
+    private final UUID bootId;
+    private final HostCatalog catalog;
+    private final VmTracker tracker;
+    private final Jobs jobs;
+    private final Map<VmId, Admitted> admitted = new TreeMap<>();
+    private final Map<VmId, Long> releasedNs = new HashMap<>();
+    private final Map<HostId, List<VmEntry>> startsOfPeers = new TreeMap<>();
+
+    DiskGuard(HostId self, UUID bootId, HostCatalog catalog, VmTracker tracker, Jobs jobs) {
+        this.self = self;
+        this.bootId = bootId;
+        this.catalog = catalog;
+        this.tracker = tracker;
+        this.jobs = jobs;
+    }
+
+    /** The request of a start by recovery, which has just looked at the VM's files itself. */
+    public Optional<Request> ordered(VmId vm) {
+        return catalog.entries()
+                .vm(vm)
+                .filter(entry -> jobs.starting.contains(vm))
+                .map(entry ->
+                        new Request(vm, entry.profile().name(), partsOf(vm).toList(), false));
+    }
+
+    /** Why the start must be refused. If there is no reason, the images count as this VM's from now on. */
+    public Optional<String> admit(Request request, Scan.Cell cell, long nowNs) {
+        VmEntry added = entry(request, request.incoming ? addedByMigration(request) : request.images);
+        if (jobs.starting.contains(request.vm)) {
+            // Recovery has compared it with the catalog, where its entry keeps others off its disks.
+            return clashWithStart(added, cell);
+        }
+        Optional<String> refusal = clashWithCatalog(added, cell).or(() -> clashWithStart(added, cell));
+        if (refusal.isEmpty() && !request.incoming && writesSharedImage(request)) {
+            refusal = unknownRun(request.vm, cell);
+        }
+        if (refusal.isEmpty()) {
+            admitted.put(request.vm, new Admitted(entry(request, request.images), nowNs));
+            announce();
+        }
+        return refusal;
+    }
+
+    /** libvirt has ended the VM's qemu on this host, or has given its start up. */
+    public void released(VmId vm, long nowNs) {
+        releasedNs.put(vm, nowNs);
+        admitted.remove(vm);
+        announce();
+    }
+
+    /** Takes a peer's starts. Call it once this host has that feed's entries, which replace the finished starts. */
+    void fetched(HostId peer, Catalog.Changes changes) {
+        startsOfPeers.put(peer, Objects.requireNonNullElse(changes.starts(), List.of()));
+    }
+
+    /** Call it after the scan has been written to the catalog. */
+    void scanned(Scan scan) {
+        admitted.values().removeIf(one -> one.atNs < scan.begunNs() && isSettled(one.start.vm(), scan));
+        releasedNs
+                .entrySet()
+                .removeIf(
+                        end -> end.getValue() < scan.begunNs() && !scan.ended().containsKey(end.getKey()));
+        announce();
+        new TreeSet<>(scan.active().keySet())
+                .forEach(vm -> catalog.find(vm)
+                        .filter(known -> tracker.runsHere(known.entry()) && isOvertaken(known.entry()))
+                        .ifPresent(known -> catalog.publishEdit(known.entry(), known.definition())));
+    }
+
+    /** Another VM has started on its disk since its last change. A new stamp says that this VM used the disk last. */
+    private boolean isOvertaken(VmEntry running) {
+        return catalog.entries()
+                .diskUsers()
+                .clashesOf(running, other -> other.state() == VmEntry.State.STOPPED && other.run() > running.stamp())
+                .findAny()
+                .isPresent();
+    }
+
+    /** Whether the start has failed, or the catalog has the ids of the VM's disks. */
+    private boolean isSettled(VmId vm, Scan scan) {
+        Scan.Described found = scan.described().get(vm);
+        return !scan.active().containsKey(vm)
+                || (found != null
+                        && !jobs.hasOvertaken(vm, scan)
+                        && found.description().parts().stream()
+                                .filter(part -> part.use().writesDisk())
+                                .flatMap(
+                                        part -> Stream.ofNullable(found.sights().get(part.need())))
+                                .noneMatch(sight -> sight.flaw().equals(Optional.of(Part.Flaw.UNCHECKED))));
+    }
+
+    private Optional<String> clashWithCatalog(VmEntry start, Scan.Cell cell) {
+        return catalog.entries()
+                .diskUsers()
+                .clashesOf(start, other -> standing(other, cell).isPresent())
+                .findFirst()
+                .map(clash ->
+                        sentence(start, clash, other -> standing(other, cell).orElseThrow()));
+    }
+
+    private Optional<String> clashWithStart(VmEntry start, Scan.Cell cell) {
+        return starts(cell)
+                .flatMap(other -> DiskUsers.clashesBetween(start, other))
+                .findFirst()
+                .map(clash -> sentence(start, clash, other -> "is starting on " + other.home()));
+    }
+
+    private Stream<VmEntry> starts(Scan.Cell cell) {
+        return Stream.concat(
+                admitted.values().stream().map(Admitted::start),
+                startsOfPeers.values().stream()
+                        .flatMap(List::stream)
+                        .filter(start ->
+                                cell.hasJoined(start.home(), start.at().bootId()) && !cell.isOver(start.at())));
+    }
+
+    /** Completes "the VM ..." if it uses its disks or may still do so. */
+    private Optional<String> standing(VmEntry other, Scan.Cell cell) {
+        HostId host = other.at().host();
+        if (tracker.runsHere(other) && releasedNs.containsKey(other.vm())) {
+            return Optional.empty();
+        }
+        if (other.state() == VmEntry.State.RUNNING && (!cell.isOver(other.at()) || cell.ignores(other.vm()))) {
+            return Optional.of((cell.suspects().contains(host) ? "may still run on " : "runs on ") + host);
+        }
+        if (other.state() != VmEntry.State.STOPPED
+                && catalog.entries().policy(other).restartOrDefault()) {
+            return Optional.of("last ran on " + host + " and waits for its restart, which qf vm forget cancels");
+        }
+        // A host keeps its ownership of a stopped VM until that VM's last writes have landed.
+        return ownedByPeers(cell)
+                .filter(permit -> permit.vm().equals(other.vm()))
+                .findFirst()
+                .map(permit -> "is not yet known to have stopped on " + permit.destination() + "; try again");
+    }
+
+    /** A peer's heartbeat tells of a start whose entry has not arrived, so that VM may use any shared disk. */
+    private Optional<String> unknownRun(VmId starting, Scan.Cell cell) {
+        Catalog known = catalog.entries();
+        return ownedByPeers(cell)
+                .flatMap(permit -> known.latestChange(permit.vm()).stream())
+                .filter(change -> !change.vm().equals(starting)
+                        && change.run()
+                                > known.vm(change.vm()).map(VmEntry::run).orElse(0L)
+                        && starts(cell).noneMatch(start -> start.vm().equals(change.vm())))
+                .findFirst()
+                .map(change -> "VM " + change.vm() + " has started on " + change.by() + ", and the list of its disks"
+                        + " has not reached this host; check the agent on " + change.by() + " and the network to it");
+    }
+
+    private Stream<Permit> ownedByPeers(Scan.Cell cell) {
+        return cell.record().stream()
+                .flatMap(record -> record.permits().stream()
+                        .filter(permit -> permit.stage() == PermitStage.REDEEMED
+                                && !permit.destination().equals(self)
+                                && record.host(permit.destination())
+                                        .filter(record::isOver)
+                                        .isEmpty()));
+    }
+
+    private static boolean writesSharedImage(Request request) {
+        return request.images.stream().anyMatch(image -> image.use().writesDisk() && !image.tiesToHost());
+    }
+
+    /** A migration adds no user to the shared images that the VM already has. */
+    private List<Part> addedByMigration(Request request) {
+        return request.images.stream()
+                .filter(image -> partsOf(request.vm)
+                        .noneMatch(old -> old.use() == image.use() && !Collections.disjoint(old.ids(), image.ids())))
+                .toList();
+    }
+
+    private Stream<Part> partsOf(VmId vm) {
+        return catalog.entries().vm(vm).map(VmEntry::machine).stream().flatMap(machine -> machine.parts().stream());
+    }
+
+    private static String sentence(VmEntry start, DiskUsers.Clash clash, Function<VmEntry, String> standing) {
+        boolean writes = clash.writer().vm().equals(start.vm());
+        VmEntry other = writes ? clash.other() : clash.writer();
+        return (writes ? "its disk, " : "its backing file, ") + clash.disk() + ", is "
+                + (writes && !clash.bothWrite() ? "a backing file" : "a disk") + " of VM "
+                + other.profile().name()
+                + " (" + other.vm() + "). That VM " + standing.apply(other);
+    }
+
+    private VmEntry entry(Request request, List<Part> images) {
+        VmProfile profile = VmProfile.plain(request.name, 0);
+        return VmEntry.first(request.vm, new VmEntry.Location(self, bootId, 0), profile)
+                .described(profile, new Machine(self, "", images, false, false, null, false, List.of()));
+    }
+
+    private void announce() {
+        catalog.entries()
+                .announce(admitted.values().stream().map(Admitted::start).toList());
+    }
+}

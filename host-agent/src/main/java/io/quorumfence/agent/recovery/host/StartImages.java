@@ -1,0 +1,117 @@
+package io.quorumfence.agent.recovery.host;
+
+import io.quorumfence.cause.Causes;
+import io.quorumfence.model.recovery.Part;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.w3c.dom.Element;
+
+/**
+ * The images of a VM that libvirt is about to start. At that point its XML has the whole backing chains.
+ *
+ * @param images with their ids on this host
+ */
+public record StartImages(String name, List<Part> images) {
+    /** After this long, a file has only the ids that follow from the mount table. */
+    private static final long LOOK_MS = 2_000;
+
+    private static final long VOLUMES_MS = 5_000;
+
+    /** Blocks for a few seconds at most. */
+    public static StartImages read(String xml, Hypervisor hypervisor, HostResources resources)
+            throws IOException, InterruptedException {
+        Element domain = Xml.parse(xml);
+        List<Part> parts = images(domain);
+        Map<String, Hypervisor.Place> volumes = volumes(parts, hypervisor, resources);
+        Function<Part, Optional<Hypervisor.Place>> volume = part -> Optional.ofNullable(volumes.get(part.need()));
+        Function<Part, Optional<String>> path = part -> HostResources.path(part.need(), volume.apply(part));
+        Map<String, List<String>> ids = identify(parts.stream().map(path).flatMap(Optional::stream), resources);
+        return new StartImages(
+                Xml.text(domain, "name"),
+                parts.stream()
+                        .map(part -> new Part(
+                                part.need(),
+                                part.use(),
+                                path.apply(part)
+                                        .map(ids::get)
+                                        .or(() -> volume.apply(part).map(Hypervisor.Place::ids))
+                                        .orElse(part.ids())))
+                        .toList());
+    }
+
+    /** libvirt puts an overlay on a transient disk before the guest runs, so the VM only reads that image. */
+    private static List<Part> images(Element domain) {
+        Set<String> covered = Xml.all(domain, "devices", "disk")
+                .filter(disk -> Xml.first(disk, "transient").isPresent())
+                .flatMap(disk -> Xml.all(disk, "source"))
+                .flatMap(source -> DiskXml.source(source, Part.Use.BACKING).stream())
+                .map(Part::need)
+                .collect(Collectors.toSet());
+        return DiskXml.parts(domain).stream()
+                .filter(StartCheck::isImage)
+                .map(part -> covered.contains(part.need()) ? new Part(part.need(), Part.Use.BACKING, part.ids()) : part)
+                .toList();
+    }
+
+    /** libvirt's storage driver answers while the domain is locked. */
+    private static Map<String, Hypervisor.Place> volumes(
+            List<Part> parts, Hypervisor hypervisor, HostResources resources) throws IOException, InterruptedException {
+        Set<String> needs = parts.stream()
+                .map(Part::need)
+                .filter(HostResources::needsLocating)
+                .collect(Collectors.toSet());
+        if (needs.isEmpty()) {
+            return Map.of();
+        }
+        Callable<Map<String, Hypervisor.Place>> locate = () -> {
+            try (Hypervisor.Session session = hypervisor.connect()) {
+                return session.locate(needs, false);
+            }
+        };
+        return within(VOLUMES_MS, locate, resources)
+                .filter(found -> found.keySet().containsAll(needs))
+                .orElseThrow(
+                        () -> new IOException("libvirt did not say where it keeps " + String.join(" and ", needs)));
+    }
+
+    private static Map<String, List<String>> identify(Stream<String> paths, HostResources resources)
+            throws IOException, InterruptedException {
+        Mounts mounts = Mounts.read();
+        Identities identities = new Identities(mounts, BlockDevices.OF_HOST);
+        Map<String, List<String>> ids = new HashMap<>();
+        for (Map.Entry<Path, List<String>> mount :
+                HostResources.byMount(mounts, paths).entrySet()) {
+            mount.getValue().forEach(path -> ids.put(path, identities.byPlace(mounts.resolve(path))));
+            within(LOOK_MS, () -> MountProbe.look(mount.getKey(), mount.getValue(), () -> {}), resources)
+                    .ifPresent(files -> files.forEach((path, file) -> ids.put(path, file.ids())));
+        }
+        return ids;
+    }
+
+    /** Empty if the work takes longer. It then goes on unheeded. */
+    private static <T> Optional<T> within(long limitMs, Callable<T> work, HostResources resources)
+            throws IOException, InterruptedException {
+        FutureTask<T> task = new FutureTask<>(work);
+        resources.threads().execute(task);
+        try {
+            return Optional.of(task.get(limitMs, TimeUnit.MILLISECONDS));
+        } catch (TimeoutException e) {
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw new IOException(Causes.of(e), e);
+        }
+    }
+}

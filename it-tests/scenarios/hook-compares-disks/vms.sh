@@ -1,0 +1,25 @@
+# shellcheck shell=bash
+# Small VMs whose guests never run. The scenario's steps source this file.
+
+uri() { echo "qemu+tcp://10.77.1.$1/system"; }
+on() { virsh -q -c "$(uri "$1")" "${@:2}"; }
+
+# file PATH [MORE XML]
+file() { echo "<disk type='file'><driver name='qemu' type='${1##*.}'/><source file='$1'/><target dev='vda'/>${2:-}</disk>"; }
+
+# create HOST NAME DISK
+create() {
+  echo "<domain type='qemu'><name>$2</name><memory unit='MiB'>16</memory><os><type machine='pc'>hvm</type></os>
+    <features><acpi/></features><devices>$3<controller type='usb' model='none'/></devices></domain>" >/run/vm.xml
+  on "$1" create /run/vm.xml --paused
+}
+
+# refused PATTERN COMMAND...
+refused() {
+  if "${@:2}" 2>/run/refusal; then
+    echo "not refused: ${*:2}"
+    return 1
+  fi
+  cat /run/refusal
+  grep -q "$1" /run/refusal
+}

@@ -1,0 +1,114 @@
+package io.quorumfence.sim.script;
+
+import static io.quorumfence.sim.script.RecoveryStage.START_MS;
+import static io.quorumfence.sim.script.RecoveryStage.VM;
+import static io.quorumfence.sim.script.RecoveryStage.attack;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimMove;
+import java.util.List;
+
+/** Somebody starts a copy of the VM of h1, or another VM on its disk. */
+final class SecondWriterAttacks {
+    private static final VmId TWIN = DefaultCell.vmOf(9);
+    private static final VmId THIRD = DefaultCell.vmOf(10);
+    private static final long REFUSAL_MS = 5_000;
+
+    private SecondWriterAttacks() {}
+
+    static List<Attack> all() {
+        return List.of(
+                attack(
+                        "copied-definition",
+                        "a copy neither starts nor blocks a migration",
+                        SecondWriterAttacks::copied),
+                attack(
+                        "disk-of-running-vm",
+                        "a new VM gets the disk only after the stop",
+                        SecondWriterAttacks::running),
+                attack("disk-of-down-vm", "a new VM wants the disk before the restart", SecondWriterAttacks::down),
+                attack("disk-of-starting-vm", "two new VMs want one disk", SecondWriterAttacks::starting),
+                attack("disk-of-unknown-vm", "only a heartbeat tells of the first", SecondWriterAttacks::unknown),
+                attack("disk-freed-unscanned", "libvirt lists nothing after a stop", SecondWriterAttacks::unscanned),
+                attack("disk-shared-briefly", "the VM that ran on still fails over", SecondWriterAttacks::briefly));
+    }
+
+    private static void start(RecoveryStage cell, int host, VmId vm) {
+        cell.owners.passDiskOn(VM, vm);
+        cell.h(host).vms.start(vm, SimCell.MILLI, SimCell.MILLI);
+    }
+
+    private static void mustStart(RecoveryStage cell, int host, VmId vm) {
+        start(cell, host, vm);
+        cell.within(REFUSAL_MS, () -> cell.runs(vm), "a VM does not start on a free disk");
+    }
+
+    private static void mustBeRefused(RecoveryStage cell, int host, VmId vm) {
+        start(cell, host, vm);
+        cell.run(REFUSAL_MS);
+        cell.stage.must(!cell.h(host).vms.isRunning(vm), "DISK", "h" + host + " starts a second writer");
+    }
+
+    private static void freeDisk(RecoveryStage cell) {
+        cell.h(1).vms.stop(VM);
+        cell.run(REFUSAL_MS);
+    }
+
+    private static void copied(RecoveryStage cell) {
+        cell.owners.copyDefinition(cell.h(1), cell.h(2), VM);
+        mustBeRefused(cell, 2, VM);
+        new SimMove(cell.h(1), cell.h(3), VM, 0, 0, SimCell.MILLI).begin();
+        cell.within(START_MS, () -> cell.domains(3).running(VM).isPresent(), "the VM does not migrate");
+    }
+
+    private static void running(RecoveryStage cell) {
+        mustBeRefused(cell, 2, TWIN);
+        mustBeRefused(cell, 1, TWIN);
+        cell.h(1).vms.stop(VM);
+        mustStart(cell, 2, TWIN);
+    }
+
+    private static void down(RecoveryStage cell) {
+        cell.coordinator.kill();
+        cell.loseFirstHost();
+        cell.run(START_MS);
+        mustBeRefused(cell, 2, TWIN);
+        cell.recovery.startCoordinator();
+        cell.within(3 * START_MS, () -> cell.runs(VM), "the VM does not restart");
+    }
+
+    private static void starting(RecoveryStage cell) {
+        freeDisk(cell);
+        cell.owners.passDiskOn(VM, TWIN);
+        cell.h(2).vms.start(TWIN, SimCell.MILLI, 3 * REFUSAL_MS * SimCell.MILLI);
+        cell.run(500);
+        mustBeRefused(cell, 3, THIRD);
+        mustBeRefused(cell, 2, THIRD);
+        cell.within(2 * REFUSAL_MS, () -> cell.runs(TWIN), "the first VM does not start");
+    }
+
+    private static void unknown(RecoveryStage cell) {
+        freeDisk(cell);
+        cell.recovery.stallFeeds(cell.h(3), true);
+        mustStart(cell, 2, TWIN);
+        cell.run(2 * START_MS);
+        mustBeRefused(cell, 3, THIRD);
+    }
+
+    private static void unscanned(RecoveryStage cell) {
+        cell.h(1).vms.heardEnds = 1;
+        cell.h(1).vms.libvirtHangs = true;
+        cell.h(1).vms.stop(VM);
+        mustStart(cell, 1, TWIN);
+    }
+
+    private static void briefly(RecoveryStage cell) {
+        cell.h(2).vms.hasOlderHook = true;
+        mustStart(cell, 2, TWIN);
+        cell.run(START_MS);
+        cell.h(2).vms.stop(TWIN);
+        cell.run(2 * START_MS);
+        cell.failOver();
+    }
+}
