@@ -1,8 +1,11 @@
 package io.quorumfence.lab;
 
+import io.quorumfence.lab.chaos.Campaign;
 import io.quorumfence.lab.chaos.ChaosCampaign;
+import io.quorumfence.lab.chaos.CommandCampaign;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.LabException;
+import io.quorumfence.lab.ground.LabPlan;
 import io.quorumfence.lab.report.RunResult;
 import io.quorumfence.lab.scenario.ScenarioRunner;
 import io.quorumfence.lab.watch.Timeline;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,12 @@ final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--freeze", description = "Use action freeze and VM disks on Ceph, and also draw total outages.")
     private boolean freeze;
 
+    @Option(names = "--commands", description = "Draw libvirt and backup commands, drains and power losses instead.")
+    private boolean commands;
+
+    @Option(names = "--release", paramLabel = "COMMIT", description = "With --commands: test this release.")
+    private @Nullable String release;
+
     @Option(names = "--json", description = "One JSON object on standard output; the rest goes to standard error.")
     private boolean json;
 
@@ -61,9 +71,9 @@ final class ChaosCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ChaosCampaign campaign = new ChaosCampaign(seed, hosts, minutes, freeze);
+        Campaign campaign = campaign();
         if (dryRun) {
-            System.out.print(campaign.scenario());
+            System.out.print(scenario(campaign));
             return 0;
         }
         Checkout checkout = Checkout.find();
@@ -75,8 +85,8 @@ final class ChaosCommand implements Callable<Integer> {
                 .toAbsolutePath();
         write(campaign, folder);
         System.err.println("== " + campaign.command() + "\n== the scenario is in " + folder);
-        RunResult result = new ScenarioRunner(checkout, folder, keep, 0, System.err::println)
-                .runOne(folder, ChaosCommand::isProgress);
+        RunResult result =
+                new ScenarioRunner(checkout, folder, keep, 0, System.err::println).runOne(folder, this::isProgress);
         result.failures().forEach(System.err::println);
         if (json) {
             System.out.println(result.line());
@@ -90,10 +100,24 @@ final class ChaosCommand implements Callable<Integer> {
         return result.passed() ? 0 : 1;
     }
 
-    private static void write(ChaosCampaign campaign, Path folder) {
+    private Campaign campaign() {
+        if (commands && freeze) {
+            throw new LabException("--commands does not go with --freeze");
+        }
+        if (release != null && !(commands && LabPlan.RELEASES.containsKey(release))) {
+            throw new LabException("--release needs --commands and one of " + new TreeSet<>(LabPlan.RELEASES.keySet()));
+        }
+        return commands ? new CommandCampaign(seed, hosts, minutes) : new ChaosCampaign(seed, hosts, minutes, freeze);
+    }
+
+    private String scenario(Campaign campaign) {
+        return (release == null ? "" : "version: " + release + "\n") + campaign.scenario();
+    }
+
+    private void write(Campaign campaign, Path folder) {
         try {
             Files.createDirectories(folder);
-            Files.writeString(folder.resolve("scenario.yaml"), campaign.scenario());
+            Files.writeString(folder.resolve("scenario.yaml"), scenario(campaign));
             Files.writeString(folder.resolve("README.md"), campaign.readme());
         } catch (IOException e) {
             throw new LabException("cannot write the scenario to " + folder + ": " + e.getMessage(), e);
@@ -101,11 +125,13 @@ final class ChaosCommand implements Callable<Integer> {
     }
 
     /** Faults, checks and what they do to VMs; the report has every event. */
-    private static boolean isProgress(Timeline.Entry entry) {
+    private boolean isProgress(Timeline.Entry entry) {
         String event = entry.event();
         return switch (entry.kind()) {
             case "lab", "check" -> true;
-            case "step" -> event.contains(" failed") || (event.startsWith("begin ") && !event.startsWith("begin wait"));
+            case "step" ->
+                (!commands && event.contains(" failed"))
+                        || (event.startsWith("begin ") && !event.startsWith("begin wait"));
             default -> event.contains(" process of ") || event.endsWith(" is PROVEN") || event.endsWith(" fired");
         };
     }

@@ -29,7 +29,7 @@ class ReleasedApiTest {
     private static final List<String> MODULES = List.of("shared-model", "host-agent", "coordinator");
 
     @ParameterizedTest
-    @ValueSource(strings = {"dbade882", "6c12e481"})
+    @ValueSource(strings = {"dbade882", "6c12e481", "9a985148"})
     void everyPublicTypeAndMemberIsStillThere(String release) {
         Checkout checkout = Checkout.find();
         Path built = checkout.home().resolve("target/released-" + release);

@@ -71,6 +71,24 @@ public final class CoordinatorApi {
         return http.get("/v1/recovery", SLACK).body();
     }
 
+    public JsonNode status() {
+        return http.get("/v1/status", SLACK).body();
+    }
+
+    /** Where the VMs of the host would restart. */
+    public JsonNode plan(String host) {
+        return http.get("/v1/plan?lose=" + host, SLACK).body();
+    }
+
+    /** Begins or ends a drain, without waiting for it. */
+    public Answer drain(String host, boolean drained) {
+        return http.post("/v1/hosts/" + host + (drained ? "/drain" : "/resume"), Map.of("by", "lab"), SLACK);
+    }
+
+    public Answer forget(String vm) {
+        return http.post("/v1/vms/" + vm + "/forget", Map.of(), SLACK);
+    }
+
     public JsonNode hosts() {
         return http.get("/v1/hosts", SLACK).body();
     }

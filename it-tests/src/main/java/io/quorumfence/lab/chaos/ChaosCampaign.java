@@ -12,33 +12,37 @@ import java.util.stream.Collectors;
  * @param minutes the cycles' expected length; how long a checkpoint waits is up to the cell
  * @param freeze whether the hosts have action freeze, and so must survive total outages
  */
-public record ChaosCampaign(long seed, int hosts, int minutes, boolean freeze) {
-    private static final int MINUTES_MAX = 240;
+public record ChaosCampaign(long seed, int hosts, int minutes, boolean freeze) implements Campaign {
+    static final int MINUTES_MAX = 240;
 
     public ChaosCampaign {
-        if (hosts < 2 || hosts > 9) {
-            throw new LabException("--hosts is from 2 to 9, not " + hosts);
-        }
-        if (minutes < 1 || minutes > MINUTES_MAX) {
-            throw new LabException("--minutes is from 1 to " + MINUTES_MAX + ", not " + minutes);
-        }
+        requireRange("--hosts", hosts, 2, 9);
+        requireRange("--minutes", minutes, 1, MINUTES_MAX);
     }
 
     public ChaosCampaign(long seed, int hosts, int minutes) {
         this(seed, hosts, minutes, false);
     }
 
+    static void requireRange(String option, long value, int low, int high) {
+        if (value < low || value > high) {
+            throw new LabException(option + " is from " + low + " to " + high + ", not " + value);
+        }
+    }
+
+    @Override
     public String command() {
         return "./qf lab chaos --minutes " + minutes + " --seed " + seed + " --hosts " + hosts
                 + (freeze ? " --freeze" : "");
     }
 
+    @Override
     public String readme() {
         return "# Random faults from seed " + seed + "\nWritten by `" + command()
                 + "`. `./qf lab run` on this folder plays the same steps again.\n";
     }
 
-    /** The text of scenario.yaml. */
+    @Override
     public String scenario() {
         Cell cell = new Cell(hosts);
         List<Cycle> cycles = cycles(cell);

@@ -65,7 +65,7 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
     }
 
     private static String commitOf(LabPlan plan) {
-        return plan.has(LabPlan.Option.LATEST_RELEASE) ? "6c12e481" : "dbade882";
+        return plan.release().orElseThrow();
     }
 
     /** Builds the plan's released version, unless an earlier run has. */

@@ -40,6 +40,10 @@ public record LabPlan(
         Map<String, String> uuids) {
     public static final Map<String, Object> RESTART = Map.of("mode", "restart");
 
+    /** The option that selects each release, by its commit. */
+    public static final Map<String, Option> RELEASES =
+            Map.of("dbade882", Option.RELEASED, "6c12e481", Option.LATEST_RELEASE, "9a985148", Option.THIRD_RELEASE);
+
     /** Departures from the ordinary lab. */
     public enum Option {
         /** VM disks are RBD images, which qemu opens with librbd. */
@@ -48,8 +52,10 @@ public record LabPlan(
         NFS_DISKS,
         /** Hosts and coordinators begin on the first release, which also formats the storages. */
         RELEASED,
-        /** With {@link #RELEASED}: on the latest release instead. */
-        LATEST_RELEASE
+        /** With {@link #RELEASED}: on the second release instead, which scenarios call latest-release. */
+        LATEST_RELEASE,
+        /** With {@link #RELEASED}: on the third release instead. */
+        THIRD_RELEASE
     }
 
     /** Every VM has the UUID that the lab gives it. */
@@ -194,6 +200,14 @@ public record LabPlan(
         return IntStream.rangeClosed(1, count)
                 .mapToObj(k -> new Storage("s" + k, Storage.Kind.DIRECTORY))
                 .toList();
+    }
+
+    /** The commit of the release that the lab begins on; empty for this build. */
+    public Optional<String> release() {
+        return RELEASES.entrySet().stream()
+                .filter(release -> has(release.getValue()))
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
     }
 
     public boolean has(Option option) {

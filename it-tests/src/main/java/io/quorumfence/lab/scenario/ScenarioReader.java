@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** Reads a scenario's folder. Whatever it does not understand it refuses, with file and line. */
@@ -116,7 +117,10 @@ final class ScenarioReader {
         if (!disks.equals("file")) {
             options.add(disks.equals("rbd") ? LabPlan.Option.RBD_DISKS : LabPlan.Option.NFS_DISKS);
         }
-        String version = scenario.oneOf("version", List.of("current", "released", "latest-release"), "current");
+        List<String> versions = new ArrayList<>(List.of("current", "released", "latest-release"));
+        versions.addAll(new TreeSet<>(LabPlan.RELEASES.keySet()));
+        String version = scenario.oneOf("version", versions, "current");
+        Optional.ofNullable(LabPlan.RELEASES.get(version)).ifPresent(options::add);
         if (!version.equals("current")) {
             options.add(LabPlan.Option.RELEASED);
         }

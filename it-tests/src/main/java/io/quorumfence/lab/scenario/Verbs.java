@@ -35,6 +35,7 @@ final class Verbs {
         RecoveryVerbs.addTo(verbs);
         verbs.put("checkpoint", Checkpoint::read);
         CephVerbs.addTo(verbs);
+        verbs.put("random-commands", RandomCommandsVerb::read);
         verbs.put("shell", ShellVerb::read);
         verbs.put("ask", AskVerb::read);
         verbs.put("ask-all", CrowdVerb::read);

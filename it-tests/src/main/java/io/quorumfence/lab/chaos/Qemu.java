@@ -1,0 +1,37 @@
+package io.quorumfence.lab.chaos;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A qemu process and the unshareable images that the kernel shows as open in it.
+ *
+ * @param opens all of them, backing files too
+ * @param writes those that are open for writing; during a migration only one side has any
+ */
+record Qemu(Domain domain, Set<String> opens, Set<String> writes) {
+    Qemu {
+        opens = Set.copyOf(opens);
+        writes = Set.copyOf(writes);
+    }
+
+    /** Why the two must not run together. */
+    Optional<String> conflict(Qemu other) {
+        if (writes.isEmpty() || other.writes.isEmpty()) {
+            return Optional.empty();
+        }
+        if (domain.uuid().equals(other.domain.uuid())) {
+            return Optional.of(domain.label() + " also runs on " + other.domain.host());
+        }
+        return damage(other).or(() -> other.damage(this));
+    }
+
+    private Optional<String> damage(Qemu other) {
+        return writes.stream()
+                .filter(other.opens::contains)
+                .sorted()
+                .findFirst()
+                .map(image -> domain.label() + " writes " + image + ", which " + other.domain.label()
+                        + (other.writes.contains(image) ? " writes too" : " has as a backing file"));
+    }
+}
