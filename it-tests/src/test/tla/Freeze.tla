@@ -11,15 +11,16 @@ CONSTANTS Hosts,
           Suspects, \* the hosts that may freeze and be claimed
           Askers,   \* the hosts that try to resume
           Leavers,  \* the hosts that may leave the majorities once they are proven
+          Confirmers, \* the hosts at which an operator may confirm a frozen host dead
           Removed   \* rules taken out
 
 VARIABLES
     claimedAt, \* record: per host, the version that opened the claim on it; 0 for none
     goneAt,    \* record: per host, the version that took it out of the majorities; 0 for none
-    proven,    \* record: the hosts that are proven by time
+    proven,    \* record: the hosts that are proven, by time or by an operator
     known,     \* per host: the version that it has
     bound,     \* per host: the suspects that it has promised not to acknowledge
-    state,     \* per host: "live", "frozen", or "asking" while a round is open
+    state,     \* per host: "live", "frozen", "asking" while a round is open, or "warned" if its probe met FENCED
     acks,      \* per host: the live hosts that answered its round
     vouchers,  \* per host: the hosts, frozen ones too, whose answers passed the checks against its record
     knowers,   \* per host: who noted the time of its lease or round; itself stands for the storages
@@ -52,20 +53,27 @@ Enter(h, next) ==
 FreezeVms(h) == /\ h \in Suspects /\ state[h] # "frozen" /\ Enter(h, "frozen")
                 /\ knowers' = [knowers EXCEPT ![h] = {}] /\ since' = [since EXCEPT ![h] = {}]
 
-SendAckRequest(h) == h \in Askers /\ state[h] = "frozen" /\ Enter(h, "asking") /\ UNCHANGED <<knowers, since>>
+(* A probe precedes the round. That it reaches the host which took a confirmation is an assumption, not a rule. Any
+   other FENCED may be lost, and could only prevent a resume. *)
+Warned(h) == ~Off("ProbeReachesConfirmer") /\ \E o \in Confirmers : h \in bound[o]
+
+SendAckRequest(h) == /\ h \in Askers /\ state[h] = "frozen" /\ UNCHANGED <<knowers, since>>
+                     /\ Enter(h, IF Warned(h) THEN "warned" ELSE "asking")
 
 Vouches(o, h) == /\ Said(o) <= known[h] \/ Off("NoNewerRecord")
                  /\ state[o] = "live" \/ claimedAt[o] \notin 1..known[h] \/ Off("NoClaimOnFrozen")
 
 AckArrived(h, o) ==
-    /\ state[h] = "asking" /\ o # h /\ (h \notin bound[o] \/ (state[o] # "live" /\ Off("FrozenKeepsPromises")))
+    /\ state[h] \in {"asking", "warned"} /\ o # h
+    /\ (h \notin bound[o] \/ (state[o] # "live" /\ Off("FrozenKeepsPromises")))
     /\ acks' = [acks EXCEPT ![h] = IF state[o] = "live" THEN @ \cup {o} ELSE @]
     /\ vouchers' = [vouchers EXCEPT ![h] = IF Vouches(o, h) THEN @ \cup {o} ELSE @]
     /\ knowers' = [knowers EXCEPT ![h] = IF state[o] = "live" \/ ~Off("FrozenNotesTime") THEN @ \cup {o} ELSE @]
     /\ UNCHANGED <<record, known, bound, state, since>>
 
 ResumeVms(h) ==
-    /\ state[h] = "asking" /\ h \in Counted(known[h])
+    /\ state[h] = "asking" \/ (state[h] = "warned" /\ Off("FencedVetoes"))
+    /\ h \in Counted(known[h])
     /\ \/ Majority(acks[h] \cup {h}, known[h])
        \/ Majority(vouchers[h] \cup {h}, known[h]) /\ Said(h) <= known[h]
     /\ Enter(h, "live") /\ UNCHANGED <<knowers, since>>
@@ -93,11 +101,16 @@ AbsenceProven(s) ==
     /\ since' = [h \in Hosts |-> IF state[h] = "frozen" \/ h \in knowers[h] \cup {s} THEN {} ELSE since[h] \cup {s}]
     /\ UNCHANGED <<claimedAt, goneAt, known, bound, state, acks, vouchers, knowers>>
 
+(* The confirmation waives the promises of all other hosts, so a stand-in may go on acknowledging. *)
+ConfirmDeadAsked(s) ==
+    /\ state[s] = "frozen" /\ \E o \in Confirmers : s \in bound[o]
+    /\ proven' = proven \cup {s} /\ UNCHANGED <<claimedAt, goneAt, known, bound, rounds>>
+
 HostLeft(s) == /\ s \in Leavers \cap proven /\ goneAt[s] = 0 /\ goneAt' = [goneAt EXCEPT ![s] = Version + 1]
                /\ UNCHANGED <<claimedAt, proven, known, bound, rounds>>
 
 Next == \E h \in Hosts : \/ FreezeVms(h) \/ SendAckRequest(h) \/ ResumeVms(h) \/ BallotsRead(h) \/ ClaimDecided(h)
-                         \/ AbsenceProven(h) \/ HostLeft(h)
+                         \/ AbsenceProven(h) \/ ConfirmDeadAsked(h) \/ HostLeft(h)
                          \/ \E o \in Hosts : AckArrived(h, o) \/ PromiseReceived(h, o)
 
 Spec == Init /\ [][Next]_vars

@@ -63,6 +63,7 @@ class ModelTest {
                 "TermsThreeStorages",
                 "StandInOneHost",
                 "HoldOneHost",
+                "FreezeConfirmed",
                 "FreezeThreeHosts",
                 "FreezeFourHosts"
             })
@@ -186,6 +187,8 @@ class ModelTest {
                 arguments("FreezeThreeHosts", Set.of("FrozenKeepsPromises"), "ProvenStaysFrozen"),
                 arguments("FreezeThreeHosts", Set.of("FrozenNotesTime"), "ProvenStaysFrozen"),
                 arguments("FreezeThreeHosts", Set.of("VersionOfPromises"), "ProvenStaysFrozen"),
+                arguments("FreezeConfirmed", Set.of("FencedVetoes"), "ProvenStaysFrozen"),
+                arguments("FreezeConfirmed", Set.of("ProbeReachesConfirmer"), "ProvenStaysFrozen"),
                 arguments("FreezeFourHosts", Set.of("NoNewerRecord"), "ProvenStaysFrozen"),
                 arguments("FreezeThreeHosts", Set.of("NoRule"), "NeverResumes"));
     }

@@ -17,6 +17,9 @@ final class FreezeMutants {
                 Mutant.of("frozen-host-acknowledges", "25")
                         .core("Acknowledging.java", "lease.isFrozen() ?", "false ?")
                         .shownBy("freeze-proven-pair"),
+                Mutant.of("resumes-past-fenced", "25")
+                        .core("lease/Freeze.java", "!isVetoed && ", "")
+                        .shownBy("freeze-confirmed-dead"),
                 Mutant.of("long-expiry-while-frozen", "25")
                         .core("lease/Freeze.java", "nowNs + s.selfNs() + s.timing.actNs()", "nowNs + LIMIT_NS")
                         .shownBy("freeze-late-resume"),

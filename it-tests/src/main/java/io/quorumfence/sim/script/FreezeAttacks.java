@@ -2,6 +2,7 @@ package io.quorumfence.sim.script;
 
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
+import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation;
@@ -30,6 +31,10 @@ final class FreezeAttacks {
                 new Attack("freeze-proven-pair", "two proven hosts meet", FreezeAttacks::provenPair),
                 new Attack(
                         "freeze-unknown-proof", "a frozen host missed its peer's proof", FreezeAttacks::unknownProof),
+                new Attack(
+                        "freeze-confirmed-dead",
+                        "a stand-in acknowledges a host that was confirmed dead",
+                        FreezeAttacks::confirmedDead),
                 new Attack("freeze-late-resume", "the filter opens late, in a new cut", FreezeAttacks::lateResume),
                 new Attack("freeze-fails", "the filter does not close", FreezeAttacks::fails),
                 new Attack("freeze-crash", "the agent restarts behind the filter", FreezeAttacks::crash),
@@ -174,6 +179,26 @@ final class FreezeAttacks {
         meet(stage, 2, 3);
         stage.run(5_000);
         return stage.verdict();
+    }
+
+    /** h3 has no agent and makes no promise. When h1 is back, h3's stand-in acknowledges it, and h2 answers FENCED. */
+    private static String confirmedDead() {
+        Stage stage = cell(3, 1, 2, 3);
+        stage.h(3).agent.stop();
+        stage.run(10_000);
+        freeze(stage, 1);
+        stage.run(20_000);
+        // Asked directly, so that the oracle does not excuse what follows as a wrong confirmation.
+        Incarnation frozen = stage.record().host(stage.h(1).id).orElseThrow().incarnation();
+        stage.ask(
+                2,
+                id -> new RequestObservation.ConfirmDeadAsked(
+                        id, "coordinator", "operator", "no ping", stage.h(1).id, frozen, false));
+        DefaultCell.mustBeProven(stage, 1, DefaultCell.FAST_BUDGET_MS);
+        stage.h(2).adopt(DefaultCell.vmOf(1));
+        stage.isolate(1, -1);
+        stage.run(60_000);
+        return isReset(stage, 1);
     }
 
     private static String lateResume() {

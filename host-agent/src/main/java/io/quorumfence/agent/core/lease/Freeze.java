@@ -136,12 +136,13 @@ final class Freeze {
         }
         round = round.with(ack);
         CellRecord record = s.record().orElseThrow();
-        // A frozen peer cannot rule out a proof by an operator, which needs no promise from it.
-        boolean trustsFrozen = promisedVersion <= record.version() && nowNs - lastFencedNs > 2 * s.timing.beatNs();
+        // An operator's confirmation waives promises, so a majority may still acknowledge a host that is proven gone.
+        boolean isVetoed = nowNs - lastFencedNs <= 2 * s.timing.beatNs();
+        boolean trustsFrozen = promisedVersion <= record.version();
         if (round.isProbe() && round.reachedMajority(s.self(), record)) {
             // Not at once: a peer that knows of a claim gets the time to say so.
             s.renewals.nextRoundNs = Math.min(s.renewals.nextRoundNs, nowNs + s.timing.beatNs() / 4);
-        } else if (round.allowsResume(s.self(), record, trustsFrozen)) {
+        } else if (!isVetoed && round.allowsResume(s.self(), record, trustsFrozen)) {
             stage = Stage.RESUMING;
             out.command(new LocalCommand.ResumeVms());
         }
