@@ -25,21 +25,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Campaigns of seeds: 2,000 in an ordinary run, others each day and the same all day, so that every day explores
- * new ones and everybody can run them again; 100,000 with {@code -Dqf.test.tier=nightly}. Every thousandth runs
+ * Campaigns of seeds. An ordinary run always takes the same 2,000, so that one commit has one result. With
+ * {@code -Dqf.test.tier=nightly} it takes 100,000 that change each day. Every thousandth runs
  * twice and must go the same way. {@code -Dqf.sim.seeds} and {@code -Dqf.sim.from} pin how many, and which.
  */
 class CampaignTest {
     private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));
     private static final int THREADS = Runtime.getRuntime().availableProcessors();
-    private static final long A_DAY = 100_000;
-    /** A day's seeds of the ordinary runs and those of its nightly one never meet. */
+    /** Keeps the nightly seeds apart from the fixed ones. */
     private static final long NIGHTS = 1L << 40;
 
-    /** Where this day's seeds begin; the day is that of UTC, so a run at midnight says which ones it took. */
-    private static long today(long seeds) {
-        long day = LocalDate.now(ZoneOffset.UTC).toEpochDay();
-        return NIGHTLY ? NIGHTS + day * seeds : day * A_DAY;
+    private static long firstSeed(long seeds) {
+        return NIGHTLY ? NIGHTS + LocalDate.now(ZoneOffset.UTC).toEpochDay() * seeds : 1;
     }
 
     private static Summary run(Schedule.Wish wish, long from, long seeds, int threads) {
@@ -67,9 +64,9 @@ class CampaignTest {
     }
 
     @Test
-    void freshSeedsBreakNothing() {
+    void randomSchedulesBreakNothing() {
         long seeds = Long.getLong("qf.sim.seeds", NIGHTLY ? 100_000 : 2_000);
-        long from = Long.getLong("qf.sim.from", today(seeds));
+        long from = Long.getLong("qf.sim.from", firstSeed(seeds));
         System.out.println("seeds " + from + " to " + (from + seeds - 1) + "; again with -Dqf.sim.from=" + from);
         Summary sum = run(Schedule.Wish.NONE, from, seeds, THREADS);
         clean(sum, seeds, Schedule.Wish.NONE);
@@ -123,7 +120,7 @@ class CampaignTest {
     void incidentsInARowBreakNothing(int storages) {
         long seeds = NIGHTLY ? 200 : 20;
         Schedule.Wish wish = new Schedule.Wish(0, storages, Optional.empty(), Story.ANY, false, 5);
-        Summary sum = run(wish, today(5 * seeds) + (storages - 1) * seeds, seeds, THREADS);
+        Summary sum = run(wish, firstSeed(5 * seeds) + (storages - 1) * seeds, seeds, THREADS);
         clean(sum, seeds, wish);
         assertThat(Schedule.of(1, wish).configs().get(0).storages()).hasSize(storages);
         assertThat(sum.permitSeconds(1)).isPositive();
@@ -134,7 +131,7 @@ class CampaignTest {
     void coordinatorsAllowNothingTwice() {
         long seeds = NIGHTLY ? 1_000 : 100;
         Schedule.Wish wish = new Schedule.Wish(0, Optional.empty(), Story.ANY, true);
-        Summary sum = run(wish, today(seeds), seeds, THREADS);
+        Summary sum = run(wish, firstSeed(seeds), seeds, THREADS);
         clean(sum, seeds, wish);
         assertThat(sum.permitSeconds(1)).isPositive();
     }

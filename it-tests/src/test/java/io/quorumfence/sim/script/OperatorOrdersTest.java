@@ -2,8 +2,6 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,16 +13,15 @@ import org.junit.jupiter.api.Test;
 /**
  * Every order of a few words of honest operators and plain faults around a host with a VM. Callers start whatever they
  * may: the VM must not run twice (I1), who is healthy keeps his lease (I5), beside one lost host the VM runs, and once
- * all is healed it starts (I7). An ordinary run takes a share of the orders of three, another one each day; with
+ * all is healed it starts (I7). An ordinary run takes a fixed share of the orders of three; with
  * {@code -Dqf.test.tier=nightly} all of them are played in every way.
  */
 class OperatorOrdersTest {
     private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));
     private static final int LONGEST = 3;
     private static final int SHARE = 128;
-    /** {@code -Dqf.orders.day=N} plays the share of another day. */
-    private static final long TODAY =
-            Long.getLong("qf.orders.day", LocalDate.now(ZoneOffset.UTC).toEpochDay());
+    /** {@code -Dqf.orders.day=N} plays another share. */
+    private static final long CHOSEN_SHARE = Long.getLong("qf.orders.day", 0);
 
     /** The next act comes at once, while somebody works on the last one, or when that is over. */
     private record Way(int hosts, long gapMs) {}
@@ -61,7 +58,7 @@ class OperatorOrdersTest {
         for (int way = 0; way < (NIGHTLY ? WAYS.size() : 1); way++) {
             orders += follow(way, List.of(), broken);
         }
-        System.out.println(orders + " orders of up to " + LONGEST + " acts, of day " + TODAY);
+        System.out.println(orders + " orders of up to " + LONGEST + " acts, share " + CHOSEN_SHARE);
         assertThat(broken).isEmpty();
     }
 
@@ -80,7 +77,7 @@ class OperatorOrdersTest {
             if (isTwin(order) || !isDue(order)) {
                 continue;
             }
-            Way one = WAYS.get(Math.floorMod(order.hashCode() + TODAY + way, WAYS.size()));
+            Way one = WAYS.get(Math.floorMod(order.hashCode() + CHOSEN_SHARE + way, WAYS.size()));
             OperatorPlay play = new OperatorPlay(one.hosts, order.toString().contains("release"));
             if (!happens(play, order, one.gapMs)) {
                 continue;
@@ -105,7 +102,9 @@ class OperatorOrdersTest {
     }
 
     private static boolean isDue(List<String> order) {
-        return NIGHTLY || order.size() < LONGEST || Math.floorMod(order.hashCode() / WAYS.size() + TODAY, SHARE) == 0;
+        return NIGHTLY
+                || order.size() < LONGEST
+                || Math.floorMod(order.hashCode() / WAYS.size() + CHOSEN_SHARE, SHARE) == 0;
     }
 
     /** Whether something came of the last act. */
