@@ -1,3 +1,4 @@
+tier: nightly
 hosts: 3
 storages: 3
 vms:
