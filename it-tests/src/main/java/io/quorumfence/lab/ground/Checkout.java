@@ -61,7 +61,7 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
     }
 
     private Checkout release(LabPlan plan) {
-        return new Checkout(home.resolve("target/released-" + commitOf(plan)), true);
+        return new Checkout(home.resolve("target/released-" + commitOf(plan)), true, packagedJvm);
     }
 
     private static String commitOf(LabPlan plan) {
