@@ -148,6 +148,26 @@ class ReplicaFilesTest {
     }
 
     @Test
+    void opensACatalogThatCommit9a985148Wrote() throws IOException {
+        Replica old = loaded(Path.of("src/test/resources/vm-catalog-9a985148"));
+        Catalog.Changes all = old.since(RecoveryCalls.Cursor.START).changes();
+        assertThat(all.vms()).hasSize(4).allMatch(entry -> entry.machine() != null);
+        assertThat(all.drains()).hasSize(1);
+        assertThat(old.call(RecoveryCore::copies)).hasSize(3);
+        VmEntry running = all.vms().stream()
+                .filter(entry -> entry.state() == VmEntry.State.RUNNING)
+                .findFirst()
+                .orElseThrow();
+        assertThat(Optional.ofNullable(running.machine()).orElseThrow().disks())
+                .containsExactlyInAnyOrder("path /qf/vm/s1/77.qcow2", "path /qf/vm/s1/28.qcow2");
+        Definition definition = old.call(core -> core.catalog().find(running.vm()))
+                .map(Bundle.Vm::definition)
+                .orElseThrow();
+        assertThat(definition.live()).contains("28.qcow2");
+        assertThat(definition.persistent()).contains("77.qcow2").doesNotContain("28.qcow2");
+    }
+
+    @Test
     void opensACatalogThatCommit6c12e481Wrote() throws IOException {
         Replica old = loaded(Path.of("src/test/resources/vm-catalog-6c12e481"));
         Catalog.Changes all = old.since(RecoveryCalls.Cursor.START).changes();
