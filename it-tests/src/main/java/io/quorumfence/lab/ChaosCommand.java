@@ -94,7 +94,7 @@ final class ChaosCommand implements Callable<Integer> {
             result.measures().lines().forEach(System.out::println);
             System.out.println((result.passed() ? "passed  " : "FAILED  ") + folder.resolve("report.html"));
         }
-        if (!result.passed()) {
+        if (!result.passed() && !commands) { // each round of commands names its own replay
             System.err.println("replay: ./qf lab run " + folder);
         }
         return result.passed() ? 0 : 1;

@@ -1,4 +1,4 @@
-/** Draws random lab scenarios from a seed. Pure: the scenario runner plays and judges them. */
+/** Draws random lab scenarios from a seed, and plays rounds of random libvirt commands in a live cell. */
 @NullMarked
 package io.quorumfence.lab.chaos;
 
