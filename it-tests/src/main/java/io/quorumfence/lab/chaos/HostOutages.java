@@ -19,7 +19,7 @@ final class HostOutages {
     private static final Duration PUBLISH = Duration.ofSeconds(3);
 
     private static final Duration DRAIN = Duration.ofSeconds(40);
-    private static final Duration RESTART = Duration.ofSeconds(75);
+    private static final Duration RESTART = Duration.ofSeconds(60);
     private static final Duration RETURN = Duration.ofSeconds(15);
 
     private final LiveCell cell;
@@ -28,6 +28,7 @@ final class HostOutages {
     private final Dice dice;
     private final CoordinatorApi coordinator;
     private int promises;
+    private boolean isDraining;
 
     HostOutages(LiveCell cell, Owners owners, RoundLog log, Dice dice) {
         this.cell = cell;
@@ -49,6 +50,7 @@ final class HostOutages {
                 .forEach(qemu ->
                         owners.shell(host, "virsh domjobabort " + qemu.domain().name() + " || true"));
         List<Qemu> promised = promised(host);
+        isDraining = true;
         log.note("", "qf host drain " + host);
         Owners.await(() -> coordinator.drain(host, true).status() == 200, DRAIN);
         try {
@@ -58,7 +60,8 @@ final class HostOutages {
             Owners.await(() -> coordinator.drain(host, false).status() == 200, DRAIN);
         }
         watch(() -> !coordinator.recovery().findValuesAsText("state").contains("migrating"), DRAIN);
-        owners.checkLosses();
+        settle();
+        isDraining = false;
     }
 
     void powerLoss() {
@@ -139,7 +142,7 @@ final class HostOutages {
     private void watch(BooleanSupplier until, Duration limit) {
         Owners.await(
                 () -> {
-                    owners.conflict().ifPresent(conflict -> {
+                    owners.conflict(isDraining).ifPresent(conflict -> {
                         throw new LabException(conflict.why());
                     });
                     return until.getAsBoolean();

@@ -44,10 +44,12 @@ record Inventory(List<Qemu> qemus, List<Domain> stored, List<Domain> snapshots, 
         return Stream.concat(running().stream(), shutOff().stream()).toList();
     }
 
-    Optional<Conflict> conflict() {
+    /** @param isDraining whether migrations may be under way */
+    Optional<Conflict> conflict(boolean isDraining) {
         return IntStream.range(0, qemus.size())
                 .boxed()
                 .flatMap(i -> qemus.subList(0, i).stream()
+                        .filter(one -> !(isDraining && one.mayHandOverTo(qemus.get(i))))
                         .flatMap(one -> one.conflict(qemus.get(i)).stream()
                                 .map(why ->
                                         new Conflict(one.domain(), qemus.get(i).domain(), why))))

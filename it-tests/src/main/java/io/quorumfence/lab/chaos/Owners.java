@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 final class Owners {
     private static final String HOOK_REFUSAL = "does not start here: ";
     private static final Duration COMMAND = Duration.ofSeconds(90);
+    private static final Duration RESTART = Duration.ofSeconds(30);
     private static final Duration CRITICAL = Duration.ofSeconds(10);
     /** The hosts are read one after the other, and an agent may be replacing a definition just then. */
     private static final Duration SETTLE = Duration.ofSeconds(2);
@@ -83,9 +84,24 @@ final class Owners {
                     "needless-refusal",
                     operation.kind() + " of " + operation.vm().name() + ": " + complaint(said));
         }
+        if (said.code() != 0 && !operation.mayStop()) {
+            before.running(operation.vm().uuid()).ifPresent(this::awaitRestartIfCrashed);
+        }
         intent.record(operation, before, inventory());
         focus = operation.vm().uuid();
-        conflict().ifPresent(conflict -> resolve(conflict, operation));
+        conflict(false).ifPresent(conflict -> resolve(conflict, operation));
+    }
+
+    /** qemu 7.2 aborts on some commands, such as a second migration of a paused VM. Recovery must restart it. */
+    private void awaitRestartIfCrashed(Domain vm) {
+        if (inventory().running(vm.uuid()).isEmpty()) {
+            log.note(vm.host(), "  # qemu has crashed");
+            await(
+                    () -> inventory().qemus().stream()
+                            .anyMatch(qemu -> qemu.domain().uuid().equals(vm.uuid())
+                                    && !qemu.writes().isEmpty()),
+                    RESTART);
+        }
     }
 
     private boolean isHarmful(Operation operation, Inventory before, List<Qemu> down, String refusal) {
@@ -103,8 +119,8 @@ final class Owners {
     }
 
     /** A conflict counts if two readings show it, because a migration may switch hosts within one. */
-    Optional<Conflict> conflict() {
-        return inventory().conflict().flatMap(first -> inventory().conflict());
+    Optional<Conflict> conflict(boolean isDraining) {
+        return inventory().conflict(isDraining).flatMap(first -> inventory().conflict(isDraining));
     }
 
     private void resolve(Conflict conflict, Operation cause) {
@@ -124,7 +140,7 @@ final class Owners {
         Inventory before = inventory();
         shell(destroy.host(), destroy.script());
         intent.record(destroy, before, inventory());
-        conflict().ifPresent(left -> {
+        conflict(false).ifPresent(left -> {
             throw new LabException(left.why());
         });
     }

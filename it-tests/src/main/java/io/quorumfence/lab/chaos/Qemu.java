@@ -17,21 +17,28 @@ record Qemu(Domain domain, Set<String> opens, Set<String> writes) {
 
     /** Why the two must not run together. */
     Optional<String> conflict(Qemu other) {
-        if (writes.isEmpty() || other.writes.isEmpty()) {
-            return Optional.empty();
-        }
         if (domain.uuid().equals(other.domain.uuid())) {
             return Optional.of(domain.label() + " also runs on " + other.domain.host());
         }
         return damage(other).or(() -> other.damage(this));
     }
 
+    /** Whether the two may be the sides of a migration. */
+    boolean mayHandOverTo(Qemu other) {
+        return domain.uuid().equals(other.domain.uuid()) && (writes.isEmpty() || other.writes.isEmpty());
+    }
+
+    /** A VM that has arrived paused opens its disks for writing when it is resumed, and no hook sees that. */
+    private Set<String> written() {
+        return writes.isEmpty() ? domain.images() : writes;
+    }
+
     private Optional<String> damage(Qemu other) {
-        return writes.stream()
+        return written().stream()
                 .filter(other.opens::contains)
                 .sorted()
                 .findFirst()
                 .map(image -> domain.label() + " writes " + image + ", which " + other.domain.label()
-                        + (other.writes.contains(image) ? " writes too" : " has as a backing file"));
+                        + (other.written().contains(image) ? " writes too" : " has as a backing file"));
     }
 }

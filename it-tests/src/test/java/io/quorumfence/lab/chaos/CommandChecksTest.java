@@ -46,13 +46,19 @@ class CommandChecksTest {
         assertThat(db.conflict(qemu(web, "db", "base"))).get().asString().endsWith("writes too");
         assertThat(qemu(web, "web", "db").conflict(db)).get().asString().endsWith("as a backing file");
         assertThat(db.conflict(qemu(web, "web", "base"))).isEmpty();
+        assertThat(new Qemu(HOME, db.opens(), Set.of()).conflict(qemu(web, "web", "db")))
+                .as("arrived paused")
+                .isPresent();
     }
 
     @Test
     void aSecondCopyConflictsUnlessItAwaitsAMigration() {
         Qemu db = qemu(HOME, "db", "base");
         assertThat(db.conflict(qemu(MOVED, "copy", "base"))).isPresent();
-        assertThat(db.conflict(new Qemu(MOVED, db.opens(), Set.of()))).isEmpty();
+        Inventory arriving =
+                new Inventory(List.of(db, new Qemu(MOVED, db.opens(), Set.of())), List.of(), List.of(), List.of());
+        assertThat(arriving.conflict(true)).isEmpty();
+        assertThat(arriving.conflict(false)).isPresent();
     }
 
     @Test
