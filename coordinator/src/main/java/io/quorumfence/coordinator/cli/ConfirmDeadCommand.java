@@ -34,8 +34,8 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "confirm-dead",
         description = "Confirms that a host is dead, so that its VMs may start elsewhere. First make sure that it is"
-                + " powered off. A host that is only cut off may be frozen or on hold, and write to the VMs' disks again"
-                + " when its link returns. Exit code 0 fenced, 3 refused, 4 not fenced yet.")
+                + " powered off. A host that is only cut off may be frozen or on hold, and write to the VMs' disks"
+                + " again when its link returns. Exit code 0 fenced, 3 refused, 4 not fenced yet.")
 final class ConfirmDeadCommand implements Callable<Integer> {
     private static final int ROUNDS_PER_PROOF = 48;
     private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -96,8 +96,9 @@ final class OperationDraw {
         String script = switch (dice.between(1, 6)) {
             case 1 ->
                 "virt-install -q --import --name " + vm.name() + " --uuid " + vm.uuid() + " --disk " + vm.systemDisk()
-                        + ",format=qcow2,bus=virtio,cache=none --check all=off --memory 16 --virt-type qemu --machine pc"
-                        + " --osinfo generic --controller scsi,model=virtio-scsi --network none --graphics none --noautoconsole";
+                        + ",format=qcow2,bus=virtio,cache=none --check all=off --memory 16"
+                        + " --virt-type qemu --machine pc --network none --graphics none"
+                        + " --osinfo generic --controller scsi,model=virtio-scsi --noautoconsole";
             case 2 -> "virsh create " + xml;
             default -> "virsh define " + xml + "; virsh start " + vm.name();
         };

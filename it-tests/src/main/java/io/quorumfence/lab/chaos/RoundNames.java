@@ -2,7 +2,7 @@ package io.quorumfence.lab.chaos;
 
 import java.util.Locale;
 
-/** Names and UUIDs that follow from a round's seed, so that rounds do not meet and a replay prints the same commands. */
+/** Names and UUIDs that follow from a round's seed, so that rounds do not meet and a replay has the same commands. */
 record RoundNames(long seed) {
     String prefix() {
         return "s" + seed;
