@@ -62,7 +62,7 @@ final class MoveMutants {
 
     private static Mutant eitherOfTwoIsTheSource() {
         return Mutant.of("either-of-two-is-the-source", "13")
-                .core("StartWait.java", "known.openPermits(vm).size() == 1", "known.openPermits(vm).size() >= 0")
+                .core("StartWait.java", "sources(known, vm, destination) == 1", "true")
                 .shownBy("MOVESECOND");
     }
 

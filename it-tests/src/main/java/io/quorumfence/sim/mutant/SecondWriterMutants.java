@@ -10,6 +10,9 @@ final class SecondWriterMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of("hook-refuses-on-old-news", "I7")
+                        .core("HandoverWait.java", "wait.askedNs() < limitNs", "wait.askedNs() < 0")
+                        .shownBy("moves-in-a-row"),
                 of("hook-ignores-disks", "standing(other, cell).isPresent()", "false")
                         .shownBy("disk-of-running-vm"),
                 of("down-vm-frees-its-disk", "catalog.entries().policy(other).restartOrDefault()", "false")

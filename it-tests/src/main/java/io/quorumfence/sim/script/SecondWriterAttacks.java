@@ -6,6 +6,7 @@ import static io.quorumfence.sim.script.RecoveryStage.attack;
 
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimMove;
 import java.util.List;
 
@@ -19,6 +20,10 @@ final class SecondWriterAttacks {
 
     static List<Attack> all() {
         return List.of(
+                attack(
+                        "moves-in-a-row",
+                        "a script moves a VM faster than heartbeats tell",
+                        SecondWriterAttacks::inARow),
                 attack(
                         "copied-definition",
                         "a copy neither starts nor blocks a migration",
@@ -60,6 +65,20 @@ final class SecondWriterAttacks {
         mustBeRefused(cell, 2, VM);
         new SimMove(cell.h(1), cell.h(3), VM, 0, 0, SimCell.MILLI).begin();
         cell.within(START_MS, () -> cell.domains(3).running(VM).isPresent(), "the VM does not migrate");
+    }
+
+    private static void inARow(RecoveryStage cell) {
+        cell.h(1).vms.stop(VM);
+        cell.owners.moveDefinition(cell.h(1), cell.h(2), VM);
+        cell.h(2).vms.start(VM, SimCell.MILLI, 300 * SimCell.MILLI);
+        cell.within(REFUSAL_MS, () -> cell.runs(VM), "the moved definition does not start");
+        cell.run(1_000);
+        for (int to : List.of(3, 2)) {
+            SimHost from = cell.home();
+            new SimMove(from, cell.h(to), VM, 0, 0, 2_000 * SimCell.MILLI).begin();
+            cell.within(2 * REFUSAL_MS, () -> !from.vms.isRunning(VM), "the VM does not migrate to h" + to);
+            cell.run(100);
+        }
     }
 
     private static void running(RecoveryStage cell) {

@@ -41,6 +41,7 @@ final class HookStarts {
     private final VmEnds ends;
     private final Migrations migrations;
     private final NamedInBeats beats;
+    private final HandoverWait handover;
 
     private final Map<ReplyId, StartWait> starts = new LinkedHashMap<>();
     /** What slow storage adds to the deadline. It does not shrink while a start waits. */
@@ -59,6 +60,7 @@ final class HookStarts {
         this.ends = ends;
         this.migrations = migrations;
         this.beats = beats;
+        handover = new HandoverWait(agent);
     }
 
     void copyFrom(HookStarts other) {
@@ -67,7 +69,7 @@ final class HookStarts {
     }
 
     void asked(StartAsked asked, Out out) {
-        Way way = asked.incoming() ? Way.migration(agent.record(), asked.vm()) : Way.START;
+        Way way = asked.incoming() ? Way.migration(agent.record(), asked.vm(), agent.self()) : Way.START;
         asked(new StartWait(asked.reply(), asked.vm(), asked.askedNs(), way), asked.remains(), out);
     }
 
@@ -217,11 +219,12 @@ final class HookStarts {
             return;
         }
         if (migrations.isMove(wait, own)) {
-            migrations
-                    .decide(wait, own, nowNs)
-                    .ifPresentOrElse(
-                            no -> refuse(wait, no.code(), no.detail(), out),
-                            () -> starts.put(wait.reply(), wait.asDeciding()));
+            Optional<Refusal> no = migrations.decide(wait, own, nowNs);
+            if (no.isEmpty()) {
+                starts.put(wait.reply(), wait.asDeciding());
+            } else if (!handover.delays(wait, no.get(), nowNs)) {
+                refuse(wait, no.get().code(), no.get().detail(), out);
+            }
             return;
         }
         decideStart(wait, own, record, nowNs, out);
@@ -235,6 +238,9 @@ final class HookStarts {
                 .findFirst();
         Optional<Refusal> held =
                 granted.isPresent() ? rules.heldSince(granted.get(), nowNs) : rules.heldElsewhere(vm, ground(own));
+        if (held.isPresent() ? handover.delays(wait, held.get(), nowNs) : handover.awaitsOwner(wait, nowNs)) {
+            return;
+        }
         if (held.isPresent()) {
             // A newer record, which is being read, may show the proof that the caller already knows of.
             String advice = agent.fencing.retryAdvice(vm, nowNs);

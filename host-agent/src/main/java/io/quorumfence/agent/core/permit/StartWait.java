@@ -1,5 +1,6 @@
 package io.quorumfence.agent.core.permit;
 
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.ReplyId;
@@ -20,13 +21,20 @@ record StartWait(ReplyId reply, VmId vm, long askedNs, Way way, boolean deciding
         static final Way START = new Way(false, 0, 0);
 
         /** Whoever held it alone as it began is the source; of two nobody can tell later which one was. */
-        static Way migration(Optional<CellRecord> record, VmId vm) {
+        static Way migration(Optional<CellRecord> record, VmId vm, HostId destination) {
             return new Way(
                     true,
                     0,
-                    record.filter(known -> known.openPermits(vm).size() == 1)
+                    record.filter(known -> sources(known, vm, destination) == 1)
                             .map(CellRecord::nextNumber)
                             .orElse(0L));
+        }
+
+        /** The destination may still own a VM that has just left it. */
+        private static long sources(CellRecord record, VmId vm, HostId destination) {
+            return record.openPermits(vm).stream()
+                    .filter(permit -> !permit.destination().equals(destination))
+                    .count();
         }
     }
 
