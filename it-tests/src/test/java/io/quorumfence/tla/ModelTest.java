@@ -26,7 +26,7 @@ class ModelTest {
 
     /** These have few states. The removed guards show that they reach what they check. */
     @ParameterizedTest
-    @ValueSource(strings = {"DirectOneVm", "ReportOneVm", "StoragesSwapped"})
+    @ValueSource(strings = {"ArrivalCopied", "ArrivalAborted", "DirectOneVm", "ReportOneVm", "StoragesSwapped"})
     void holdsInASmallSpace(String configuration) throws Exception {
         Tlc.Verdict verdict = Tlc.check(configuration);
         assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(Tlc.NOTHING);
@@ -98,6 +98,9 @@ class ModelTest {
                 arguments("LeaseTwoHosts", Set.of("AgeFromProcessStart", "FirstReadIsChange"), "ProvenIsGone"),
                 arguments("LeaseThreeHosts", Set.of("YoungPromiseIsSeen"), "SeenIsNotFenced"),
                 arguments("WitnessThreeStorages", Set.of("MailboxRead"), "NothingAfterLastSeen"),
+                arguments("ArrivalCopied", Set.of("StoringVoids"), "NoSecondProcess"),
+                arguments("ArrivalCopied", Set.of("SingleUse"), "NoSecondProcess"),
+                arguments("ArrivalAborted", Set.of("JobChecked"), "NeverTwice"),
                 arguments("PermitTwoHosts", Set.of("ClaimedMayNotClaim"), "NoMutualFence"),
                 arguments("PermitTwoHosts", Set.of("BootBarrier"), "NoStaleKill"),
                 arguments("RegisterOneStorage", Set.of("CarriesDecided"), "Agreement"),
