@@ -85,6 +85,8 @@ public final class AgentMain implements Callable<Integer> {
 
     public static void main(String[] args) {
         Thread.setDefaultUncaughtExceptionHandler(LastLines::uncaught);
+        // libvirt's texts are UTF-8, and JNA would follow the locale.
+        System.setProperty("jna.encoding", "UTF-8");
         int code = commandLine().execute(args);
         if (code != 0) {
             System.exit(code);

@@ -7,6 +7,7 @@ import io.quorumfence.agent.doctor.AgentPages;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.ManualDefinition;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.yaml.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -90,7 +91,7 @@ public final class VmDefinitionCommand {
             @Option(names = "--force", description = FORCE) boolean force) {
         return run(target, repair -> {
             repair.check(force);
-            repair.define(file == null ? target.xml(repair.definition()) : read(file), this::say);
+            repair.define(file == null ? target.xml(repair.definition()) : TextFile.read(file), this::say);
         });
     }
 
@@ -107,14 +108,14 @@ public final class VmDefinitionCommand {
             Path file = Files.writeString(directory.resolve("definition.xml"), before);
             try {
                 runEditor(file);
-                String after = read(file);
+                String after = TextFile.read(file);
                 if (after.equals(before)) {
                     say("Nothing was changed.");
                 } else {
                     repair.define(after, this::say);
                 }
             } catch (IOException | StartException e) {
-                throw StartException.unavailable(e.getMessage() + "; your text is in " + file);
+                throw StartException.unavailable(Phrases.ended(Causes.of(e)) + " Your text is in " + file);
             }
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path left : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -122,14 +123,6 @@ public final class VmDefinitionCommand {
                 }
             }
         });
-    }
-
-    private static String read(Path file) {
-        try {
-            return TextFile.read(file);
-        } catch (IOException e) {
-            throw StartException.unavailable("cannot read " + file + ": " + Causes.of(e));
-        }
     }
 
     private static void runEditor(Path file) throws IOException, InterruptedException {
