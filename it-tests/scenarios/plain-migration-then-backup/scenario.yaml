@@ -30,13 +30,15 @@ steps:
         sleep 4
         virsh destroy app
   - shell: {on: h1, run: "virsh start app || virsh -c qemu+tcp://10.77.1.2/system start app", within: 8s}
+  - wait: 2s
+  - shell: {host-of: app, run: virsh destroy app}
+  - shell: {on: h2, run: virsh start app, within: 10s}
   - virsh: {on: h2, vm: app, say: dominfo app, mentions: ["Autostart: enable", "Max memory: 49152"]}
   - virsh: {on: h2, vm: app, say: domblklist app, mentions: [app.qcow2, next.img]}
   - shell:
       on: h2
       run: |
-        virsh dumpxml --inactive app | virsh -c qemu+tcp://10.77.1.1/system define /dev/stdin
-        virsh undefine app
+        virsh migrate --offline --persistent --undefinesource app qemu+tcp://10.77.1.1/system
         sleep 2
         virsh snapshot-create-as app second --disk-only --no-metadata --diskspec sda,snapshot=no
   - virsh: {on: h1, vm: app, say: domblklist app, mentions: [app.second, next.img], within: 8s}

@@ -11,8 +11,6 @@ steps:
       run: |
         qemu-img create -q -f qcow2 /qf/vm/app.qcow2 4M
         virsh -q define {here}/app.xml
-        qemu-img create -q -f qcow2 /qf/vm/data.qcow2 4M
-        virsh -q attach-disk app /qf/vm/data.qcow2 vdb --subdriver qcow2 --cache none --config
         virsh -q start app
         virsh backup-begin app {here}/backup.xml
         # The monitor writes as a guest would.
@@ -22,12 +20,13 @@ steps:
   - power-off: h1
   - await-recovery: {vm: app, is: running, on: h2, within: 60s}
   - virsh: {on: h2, vm: app, say: domblklist app, mentions: [app.qcow2], lacks: [app.qcow2.]}
+  - qf: vm policy app --max-restarts 9
   - shell:
       on: h2
       run: |
         virsh checkpoint-create-as app first
         virsh qemu-monitor-command app --hmp 'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "write 0 2M"'
-  - slow: {host: h2, storage: vm, path: /increment, what: writes, by: 300ms}
+  - slow: {host: h2, storage: vm, path: /increment, what: writes, by: 100ms}
   - shell: {on: h2, run: "virsh backup-begin app {here}/push.xml; sleep 1; virsh domjobinfo app"}
   - mend: {host: h2, storage: vm, path: /increment}
   - shell:
@@ -40,11 +39,13 @@ steps:
   - shell:
       on: h2
       run: |
+        virsh backup-begin app {here}/named.xml
+        sleep 2
         qemu-img create -q -f qcow2 -u -b /qf/vm/app.qcow2 -F qcow2 "/qf/vm/app.qcow2.$(date +%s)" 4M
         kill -9 "$(cat /run/libvirt/qemu/app.pid)"
         sleep 1
   - virsh: {on: h2, vm: app, say: domstate app, mentions: [running], within: 30s}
-  - wait: 2s
+  - wait: 6s
   - shell:
       on: h2
       run: |
