@@ -34,7 +34,8 @@ final class StartGuard {
             awaitNews();
         }
         return host.replica()
-                .call(core -> core.startRefusal(asked.vm(), host.cell().get()))
+                .call(core -> core.startRefusal(
+                        asked.vm(), asked.incoming(), host.cell().get()))
                 .<ReplyCommand>map(why -> new ReplyCommand.ReplyRefused(
                         asked.reply(), HostRefusal.DEFINITION_SUPERSEDED.code(), why, false))
                 .or(() -> installFirmware(asked));

@@ -109,6 +109,8 @@ final class DefinitionMutants {
                         .shownBy("recovery-after-plain-migration"),
                 agent("arrival-keeps-old-disks", "Arrivals", "outdated.put(copy.vm(), copy);", "")
                         .shownBy("recovery-updates-on-arrival"),
+                agent("spare-copy-refuses-arrival", "RecoveryCore", "incoming && isSpare", "false")
+                        .shownBy("recovery-admits-arrival"),
                 agent("last-definition-removed", file, "isTransient(entry) ||", "")
                         .shownBy("recovery-keeps-last-definition"),
                 agent("edit-on-source-removed", file, "copy.upkeepOrNone().unique()", "false")

@@ -34,6 +34,7 @@ final class LastDefinitionAttacks {
                         "the disks change again meanwhile",
                         LastDefinitionAttacks::lateUpdate),
                 attack("recovery-refuses-last-definition", "its host missed a snapshot", LastDefinitionAttacks::missed),
+                attack("recovery-admits-arrival", "it comes just after a snapshot", LastDefinitionAttacks::soonBack),
                 attack(
                         "recovery-updates-on-arrival",
                         "the VM meets an outdated definition",
@@ -120,6 +121,15 @@ final class LastDefinitionAttacks {
         cell.recovery.stallFeeds(cell.h(1), true);
         cell.run(6 * START_MS);
         snapshot(cell);
+        migratePlainly(cell, 2, 1);
+        mustStore(cell, 1, cell.live());
+    }
+
+    private static void soonBack(RecoveryStage cell) {
+        migratePlainly(cell, 1, 2);
+        cell.h(1).vms.libvirtHangs = true;
+        snapshot(cell);
+        cell.h(1).vms.libvirtHangs = false;
         migratePlainly(cell, 2, 1);
         mustStore(cell, 1, cell.live());
     }

@@ -48,11 +48,11 @@ final class SimHook {
         if (recovery == null) {
             admit.run();
         } else if (host.vms.hasOlderHook) {
-            recovery.agent(host).guard(vm, admit, refuse);
+            recovery.agent(host).guard(vm, source.isPresent(), admit, refuse);
         } else {
             listener.accept("disks");
             new SimDiskQuestion(host, recovery, vm, source)
-                    .ask(() -> recovery.agent(host).guard(vm, admit, refuse), refuse);
+                    .ask(() -> recovery.agent(host).guard(vm, source.isPresent(), admit, refuse), refuse);
         }
     }
 

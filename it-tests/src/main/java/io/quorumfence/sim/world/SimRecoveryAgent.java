@@ -110,11 +110,11 @@ final class SimRecoveryAgent {
     }
 
     /** Answers the hook as StartGuard does. The hook refuses by itself if no answer comes within its deadline. */
-    void guard(VmId vm, Runnable passes, Runnable refuses) {
-        guard(vm, 0, passes, refuses);
+    void guard(VmId vm, boolean incoming, Runnable passes, Runnable refuses) {
+        guard(vm, incoming, 0, passes, refuses);
     }
 
-    private void guard(VmId vm, long waitedNs, Runnable passes, Runnable refuses) {
+    private void guard(VmId vm, boolean incoming, long waitedNs, Runnable passes, Runnable refuses) {
         SimRecoveryProcess running = awake().orElse(null);
         if (waitedNs >= host.config.hook().deadline().toNanos()) {
             refuses.run();
@@ -122,10 +122,10 @@ final class SimRecoveryAgent {
                 || (running.core.dependsOnPeers(vm)
                         && !running.hasNews()
                         && waitedNs < SimRecoveryProcess.NEWS_WAIT_NS)) {
-            host.after(SOON_NS, () -> guard(vm, waitedNs + SOON_NS, passes, refuses));
+            host.after(SOON_NS, () -> guard(vm, incoming, waitedNs + SOON_NS, passes, refuses));
         } else {
             running.core
-                    .startRefusal(vm, running.view())
+                    .startRefusal(vm, incoming, running.view())
                     .ifPresentOrElse(
                             why -> {
                                 host.note("definition-superseded: " + why);

@@ -206,6 +206,14 @@ public final class RecoveryCore {
         return jobs.starting.contains(vm) || cell.ignores(vm) ? Optional.empty() : stored.refusal(vm);
     }
 
+    /** The same for a start that may be a migration. That brings its own disks, which a spare copy then gets. */
+    public Optional<String> startRefusal(VmId vm, boolean incoming, Scan.Cell cell) {
+        boolean isSpare = stored.find(vm)
+                .filter(copy -> copy.standing() == LocalCopy.Standing.SPARE)
+                .isPresent();
+        return incoming && isSpare ? Optional.empty() : startRefusal(vm, cell);
+    }
+
     /** The firmware state to put in place when somebody else starts a VM here that last ran on another host. */
     public List<Definition.SealedFile> firmwareFor(VmId vm, Scan.Cell cell) {
         return catalog.find(vm)

@@ -129,6 +129,10 @@ final class LibvirtSession implements Hypervisor.Session {
     private void migrate(VmId vm, Domain domain, String uri, String address, boolean unsafe)
             throws LibvirtException, IOException {
         String live = DomainReader.liveXml(domain);
+        if (PausedArrival.mayBe(connection, domain, Xml.parse(live))) {
+            throw new IOException("the VM may have been paused since its last migration, and qemu would then crash in"
+                    + " another one; run virsh resume first");
+        }
         Identities identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
         boolean sharesTpm = FirmwareState.tpmStates(Xml.parse(live)).anyMatch(identities::isShared);
         boolean isPersistent = domain.isPersistent() == 1;
