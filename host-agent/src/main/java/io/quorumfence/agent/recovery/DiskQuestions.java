@@ -41,7 +41,7 @@ final class DiskQuestions implements HookDisks {
         while (true) {
             Optional<String> refusal = host.replica()
                     .call(core -> core.disks().admit(request, host.cell().get(), System.nanoTime()));
-            if (refusal.isEmpty() || System.nanoTime() - begunNs >= DiskGuard.PATIENCE_NS) {
+            if (refusal.isEmpty() || host.replica().call(core -> core.disks().givesUp(begunNs, System.nanoTime()))) {
                 return refusal;
             }
             Thread.sleep(AGAIN_MS);

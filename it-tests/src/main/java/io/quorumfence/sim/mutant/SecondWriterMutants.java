@@ -10,6 +10,9 @@ final class SecondWriterMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of("every-refusal-waits", "I7")
+                        .shared("model/RefusalStreak.java", "length < WAITS_MAX", "true")
+                        .shownBy("refusals-in-a-row"),
                 Mutant.of("hook-refuses-on-old-news", "I7")
                         .core("HandoverWait.java", "wait.askedNs() < limitNs", "wait.askedNs() < 0")
                         .shownBy("moves-in-a-row"),

@@ -20,6 +20,7 @@ final class SecondWriterAttacks {
 
     static List<Attack> all() {
         return List.of(
+                attack("refusals-in-a-row", "only the first two wait for news", SecondWriterAttacks::manyRefusals),
                 attack(
                         "moves-in-a-row",
                         "a script moves a VM faster than heartbeats tell",
@@ -78,6 +79,15 @@ final class SecondWriterAttacks {
             new SimMove(from, cell.h(to), VM, 0, 0, 2_000 * SimCell.MILLI).begin();
             cell.within(2 * REFUSAL_MS, () -> !from.vms.isRunning(VM), "the VM does not migrate to h" + to);
             cell.run(100);
+        }
+    }
+
+    private static void manyRefusals(RecoveryStage cell) {
+        for (VmId vm : List.of(VM, TWIN)) {
+            for (int i = 0; i < 5; i++) {
+                start(cell, 2, vm);
+                cell.within(i < 2 ? REFUSAL_MS : 200, () -> !cell.h(2).vms.isActive(vm), "the hook holds libvirt up");
+            }
         }
     }
 

@@ -19,12 +19,13 @@ final class SimDiskQuestion {
     /** Empty if the VM gets a new disk. */
     private final Optional<SimImages.Image> disk;
 
-    private long waitedNs;
+    private final long askedNs;
 
     SimDiskQuestion(SimHost host, SimRecovery recovery, VmId vm, Optional<SimHost> source) {
         this.host = host;
         this.recovery = recovery;
         this.vm = vm;
+        askedNs = host.nowNs();
         incoming = source.isPresent();
         disk = source.flatMap(from -> recovery.domains(from).running(vm))
                 .or(() -> recovery.domains(host).stored(vm))
@@ -33,6 +34,7 @@ final class SimDiskQuestion {
     }
 
     void ask(Runnable passes, Runnable refuses) {
+        long waitedNs = host.nowNs() - askedNs;
         SimRecoveryAgent agent = recovery.agent(host);
         SimRecoveryProcess running = agent.awake().orElse(null);
         if (waitedNs >= host.config.hook().deadline().toNanos()) {
@@ -52,14 +54,13 @@ final class SimDiskQuestion {
                     passes.run();
                     return;
                 }
-                if (waitedNs >= DiskGuard.PATIENCE_NS) {
+                if (running.core.disks().givesUp(askedNs, host.nowNs())) {
                     host.note("disk-in-use: " + refusal.get());
                     refuses.run();
                     return;
                 }
             }
         }
-        waitedNs += AGAIN_NS;
         host.after(AGAIN_NS, () -> ask(passes, refuses));
     }
 

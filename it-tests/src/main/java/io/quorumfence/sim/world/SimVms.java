@@ -97,7 +97,7 @@ public final class SimVms {
         return running.keySet();
     }
 
-    boolean isActive(VmId vm) {
+    public boolean isActive(VmId vm) {
         return running.containsKey(vm) || starting.containsKey(vm);
     }
 

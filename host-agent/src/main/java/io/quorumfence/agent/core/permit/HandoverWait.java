@@ -2,6 +2,7 @@ package io.quorumfence.agent.core.permit;
 
 import io.quorumfence.agent.core.base.Refusal;
 import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.RefusalStreak;
 import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.record.CellRecord;
 import java.util.Set;
@@ -16,14 +17,23 @@ final class HandoverWait {
             Set.of(StartRefusal.VM_SEEN_ELSEWHERE, StartRefusal.SILENT_HOST_MAY_HAVE_IT, StartRefusal.SOURCE_UNSEEN);
 
     private final PermitContext agent;
+    private RefusalStreak streak = RefusalStreak.NONE;
 
     HandoverWait(PermitContext agent) {
         this.agent = agent;
     }
 
+    void copyFrom(HandoverWait other) {
+        streak = other.streak;
+    }
+
     /** Whether the start should be judged again instead of getting this refusal. */
     boolean delays(StartWait wait, Refusal refusal, long nowNs) {
-        return PASSING.stream().anyMatch(code -> code.is(refusal.code())) && isRecent(wait, nowNs);
+        if (PASSING.stream().anyMatch(code -> code.is(refusal.code())) && isRecent(wait, nowNs)) {
+            return true;
+        }
+        streak = streak.refused(wait.askedNs(), nowNs);
+        return false;
     }
 
     /** Whether the record would refuse the start for the ownership of a peer that may be about to give it up. */
@@ -44,6 +54,7 @@ final class HandoverWait {
                 BEATS * agent.context.timing().beatNs() + agent.lanes.decisionDelayNs(),
                 agent.config.hook().answerNs() / 2);
         return nowNs - wait.askedNs() < limitNs
+                && streak.allowsWait(wait.askedNs())
                 && agent.fencing.retryAdvice(wait.vm(), nowNs).isEmpty();
     }
 }

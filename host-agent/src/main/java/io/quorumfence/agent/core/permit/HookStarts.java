@@ -66,6 +66,7 @@ final class HookStarts {
     void copyFrom(HookStarts other) {
         starts.putAll(other.starts);
         extraNs = other.extraNs;
+        handover.copyFrom(other.handover);
     }
 
     void asked(StartAsked asked, Out out) {

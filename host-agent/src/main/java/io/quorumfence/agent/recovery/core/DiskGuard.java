@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.core;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
+import io.quorumfence.model.RefusalStreak;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.DiskUsers;
@@ -30,8 +31,7 @@ import java.util.stream.Stream;
  * So the guard also counts the starts that the hooks of all hosts have admitted, and the stops that its own has seen.
  */
 public final class DiskGuard {
-    /** How long the hook should go on asking before it refuses: another host may be about to report a stop. */
-    public static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
 
     /** How long the hook should wait after the agent's start for the catalogs of peers that do not answer. */
     public static final long PEERS_NS = TimeUnit.SECONDS.toNanos(5);
@@ -54,6 +54,7 @@ public final class DiskGuard {
     private final Map<VmId, Admitted> admitted = new TreeMap<>();
     private final Map<VmId, Long> releasedNs = new HashMap<>();
     private final Map<HostId, List<VmEntry>> startsOfPeers = new TreeMap<>();
+    private RefusalStreak streak = RefusalStreak.NONE;
 
     DiskGuard(HostId self, UUID bootId, HostCatalog catalog, VmTracker tracker, Jobs jobs) {
         this.self = self;
@@ -88,6 +89,15 @@ public final class DiskGuard {
             announce();
         }
         return refusal;
+    }
+
+    /** Whether a refusal by {@link #admit} is final. If not, ask again soon: a host may be about to report a stop. */
+    public boolean givesUp(long askedNs, long nowNs) {
+        if (nowNs - askedNs < PATIENCE_NS && streak.allowsWait(askedNs)) {
+            return false;
+        }
+        streak = streak.refused(askedNs, nowNs);
+        return true;
     }
 
     /** libvirt has ended the VM's qemu on this host, or has given its start up. */
