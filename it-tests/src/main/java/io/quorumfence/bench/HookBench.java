@@ -147,6 +147,8 @@ final class HookBench implements Callable<Integer> {
                 () -> RecoveryWatch.vms(cell).containsKey(FIRST_VM),
                 Duration.ofSeconds(60),
                 "the agents keep no catalog");
+        // A real coordinator does not share the host's processors. The agents keep their catalog without it.
+        cell.lab().coordinators().kill(1);
         Box box = cell.lab().box(HOST);
         box.inside("sh", "-c", "mv \"$0\" /etc/libvirt/timed-hook && cat >\"$0\" && chmod 755 \"$0\"")
                 .with("/etc/libvirt/hooks/qemu")
@@ -155,8 +157,6 @@ final class HookBench implements Callable<Integer> {
     }
 
     private Series measure(LiveCell cell, String prefix) {
-        // A real coordinator does not share the host's processors. The agents keep their catalog without it.
-        cell.lab().coordinators().kill(1);
         List<Double> inHook = new ArrayList<>();
         List<Double> whole = new ArrayList<>();
         Random pauses = new Random(1);
@@ -171,7 +171,9 @@ final class HookBench implements Callable<Integer> {
             }
             cell.lab().destroyVm(vm, HOST);
         }
-        return new Series(inHook, whole);
+        Series series = new Series(inHook, whole);
+        System.err.println(prefix + " catalog: " + series.figures());
+        return series;
     }
 
     /** Starts a VM on a new overlay of a common base image, and returns the milliseconds that virsh took. */

@@ -3,8 +3,8 @@ package io.quorumfence.bench;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorumfence.lab.cell.LiveCell;
-import io.quorumfence.lab.cell.RecoveryWatch;
 import io.quorumfence.lab.ground.Box;
+import io.quorumfence.lab.ground.Command;
 import io.quorumfence.lab.ground.LabException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Gives the agents of a lab the catalog of a large cell. Each entry is a copy of a real one, with a disk of its own. It
@@ -20,9 +19,9 @@ import java.util.stream.Stream;
  */
 final class LargeCatalog {
     private static final int OTHER_HOSTS = 61;
-    private static final Duration LOAD = Duration.ofSeconds(120);
+    private static final Duration LOAD = Duration.ofSeconds(45);
     /** For the agents' first exchange of all entries, and their first look at all disks. */
-    private static final Duration SETTLE = Duration.ofSeconds(15);
+    private static final Duration SETTLE = Duration.ofSeconds(30);
 
     private LargeCatalog() {}
 
@@ -30,35 +29,43 @@ final class LargeCatalog {
         return UUID.nameUUIDFromBytes(vm.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
-    /** Restarts the agents and starts the coordinator. The original VM must run on h1. */
+    /** Restarts the agents. The original VM must run on h1. */
     static void install(LiveCell cell, String original, int count) {
         try {
             for (int n = 0; n < count; n++) {
                 Files.createFile(cell.lab().diskOf(original).resolveSibling("copy" + n + ".qcow2"));
             }
             for (Box box : cell.lab().boxes()) {
-                writeCopies(entryFile(box, original), original, count);
+                writeCopies(moveToMemory(box).resolve("vm-" + uuidOf(original) + ".json"), original, count);
             }
         } catch (IOException e) {
             throw new LabException("cannot write the large catalog: " + e.getMessage(), e);
         }
         cell.lab().boxes().forEach(box -> box.signalAgent("KILL"));
-        cell.lab().coordinators().start(1);
-        LiveCell.await(
-                () -> RecoveryWatch.vms(cell).size() > count || pause(Duration.ofSeconds(2)),
-                LOAD,
-                "the agents do not load the large catalog");
-        pause(SETTLE);
+        LiveCell.reached(() -> false, SETTLE);
+        awaitGuarded(cell, "copy" + (count - 1));
     }
 
-    private static boolean pause(Duration span) {
-        return LiveCell.reached(() -> false, span);
-    }
-
-    private static Path entryFile(Box box, String vm) throws IOException {
-        try (Stream<Path> cells = Files.list(box.agentDirectories().get(0).resolve("vm-catalog"))) {
-            return cells.findFirst().orElseThrow().resolve("vm-" + uuidOf(vm) + ".json");
+    /** A refusal shows that the hook consults the new entries. The image is empty, so qemu would not start either. */
+    private static void awaitGuarded(LiveCell cell, String vm) {
+        Command start = cell.lab()
+                .shell("h1", "virsh create <(small-vm.sh rival " + uuidOf("rival") + " /qf/vm/" + vm + ".qcow2)", false)
+                .within(LOAD);
+        if (!LiveCell.reached(() -> start.run().err().contains("disk-in-use"), LOAD)) {
+            throw new LabException("the hook does not guard the disks of the large catalog: "
+                    + start.run().complaint());
         }
+    }
+
+    /** A restarted agent may write each entry again, and the lab's hosts share one disk with their quorum storages. */
+    private static Path moveToMemory(Box box) {
+        box.inside("sh", "-ec", """
+        cd /var/lib/quorumfence/vm-catalog/*
+        mkdir -m 700 /run/catalog
+        cp -p ./*.json /run/catalog
+        mount --bind /run/catalog "$PWD"
+        """).check("cannot move the catalog of " + box.name());
+        return Path.of("/proc/" + box.pid().orElseThrow() + "/root/run/catalog");
     }
 
     private static void writeCopies(Path file, String original, int count) throws IOException {
