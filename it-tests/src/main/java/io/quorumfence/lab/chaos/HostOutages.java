@@ -49,7 +49,9 @@ final class HostOutages {
         qemusOn(host)
                 .forEach(qemu ->
                         owners.shell(host, "virsh domjobabort " + qemu.domain().name() + " || true"));
-        List<Qemu> promised = promised(host);
+        // qemu 7.2 would abort if a VM that arrived paused were migrated again, so the drain must leave it running.
+        List<Qemu> promised =
+                promised(host).stream().filter(qemu -> !qemu.writes().isEmpty()).toList();
         isDraining = true;
         log.note("", "qf host drain " + host);
         Owners.await(() -> coordinator.drain(host, true).status() == 200, DRAIN);
@@ -117,11 +119,11 @@ final class HostOutages {
                 log.fault("plan-broken", "the plan leaves out " + qemu.domain().label());
             }
         }
-        promises += promised.size();
         return promised;
     }
 
     private void checkMoved(List<Qemu> promised, String cause, Duration limit) {
+        promises += promised.size();
         watch(() -> promised.stream().allMatch(qemu -> hasMoved(qemu) || isHeld(qemu)), limit);
         for (Qemu qemu : promised) {
             Domain was = qemu.domain();
