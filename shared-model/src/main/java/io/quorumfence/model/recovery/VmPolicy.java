@@ -1,10 +1,11 @@
 package io.quorumfence.model.recovery;
 
+import io.quorumfence.model.DurationParser;
 import io.quorumfence.model.HostId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,8 @@ public record VmPolicy(
     private static final int RESET_MIN_S = 30;
 
     private static final int AFTER_MAX = 64;
-    private static final Pattern TIME = Pattern.compile("(\\d{1,6}) ?([smh]?)");
+    /** The only spelling that older agents and coordinators can read. */
+    private static final Pattern STORED_TIME = Pattern.compile("\\d{1,6}[smh]");
 
     public VmPolicy {
         if (priority != null && (priority < -LIMIT || priority > LIMIT)) {
@@ -193,20 +195,16 @@ public record VmPolicy(
             throw new IllegalArgumentException(field + " must be " + (word == null ? "" : word + " or ")
                     + "a time from " + minS + "s to 24h, such as 90s or 5m");
         }
-        return text.replace(" ", "") + (text.matches(".*[smh]") ? "" : "s");
+        String compact = text.replace(" ", "");
+        return STORED_TIME.matcher(compact).matches()
+                ? compact
+                : Duration.ofNanos(ns).plusMillis(999).toSeconds() + "s";
     }
 
     /** Negative if the text is no time. */
     private static long nanos(String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            return -1;
-        }
-        TimeUnit unit = switch (time.group(2)) {
-            case "h" -> TimeUnit.HOURS;
-            case "m" -> TimeUnit.MINUTES;
-            default -> TimeUnit.SECONDS;
-        };
-        return unit.toNanos(Long.parseLong(time.group(1)));
+        return DurationParser.read(text.chars().allMatch(Character::isDigit) ? text + "s" : text)
+                .map(Duration::toNanos)
+                .orElse(-1L);
     }
 }

@@ -79,7 +79,11 @@ class DependenciesTest {
         assertThat(VmPolicy.ofGuest(null, " 90 ", "Agent", "2 M"))
                 .isEqualTo(VmPolicy.ofGuest(null, "90s", "agent", "2m"));
         assertThat(VmPolicy.ofGuest(null, "2m", null, null).afterTimeoutNs()).isEqualTo(120_000_000_000L);
-        for (String bad : List.of("", "29s", "-1", "25h", "soon", "99999999999999999999")) {
+        assertThat(VmPolicy.ofGuest(null, "1m30s", "1.5s", "10min"))
+                .extracting(VmPolicy::afterTimeout, VmPolicy::ready, VmPolicy::resetAfter)
+                .as("as older agents read them")
+                .containsExactly("90s", "2s", "600s");
+        for (String bad : List.of("", "1m30", "29s", "-1", "25h", "soon", "99999999999999999999")) {
             assertThatThrownBy(() -> VmPolicy.ofGuest(null, null, null, bad))
                     .hasMessageContaining("resetAfter must be off or a time from 30s");
         }
