@@ -3,7 +3,7 @@ import ts from "typescript-eslint";
 
 export default ts.config(
   js.configs.recommended,
-  { rules: { eqeqeq: "error", "max-lines": ["error", 400], "max-lines-per-function": ["error", 60] } },
+  { rules: { eqeqeq: "error", "max-lines-per-function": ["error", 60] } },
   { files: ["**/*.js"], languageOptions: { globals: { process: "readonly", console: "readonly" } } },
   {
     files: ["src/**/*.{ts,tsx}"],

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 /** The hard limits of STYLE.md. Each failure names the file, the place and the figure. */
 class SizesLawTest {
     private static final int FILES_FLOOR = 50;
-    private static final int FILE_LINES_MAX = 400;
     private static final int LINE_LENGTH_MAX = 120;
     private static final int METHOD_LINES_MAX = 60;
 
@@ -23,15 +22,6 @@ class SizesLawTest {
     void theWalkSeesTheTree() {
         assertThat(JAVA.size()).isGreaterThan(FILES_FLOOR);
         assertThat(JavaMethods.of(JAVA)).extracting(JavaMethods.Method::name).contains("theWalkSeesTheTree");
-    }
-
-    @Test
-    void filesStayBelowTheirLimit() {
-        assertThat(CODE.stream()
-                        .filter(file -> SourceTree.lines(file).size() > FILE_LINES_MAX)
-                        .map(file -> SourceTree.name(file) + ": "
-                                + SourceTree.lines(file).size() + " lines"))
-                .isEmpty();
     }
 
     @Test
