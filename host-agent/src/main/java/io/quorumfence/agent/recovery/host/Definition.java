@@ -70,7 +70,7 @@ public record Definition(
     public boolean opensWith(List<byte[]> keys) {
         try {
             for (SealedFile file : extrasOrNone().firmware()) {
-                new FileSeal(keys).open(file);
+                new FileSeal(keys).open(file).close();
             }
             return true;
         } catch (IOException e) {

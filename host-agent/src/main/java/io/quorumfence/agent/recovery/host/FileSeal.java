@@ -8,6 +8,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -25,6 +27,7 @@ import javax.crypto.spec.SecretKeySpec;
  * same text and is not published again. Thread-safe.
  */
 final class FileSeal {
+    private static final int BLOCK = 8_192;
     private static final int NONCE = 12;
     private static final int TAG_BITS = 128;
     private static final int PACKED_MAX = 1 << 20;
@@ -36,10 +39,13 @@ final class FileSeal {
         this.keys = List.copyOf(keys);
     }
 
-    SealedFile seal(String path, byte[] content) throws IOException {
+    SealedFile seal(String path, InputStream content) throws IOException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (OutputStream out = new DeflaterOutputStream(packed)) {
-            out.write(content);
+            byte[] block = new byte[BLOCK];
+            for (int size = content.read(block); size > 0 && packed.size() <= PACKED_MAX; size = content.read(block)) {
+                out.write(block, 0, size);
+            }
         }
         if (keys.isEmpty() || packed.size() > PACKED_MAX) {
             throw new IOException(keys.isEmpty() ? "there is no key to encrypt it" : "it is too large to copy");
@@ -61,14 +67,15 @@ final class FileSeal {
         }
     }
 
-    byte[] open(SealedFile file) throws IOException {
+    /** The contents are authenticated before the first byte is read. */
+    InputStream open(SealedFile file) throws IOException {
         try {
             byte[] sealed = Base64.getDecoder().decode(file.content());
             for (byte[] key : keys) {
                 Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, Arrays.copyOf(sealed, NONCE), file.path());
-                try (InputStream in = new InflaterInputStream(
-                        new ByteArrayInputStream(cipher.doFinal(sealed, NONCE, sealed.length - NONCE)))) {
-                    return in.readAllBytes();
+                try {
+                    return new InflaterInputStream(
+                            new ByteArrayInputStream(cipher.doFinal(sealed, NONCE, sealed.length - NONCE)));
                 } catch (AEADBadTagException e) {
                     // The next key may fit.
                 }
@@ -77,6 +84,21 @@ final class FileSeal {
             throw new IOException("the catalog's copy of " + file.path() + " is damaged", e);
         }
         throw new IOException("no MAC key of this host decrypts the catalog's copy of " + file.path());
+    }
+
+    /** Whether the file has the sealed contents. UEFI variables on arm64 take 64 MiB, so neither is held whole. */
+    boolean matches(SealedFile sealed, Path file) throws IOException {
+        try (InputStream copy = open(sealed);
+                InputStream original = Files.newInputStream(file)) {
+            byte[] block;
+            do {
+                block = copy.readNBytes(BLOCK);
+                if (!Arrays.equals(block, original.readNBytes(BLOCK))) {
+                    return false;
+                }
+            } while (block.length > 0);
+            return true;
+        }
     }
 
     private static Cipher cipher(int mode, byte[] key, byte[] nonce, String path) throws GeneralSecurityException {

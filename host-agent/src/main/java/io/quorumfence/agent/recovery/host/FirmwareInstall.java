@@ -2,12 +2,12 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
@@ -30,14 +30,16 @@ final class FirmwareInstall {
             if (exists && identities.isShared(sealed.path())) {
                 throw new IOException(file + " is on shared storage here, but the VM had its own copy on its host");
             }
-            byte[] content = seal.open(sealed);
-            if (exists && Arrays.equals(content, Files.readAllBytes(file))) {
+            if (exists && seal.matches(sealed, file)) {
                 continue;
             }
             Path directory = Objects.requireNonNull(file.getParent());
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
-            Path fresh = PrivateFiles.write(Path.of(file + ".new"), content);
+            Path fresh = Path.of(file + ".new");
+            try (InputStream content = seal.open(sealed)) {
+                PrivateFiles.write(fresh, content);
+            }
             Files.setOwner(fresh, Files.getOwner(directory));
             if (exists) {
                 Files.move(file, Path.of(file + REPLACED), StandardCopyOption.ATOMIC_MOVE);

@@ -3,11 +3,11 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,17 +113,17 @@ final class FirmwareState {
         if (known != null && known.modified.equals(modified)) {
             return known.sealed;
         }
-        byte[] content = Files.readAllBytes(file);
         for (int reads = 1; reads < READS_MAX; reads++) {
-            byte[] again = Files.readAllBytes(file);
-            if (Arrays.equals(content, again)) {
-                SealedFile sealed = seal.seal(file.toString(), content);
+            SealedFile sealed;
+            try (InputStream content = Files.newInputStream(file)) {
+                sealed = seal.seal(file.toString(), content);
+            }
+            if (seal.matches(sealed, file)) {
                 // A write within the same tick of the file's clock would not change its time.
                 boolean isSettled = Math.abs(System.currentTimeMillis() - modified.toMillis()) > 100;
                 copies.put(file, new Copy(isSettled ? modified : FileTime.fromMillis(0), sealed));
                 return sealed;
             }
-            content = again;
         }
         if (known == null) {
             throw new IOException("it keeps changing");

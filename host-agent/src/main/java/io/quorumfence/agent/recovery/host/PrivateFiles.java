@@ -1,6 +1,9 @@
 package io.quorumfence.agent.recovery.host;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +20,15 @@ public final class PrivateFiles {
 
     /** Returns when the contents are on the disk. */
     public static Path write(Path file, byte[] content) throws IOException {
+        return write(file, new ByteArrayInputStream(content));
+    }
+
+    static Path write(Path file, InputStream content) throws IOException {
         Files.deleteIfExists(file);
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(file, content);
+        try (OutputStream out = Files.newOutputStream(file)) {
+            content.transferTo(out);
+        }
         force(file);
         return file;
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ class FirmwareStateTest {
         List<SealedFile> first = read(LOCAL).files();
         assertThat(read(LOCAL).files()).hasSize(1).isEqualTo(first);
         Files.writeString(file, "another key");
-        assertThat(seal.open(read(LOCAL).files().get(0))).asString().isEqualTo("another key");
+        assertThat(seal.open(read(LOCAL).files().get(0))).hasContent("another key");
     }
 
     @Test
@@ -61,14 +62,26 @@ class FirmwareStateTest {
         SealedFile sealed = read(LOCAL).files().get(0);
         assertThat(new String(Base64.getDecoder().decode(sealed.content()), StandardCharsets.ISO_8859_1))
                 .doesNotContain("planted");
-        assertThat(new FileSeal(List.of(NEW_KEY, OLD_KEY)).open(sealed))
-                .asString()
-                .isEqualTo("planted key");
+        assertThat(new FileSeal(List.of(NEW_KEY, OLD_KEY)).open(sealed)).hasContent("planted key");
         assertThatThrownBy(() -> new FileSeal(List.of(NEW_KEY)).open(sealed)).hasMessageContaining("no MAC key");
         assertThatThrownBy(() -> seal.open(new SealedFile("/etc/other", sealed.content())))
                 .isInstanceOf(IOException.class);
         assertThatThrownBy(() -> seal.open(new SealedFile(sealed.path(), "AAAA")))
                 .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void replacesALargeFileThatDiffersOnlyAtItsEnd() throws IOException {
+        byte[] content = new byte[1 << 20];
+        Files.write(file, content);
+        List<SealedFile> copy = read(LOCAL).files();
+        new FirmwareInstall().put(copy, seal, LOCAL, false);
+        assertThat(Path.of(file + FirmwareInstall.REPLACED)).doesNotExist();
+
+        Files.write(file, new byte[1], StandardOpenOption.APPEND);
+        new FirmwareInstall().put(copy, seal, LOCAL, false);
+
+        assertThat(file).hasBinaryContent(content);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,8 +14,8 @@ class OldKeyTest {
         List<byte[]> old = List.of(new byte[] {1});
         List<byte[]> next = List.of(new byte[] {2});
         Definition plain = new Definition("<domain/>", "", false);
-        Definition uefi = plain.with(
-                Definition.Extras.NONE.withFirmware(List.of(new FileSeal(old).seal("/nvram/vm.fd", new byte[9]))));
+        Definition uefi = plain.with(Definition.Extras.NONE.withFirmware(
+                List.of(new FileSeal(old).seal("/nvram/vm.fd", new ByteArrayInputStream(new byte[9])))));
 
         assertThat(plain.opensWith(next)).isTrue();
         assertThat(uefi.opensWith(old)).isTrue();
