@@ -16,7 +16,14 @@ import java.util.regex.Pattern;
  * @param edit the description, which each random edit changes
  */
 record Domain(
-        String host, String file, String uuid, String name, Map<String, String> disks, String edit, boolean autostart) {
+        String host,
+        String file,
+        String uuid,
+        String name,
+        Map<String, String> disks,
+        String edit,
+        boolean autostart,
+        boolean isInBackup) {
     private static final Pattern DOMAIN = Pattern.compile("(?s)<domain .*?</domain>");
     private static final Pattern DISK = Pattern.compile("(?s)<disk .*?</disk>");
 
@@ -42,7 +49,8 @@ record Domain(
                     first("<name>(.*?)<", domain),
                     disks,
                     first("<description>(.*?)<", domain),
-                    autostart);
+                    autostart,
+                    xml.contains("<domainbackup"));
         });
     }
 

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Draws one command among those that libvirt is likely to accept now, whether or not it is wise. */
 final class OperationDraw {
@@ -130,11 +130,7 @@ final class OperationDraw {
     }
 
     private void offerBlockJobs(Domain vm) {
-        String others = vm.disks().keySet().stream()
-                .filter(target -> !target.equals("vda"))
-                .sorted()
-                .map(target -> " --diskspec " + target + ",snapshot=no")
-                .collect(Collectors.joining());
+        String others = " $(virsh domblklist VM | awk '/^ *sd/ {print \"--diskspec \" $1 \",snapshot=no\"}')";
         String snapshot =
                 "virsh snapshot-create-as VM snap" + number + " --disk-only --diskspec vda,file=" + newImage + others;
         String commit = "virsh blockcommit VM vda --active --shallow --pivot";
@@ -262,11 +258,15 @@ final class OperationDraw {
     }
 
     private void offer(int weight, String kind, Effect effect, Domain vm, String script) {
+        if (vm.isInBackup()
+                && Stream.of("migrate", "snapshot", "save", "backup").anyMatch(kind::contains)) {
+            return; // libvirt would wait 30 s for the backup's end, and then fail.
+        }
         weights.put(new Operation(kind, effect, vm.host(), vm, script.replace(" VM", " " + vm.name())), weight);
     }
 
     private Domain newDomain(String host, String name, String image) {
-        return new Domain(host, name, names.uuid(number), name, Map.of("vda", image), "", false);
+        return new Domain(host, name, names.uuid(number), name, Map.of("vda", image), "", false, false);
     }
 
     private String createImage() {

@@ -84,7 +84,7 @@ final class Owners {
                     "needless-refusal",
                     operation.kind() + " of " + operation.vm().name() + ": " + complaint(said));
         }
-        if (said.code() != 0 && !operation.mayStop()) {
+        if (said.code() != 0) {
             before.running(operation.vm().uuid()).ifPresent(this::awaitRestartIfCrashed);
         }
         intent.record(operation, before, inventory());

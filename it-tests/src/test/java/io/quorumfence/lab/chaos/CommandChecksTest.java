@@ -20,7 +20,7 @@ class CommandChecksTest {
     private static final Domain MOVED = vm("h2", "db", "", false);
 
     private static Domain vm(String host, String name, String edit, boolean autostart) {
-        return new Domain(host, name, name, name, Map.of("vda", name), edit, autostart);
+        return new Domain(host, name, name, name, Map.of("vda", name), edit, autostart, false);
     }
 
     private static Qemu qemu(Domain vm, String top, String base) {
