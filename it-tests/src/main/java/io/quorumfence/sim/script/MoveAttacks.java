@@ -128,7 +128,6 @@ final class MoveAttacks {
 
     private static String impostor() {
         Stage stage = running();
-        stage.h(2).vms.hasOlderHook = true; // With a current hook, libvirt has locked the domain by now.
         SimMove slow = new SimMove(stage.h(1), stage.h(2), Stage.VM, 3_000 * SimCell.MILLI, 0, 500 * SimCell.MILLI);
         slow.begin();
         stage.must(stage.await(2_000, () -> open(stage) == 2), "I7", "the migration to h2 does not begin");

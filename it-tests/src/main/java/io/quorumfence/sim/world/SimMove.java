@@ -43,8 +43,10 @@ public final class SimMove {
         if (!possible || from.vms.isHandedOver(vm) || to.vms.isRunning(vm) || !from.vms.leaving.add(vm)) {
             return;
         }
-        long mine = to.vms.hasOlderHook ? 0 : to.vms.comes(vm);
-        if (mine == 0 && !to.vms.hasOlderHook) {
+        // Only an older hook leaves time between its questions. It asks the first before libvirt has a domain.
+        boolean hasDomain = to.up && to.responds() && !to.vms.hasOlderHook && prepareNs < 1_000 * SimCell.MILLI;
+        long mine = hasDomain ? to.vms.comes(vm) : 0;
+        if (hasDomain && mine == 0) {
             over();
             return;
         }
