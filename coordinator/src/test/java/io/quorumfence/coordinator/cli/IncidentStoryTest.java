@@ -64,7 +64,8 @@ class IncidentStoryTest {
                 Down:
                   db (was on h1): It can run only on h1: its disk, path /local/db.img, is local to h1.
                     Next: Bring h1 back. The VM then starts there by itself.
-                  mail (was on h1): LIBVIRT (failed 2 times on h2 and 2 times on h3).
+                  mail (was on h1): LIBVIRT (failed 2 times on h2 and 2 times on h3). \
+                If its definition is the cause, run qf vm edit mail as root on a host.
                     Next: Fix the cause that libvirt gives, then run qf vm retry mail.
 
                 Hosts:
@@ -77,7 +78,8 @@ class IncidentStoryTest {
         assertThat(shown(incident, 0, "explain", "vm", "mail"))
                 .startsWith("""
                 mail is down. It last ran on h1.
-                Reason: LIBVIRT (failed 2 times on h2 and 2 times on h3).
+                Reason: LIBVIRT (failed 2 times on h2 and 2 times on h3). \
+                If its definition is the cause, run qf vm edit mail as root on a host.
                 Next: Fix the cause that libvirt gives, then run qf vm retry mail.
                 h1 is fenced: its watchdog deadline passed.
 

@@ -18,8 +18,7 @@ public enum RecoveryRefusal implements RefusalCode {
     START_FAILED(
             "start-failed",
             "libvirt failed to start the VM on every host that was tried.",
-            "Fix the cause that libvirt gives, then run qf vm retry VM."
-                    + " To change its definition, run qf vm edit VM as root on a host."),
+            "Fix the cause that libvirt gives, then run qf vm retry VM."),
     CRASH_LOOP(
             "crash-loop",
             "The VM crashed too many times in a row.",

@@ -109,7 +109,11 @@ final class VmReasons {
         String nextStep = entry.filter(known -> RecoveryRefusal.NO_HOST.is(outlook.code()))
                 .flatMap(known -> whenRestricted(vm, known))
                 .orElseGet(() -> Remedies.ofRefusal(outlook.code(), outlook.host(), vm));
-        return new Why(outlook.code(), sentence(outlook.detail()), nextStep);
+        String repair = RecoveryRefusal.START_FAILED.is(outlook.code())
+                ? Remedies.filled(
+                        "If its definition is the cause, run qf vm edit VM as root on a host.", null, List.of(vm))
+                : "";
+        return new Why(outlook.code(), Phrases.joined(sentence(outlook.detail()), repair), nextStep);
     }
 
     /** The next step for a VM that only some hosts may run. */
