@@ -6,4 +6,5 @@ for n in 1 2; do
 done
 ip link add br7 up type bridge
 ip address add 10.78.0.1/24 dev br7
-echo "<network><name>admin</name><forward mode='bridge'/><bridge name='br7'/></network>" | virsh -q net-create /proc/self/fd/0
+echo "<network><name>admin</name><forward mode='bridge'/><bridge name='br7'/></network>" |
+    virsh -q net-create /proc/self/fd/0

@@ -5,4 +5,5 @@ disk() { echo "<disk type='file'><driver type='$2' cache='none'/><source file='$
 qemu-img create -q -f qcow2 -F raw -b /qf/vm/base.img "/qf/vm/$1.qcow2"
 truncate -s 1M /var/lib/libvirt/images/swap.img
 bare-xml.sh "$1" "$2" "$(disk vda qcow2 "/qf/vm/$1.qcow2")" "$(disk vdb raw /qf/vm/common.img '<shareable/>')" \
-    "$(disk vdc raw /var/lib/libvirt/images/swap.img)" | sed 's,<devices>,<features><acpi/></features>&,' | virsh -q create /proc/self/fd/0
+    "$(disk vdc raw /var/lib/libvirt/images/swap.img)" |
+    sed 's,<devices>,<features><acpi/></features>&,' | virsh -q create /proc/self/fd/0

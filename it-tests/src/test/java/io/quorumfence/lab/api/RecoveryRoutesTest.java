@@ -85,6 +85,8 @@ class RecoveryRoutesTest {
         assertThat(agent.post("/v1/recovery/definitions", Map.of("vms", List.of(vm)), LIMIT)
                         .status())
                 .isEqualTo(403);
+        assertThat(agent.post("/v1/recovery/lookup", Map.of("vm", vm), LIMIT).status())
+                .isEqualTo(403);
         assertThat(agent.post("/v1/recovery/start", Map.of("vm", vm, "run", 1, "permit", 1, "xml", "<domain/>"), LIMIT)
                         .status())
                 .isEqualTo(400);

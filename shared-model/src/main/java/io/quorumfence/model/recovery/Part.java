@@ -130,7 +130,8 @@ public record Part(String need, Use use, List<String> ids) {
                         hostIsNamed || use == Use.OPTIONAL
                                 ? null
                                 : missing()
-                                        + " (if a libvirt hook makes it at the start, name the hosts with qf vm policy --hosts)";
+                                        + " (if a libvirt hook makes it at the start,"
+                                        + " name the hosts with qf vm policy --hosts)";
                     case OTHER_SERVER -> hostIsNamed ? null : "has " + need + " from another server";
                     case DIFFERENT -> "has something else under " + need;
                 });
