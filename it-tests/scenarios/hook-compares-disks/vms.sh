@@ -5,7 +5,9 @@ uri() { echo "qemu+tcp://10.77.1.$1/system"; }
 on() { virsh -q -c "$(uri "$1")" "${@:2}"; }
 
 # file PATH [MORE XML]
-file() { echo "<disk type='file'><driver name='qemu' type='${1##*.}'/><source file='$1'/><target dev='vda'/>${2:-}</disk>"; }
+file() {
+  echo "<disk type='file'><driver name='qemu' type='${1##*.}'/><source file='$1'/><target dev='vda'/>${2:-}</disk>"
+}
 
 # create HOST NAME DISK
 create() {

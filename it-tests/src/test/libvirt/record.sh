@@ -21,9 +21,11 @@ daemon() {
   mkdir -p /etc/libvirt/hooks
   printf '#!/bin/sh\nexec bash %q hook %s "$@"\n' "$self" "$host" >/etc/libvirt/hooks/qemu
   chmod +x /etc/libvirt/hooks/qemu
-  printf '%s\n' "host_uuid = \"00000000-0000-4000-8000-00000000000$host\"" 'auth_unix_rw = "none"' >/etc/libvirt/libvirtd.conf
+  printf '%s\n' "host_uuid = \"00000000-0000-4000-8000-00000000000$host\"" 'auth_unix_rw = "none"' \
+    >/etc/libvirt/libvirtd.conf
   printf '%s\n' 'stdio_handler = "file"' 'user = "root"' 'group = "root"' 'security_driver = "none"' \
-    'remember_owner = 0' 'namespaces = []' 'cgroup_controllers = []' 'migration_host = "127.0.0.2"' >/etc/libvirt/qemu.conf
+    'remember_owner = 0' 'namespaces = []' 'cgroup_controllers = []' 'migration_host = "127.0.0.2"' \
+    >/etc/libvirt/qemu.conf
   exec libvirtd --pid-file "$work/$host/pid"
 }
 
