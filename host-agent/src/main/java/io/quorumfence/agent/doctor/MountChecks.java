@@ -1,47 +1,43 @@
 package io.quorumfence.agent.doctor;
 
+import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.Mounts.Mount;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.StorageSpec;
-import io.quorumfence.yaml.TextFile;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Judges the mounts of quorum storages and VM disks from the kernel's table, without touching a mount. */
 final class MountChecks {
-    private static final Set<String> LOCAL = Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "tmpfs");
-    private static final Set<String> NO_SERVER_LOCKS = Set.of("nolock", "local_lock=all", "local_lock=posix");
-
     private MountChecks() {}
 
     static List<Finding> ofHost(CellConfig cell, Optional<JsonObject> status) throws IOException {
         List<Path> open = new ArrayList<>();
         status.ifPresent(
                 page -> AgentPages.objects(page, "vms").forEach(vm -> open.addAll(openFiles(vm.getLong("pid")))));
-        return of(cell, TextFile.read(Path.of("/proc/self/mounts")), open);
+        return of(cell, Mounts.read(), open);
     }
 
-    static List<Finding> of(CellConfig cell, String table, List<Path> vmFiles) {
-        Map<Path, Mount> mounts = Mount.byPoint(table);
+    static List<Finding> of(CellConfig cell, Mounts mounts, List<Path> vmFiles) {
         List<Finding> findings = new ArrayList<>();
         for (StorageSpec storage : cell.storages()) {
             storage.mount()
                     .map(Path::of)
-                    .flatMap(point -> quorum(cell, point, mounts.get(point)))
+                    .flatMap(point -> quorum(cell, point, mounts.at(point).orElse(null)))
                     .ifPresent(findings::add);
         }
-        for (Mount mount : mounts.values()) {
-            if (mount.type().startsWith("nfs") && vmFiles.stream().anyMatch(file -> file.startsWith(mount.point()))) {
+        for (Mount mount : mounts.all().stream().distinct().toList()) {
+            if (mount.type().startsWith("nfs")
+                    && mounts.covering(mount.point()).equals(mount)
+                    && vmFiles.stream().anyMatch(file -> file.startsWith(mount.point()))) {
                 vmDisks(cell, mount, findings);
             }
         }
@@ -56,7 +52,7 @@ final class MountChecks {
         if (mount.options().contains("ro")) {
             return Optional.of(Finding.fail("mounts", point + " is read-only", "mount it with rw"));
         }
-        if (LOCAL.contains(mount.type()) && cell.members().size() > 1) {
+        if (mount.isLocal() && cell.members().size() > 1) {
             return Optional.of(Finding.warn(
                     "mounts",
                     point + " is " + mount.type() + ", which only one host may mount; it fails together with that host",
@@ -66,7 +62,7 @@ final class MountChecks {
     }
 
     private static void vmDisks(CellConfig cell, Mount mount, List<Finding> findings) {
-        if (mount.options().contains("vers=3") && Collections.disjoint(mount.options(), NO_SERVER_LOCKS)) {
+        if (mount.keepsLocksOfDeadHosts()) {
             findings.add(Finding.warn(
                     "mounts",
                     mount.point() + " holds VM disks on NFSv3, where a dead host keeps its image locks until it boots",

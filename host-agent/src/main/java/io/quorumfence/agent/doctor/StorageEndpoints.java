@@ -1,5 +1,6 @@
 package io.quorumfence.agent.doctor;
 
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.config.RemoteStorage;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.yaml.TextFile;
@@ -54,7 +55,9 @@ final class StorageEndpoints {
     }
 
     private List<Endpoint> ofMount(String point) {
-        Mount mount = Mount.byPoint(read(root.resolve("proc/self/mounts"))).get(Path.of(point));
+        Mounts.Mount mount = Mounts.parse(read(root.resolve("proc/self/mountinfo")))
+                .at(Path.of(point))
+                .orElse(null);
         // With SMB multichannel or NFS trunking, the table shows only one of the server's addresses.
         if (mount == null
                 || mount.options().stream().anyMatch(option -> option.matches("multichannel|max_connect=.*"))) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.model.HostId;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -57,14 +58,15 @@ class DoctorChecksTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "nfs4 rw | vers=4.2 | ''",
-                "nfs4 ro | vers=4.2 | FAIL mounts",
-                "ext4 rw | vers=4.2 | WARN mounts",
-                "nfs4 rw | vers=3 | WARN mounts",
-                "nfs4 rw | vers=3,nolock | ''"
+                "rw - nfs4 a rw | nfs4 b vers=4.2 | ''",
+                "rw - nfs4 a ro | nfs4 b vers=4.2 | FAIL mounts",
+                "ro shared:1 - nfs4 a rw | nfs4 b vers=4.2 | FAIL mounts",
+                "rw - ext4 a rw | nfs4 b vers=4.2 | WARN mounts",
+                "rw - nfs4 a rw | nfs b vers=3 | WARN mounts",
+                "rw - nfs4 a rw | nfs b vers=3,nolock | ''"
             })
     void judgesMounts(String quorum, String disks, String expected) {
-        String table = "a /srv/quorum1 " + quorum + " 0 0\nb /vm\\040disks nfs " + disks + " 0 0";
+        Mounts table = Mounts.parse("2 1 0:2 / /srv/quorum1 " + quorum + "\n3 1 0:3 / /vm\\040disks rw - " + disks);
         assertThat(problems(MountChecks.of(CONFIG.cell(), table, List.of(Path.of("/vm disks/a")))))
                 .isEqualTo(expected);
     }

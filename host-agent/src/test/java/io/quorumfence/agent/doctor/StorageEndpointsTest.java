@@ -59,7 +59,10 @@ class StorageEndpointsTest {
                 "/dev/sdb | gfs2 rw | ''"
             })
     void findsTheServersOfAMount(String source, String rest, String expected) throws IOException {
-        file("proc/self/mounts", "systemd-1 /q\\0401 autofs rw 0 0\n" + source + " /q\\0401 " + rest + " 0 0");
+        file(
+                "proc/self/mountinfo",
+                "2 1 0:2 / /q\\0401 rw - autofs systemd-1 rw\n3 2 0:3 / /q\\0401 rw - "
+                        + rest.replace(" ", " " + source + " "));
         assertThat(hosts(new StorageSpec(ID, "/q 1/cell", Optional.of("/q 1")))).isEqualTo(expected);
     }
 

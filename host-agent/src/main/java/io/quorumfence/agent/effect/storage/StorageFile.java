@@ -1,10 +1,10 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.wire.Layout;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +13,6 @@ import java.util.Optional;
 
 /** The file of a quorum storage on a shared mount, before it is one. Lanes never make or lengthen a file; this does. */
 final class StorageFile {
-    static final Path MOUNTS = Path.of("/proc/self/mountinfo");
-    private static final int DEVICE = 2;
-    private static final int MOUNT_POINT = 4;
-
     private final StorageSpec storage;
     private final Path path;
 
@@ -87,26 +83,7 @@ final class StorageFile {
     }
 
     private static boolean isMounted(String directory) throws IOException {
-        return deviceMountedOn(directory, MOUNTS).isPresent();
-    }
-
-    /** Major and minor number of the topmost mount on a directory, as in {@code 8:1}. */
-    static Optional<String> deviceMountedOn(String directory, Path mountInfo) throws IOException {
-        String wanted = Path.of(directory).normalize().toString();
-        return new String(Files.readAllBytes(mountInfo), StandardCharsets.UTF_8)
-                .lines()
-                .map(line -> line.split(" "))
-                .filter(fields -> unescape(fields[MOUNT_POINT]).equals(wanted))
-                .map(fields -> fields[DEVICE])
-                .reduce((lower, upper) -> upper);
-    }
-
-    /** The kernel writes blanks and backslashes of a path as octal numbers. */
-    private static String unescape(String text) {
-        return text.replace("\\040", " ")
-                .replace("\\011", "\t")
-                .replace("\\012", "\n")
-                .replace("\\134", "\\");
+        return Mounts.read().at(Path.of(directory)).isPresent();
     }
 
     /** The kernel's word without the path, which stands before it already, and what would help. */

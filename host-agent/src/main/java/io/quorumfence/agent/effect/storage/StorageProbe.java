@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.wire.BlockWrite;
 import io.quorumfence.wire.Entry;
@@ -78,11 +79,7 @@ public final class StorageProbe implements AutoCloseable {
 
     private static String mountOf(Path directory) throws IOException {
         Path parent = directory.getParent();
-        return parent == null
-                        || StorageFile.deviceMountedOn(directory.toString(), StorageFile.MOUNTS)
-                                .isPresent()
-                ? directory.toString()
-                : mountOf(parent);
+        return parent == null || Mounts.read().at(directory).isPresent() ? directory.toString() : mountOf(parent);
     }
 
     private static void refuseUnfit(StorageSpec spec) throws IOException {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.StorageSpec;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * /dev, /proc and /sys only, so a storage that hangs does not hold it.
  */
 public record UnfitDevices(Path sys, Path mountInfo) {
-    public static final UnfitDevices OF_HOST = new UnfitDevices(Path.of("/sys"), StorageFile.MOUNTS);
+    public static final UnfitDevices OF_HOST = new UnfitDevices(Path.of("/sys"), Mounts.TABLE);
 
     private static final long EXCLUSIVE_LOCK = 4;
 
@@ -38,7 +39,10 @@ public record UnfitDevices(Path sys, Path mountInfo) {
 
     private Optional<Path> deviceOf(StorageSpec storage) throws IOException {
         if (storage.mount().isPresent()) {
-            return StorageFile.deviceMountedOn(storage.mount().get(), mountInfo).map(sys.resolve("dev/block")::resolve);
+            return Mounts.read(mountInfo)
+                    .at(Path.of(storage.mount().get()))
+                    .map(Mounts.Mount::device)
+                    .map(sys.resolve("dev/block")::resolve);
         }
         Path node = Path.of(storage.path());
         return node.startsWith("/dev") && Files.exists(node)

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.recovery.host.Hypervisor.Description;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
 import io.quorumfence.model.recovery.Part;

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.model.VmId;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.effect.local.HookPlace;
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection.DomainState;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;

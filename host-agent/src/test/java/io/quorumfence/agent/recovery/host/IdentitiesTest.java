@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.host.Mounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

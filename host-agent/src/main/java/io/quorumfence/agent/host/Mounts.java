@@ -1,4 +1,4 @@
-package io.quorumfence.agent.recovery.host;
+package io.quorumfence.agent.host;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -6,65 +6,79 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The mount table of this host. Looking a path up does not touch its file system. */
-record Mounts(List<Mount> all) {
+public record Mounts(List<Mount> all) {
+    public static final Path TABLE = Path.of("/proc/self/mountinfo");
+
     /** File systems that do not wait for another machine. */
     private static final Set<String> LOCAL =
             Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "devtmpfs", "overlay");
 
     private static final Mount UNKNOWN = new Mount(Path.of("/"), "", "", "/", "", List.of());
     private static final Pattern LINE =
-            Pattern.compile("(?m)^\\d+ \\d+ (\\S+) (\\S+) (\\S+) .*? - (\\S+) (\\S*) (\\S+)$");
+            Pattern.compile("(?m)^\\d+ \\d+ (\\S+) (\\S+) (\\S+) (\\S+).*? - (\\S+) (\\S*) (\\S+)$");
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
     /**
      * @param root the directory of the file system that is mounted here
      * @param device major and minor number
+     * @param options those of this mount, then those of its file system
      */
-    record Mount(Path point, String type, String source, String root, String device, List<String> options) {
-        boolean isLocal() {
+    public record Mount(Path point, String type, String source, String root, String device, List<String> options) {
+        public boolean isLocal() {
             return LOCAL.contains(type);
         }
 
         /** An NFSv3 server keeps a client's locks until that client boots again. */
-        boolean keepsLocksOfDeadHosts() {
+        public boolean keepsLocksOfDeadHosts() {
             return type.equals("nfs")
                     && Collections.disjoint(options, Set.of("nolock", "local_lock=all", "local_lock=posix"));
         }
 
         /** Where a file below this mount is in its file system. */
-        Path inside(Path file) {
+        public Path inside(Path file) {
             return Path.of(root).resolve(point.relativize(file)).normalize();
         }
     }
 
-    static Mounts read() throws IOException {
-        return parse(new String(Files.readAllBytes(Path.of("/proc/self/mountinfo")), StandardCharsets.UTF_8));
+    public static Mounts read() throws IOException {
+        return read(TABLE);
     }
 
-    static Mounts parse(String mountinfo) {
+    public static Mounts read(Path table) throws IOException {
+        return parse(new String(Files.readAllBytes(table), StandardCharsets.UTF_8));
+    }
+
+    public static Mounts parse(String mountinfo) {
         return new Mounts(LINE.matcher(mountinfo)
                 .results()
                 .map(line -> new Mount(
                         Path.of(unescaped(line.group(3))),
-                        line.group(4),
-                        unescaped(line.group(5)),
+                        line.group(5),
+                        unescaped(line.group(6)),
                         unescaped(line.group(2)),
                         line.group(1),
-                        List.of(line.group(6).split(",", -1))))
+                        List.of((line.group(4) + "," + line.group(7)).split(",", -1))))
                 .toList());
     }
 
-    Mount of(String file) {
+    /** The topmost mount on exactly this directory. */
+    public Optional<Mount> at(Path point) {
+        Path wanted = point.normalize();
+        return all.stream().filter(mount -> mount.point().equals(wanted)).reduce((lower, upper) -> upper);
+    }
+
+    public Mount of(String file) {
         return covering(resolve(file));
     }
 
     /** Follows symbolic links as long as the path stays on local file systems, which do not hang. */
-    Path resolve(String file) {
+    public Path resolve(String file) {
         Path path = Path.of(file).normalize();
         for (int links = 0, names = 1; links < 40 && names <= path.getNameCount(); names++) {
             Path at = Path.of("/").resolve(path.subpath(0, names));
@@ -83,7 +97,7 @@ record Mounts(List<Mount> all) {
         return path;
     }
 
-    Mount covering(Path path) {
+    public Mount covering(Path path) {
         return all.stream()
                 .filter(mount -> path.startsWith(mount.point()))
                 .reduce((best, next) -> next.point().startsWith(best.point()) ? next : best)
