@@ -8,6 +8,7 @@ import io.quorumfence.lab.ground.LabException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -52,6 +53,9 @@ final class HostOutages {
         // qemu 7.2 would abort if a VM that arrived paused were migrated again, so the drain must leave it running.
         List<Qemu> promised =
                 promised(host).stream().filter(qemu -> !qemu.writes().isEmpty()).toList();
+        Map<Domain, Long> crashes = qemusOn(host).stream()
+                .map(Qemu::domain)
+                .collect(Collectors.toMap(vm -> vm, vm -> InventoryReader.crashes(cell.lab(), vm)));
         isDraining = true;
         log.note("", "qf host drain " + host);
         Owners.await(() -> coordinator.drain(host, true).status() == 200, DRAIN);
@@ -64,6 +68,12 @@ final class HostOutages {
         watch(() -> !coordinator.recovery().findValuesAsText("state").contains("migrating"), DRAIN);
         settle();
         isDraining = false;
+        // Recovery restarts a crashed VM so soon that it looks drained.
+        crashes.forEach((vm, before) -> {
+            if (InventoryReader.crashes(cell.lab(), vm) > before) {
+                log.fault("vm-lost", "the drain has crashed " + vm.label());
+            }
+        });
     }
 
     void powerLoss() {

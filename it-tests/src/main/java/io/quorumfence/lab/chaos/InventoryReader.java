@@ -62,6 +62,14 @@ final class InventoryReader {
         return new Qemu(vm, opens, vm.images());
     }
 
+    /** How often the VM's qemu has crashed on its host, by libvirt's log. */
+    static long crashes(Lab lab, Domain vm) {
+        return text(lab.box(vm.host()).logs().resolve("libvirt/qemu/" + vm.name() + ".log"))
+                .lines()
+                .filter(line -> line.endsWith("reason=crashed"))
+                .count();
+    }
+
     private List<Domain> domains(String host, Path folder) {
         List<Domain> domains = new ArrayList<>();
         for (Path file : list(folder)) {
