@@ -34,6 +34,9 @@ steps:
           create $host node$host "$(file /qf/vm/both.raw '<shareable/>')"
           create $host local$host "$(file /var/lib/libvirt/local.raw)"
         done
+        qemu-img create -q -f qcow2 -F qcow2 -u -b b.qcow2 /qf/vm/on-b.qcow2 1M
+        describe on-b "$(file /qf/vm/on-b.qcow2)"
+        on 2 'snapshot-create-as clone-b top --disk-only --no-metadata; create /run/vm.xml --paused'
         on 1 destroy büro
         create 1 second "$(file /qf/vm/one.raw)"
         on 1 destroy second

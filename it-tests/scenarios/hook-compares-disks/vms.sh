@@ -9,10 +9,15 @@ file() {
   echo "<disk type='file'><driver name='qemu' type='${1##*.}'/><source file='$1'/><target dev='vda'/>${2:-}</disk>"
 }
 
+# describe NAME DISK
+describe() {
+  echo "<domain type='qemu'><name>$1</name><memory unit='MiB'>16</memory><os><type machine='pc'>hvm</type></os>
+    <features><acpi/></features><devices>$2<controller type='usb' model='none'/></devices></domain>" >/run/vm.xml
+}
+
 # create HOST NAME DISK
 create() {
-  echo "<domain type='qemu'><name>$2</name><memory unit='MiB'>16</memory><os><type machine='pc'>hvm</type></os>
-    <features><acpi/></features><devices>$3<controller type='usb' model='none'/></devices></domain>" >/run/vm.xml
+  describe "$2" "$3"
   on "$1" create /run/vm.xml --paused
 }
 

@@ -4,7 +4,12 @@ import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.recovery.core.DiskGuard;
 import io.quorumfence.agent.recovery.host.StartImages;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,11 +43,17 @@ final class DiskQuestions implements HookDisks {
                 host.replica().call(core -> core.disks().ordered(vm));
         DiskGuard.Request request = ordered.isPresent() ? ordered.get() : read(vm, incoming, domain);
         long begunNs = System.nanoTime();
+        Map<VmId, List<Part>> present = new HashMap<>();
         while (true) {
             Optional<String> refusal = host.replica()
-                    .call(core -> core.disks().admit(request, host.cell().get(), System.nanoTime()));
+                    .call(core ->
+                            core.disks().admit(request, present, host.cell().get(), System.nanoTime()));
             if (refusal.isEmpty() || host.replica().call(core -> core.disks().givesUp(begunNs, System.nanoTime()))) {
                 return refusal;
+            }
+            present.clear();
+            for (VmEntry rival : host.replica().call(core -> core.disks().localRivals(request))) {
+                StartImages.ofRunning(rival).ifPresent(images -> present.put(rival.vm(), images));
             }
             Thread.sleep(AGAIN_MS);
         }

@@ -10,13 +10,15 @@ final class SecondWriterMutants {
 
     static List<Mutant> all() {
         return List.of(
+                of("owners-of-disks-ignored", "owners.get(other.vm())", "null").shownBy("disk-of-migrated-vm"),
+                of("present-images-ignored", "present.get(other.vm())", "null").shownBy("disk-left-unscanned"),
                 Mutant.of("every-refusal-waits", "I7")
                         .shared("model/RefusalStreak.java", "length < WAITS_MAX", "true")
                         .shownBy("refusals-in-a-row"),
                 Mutant.of("hook-refuses-on-old-news", "I7")
                         .core("HandoverWait.java", "wait.askedNs() < limitNs", "wait.askedNs() < 0")
                         .shownBy("moves-in-a-row"),
-                of("hook-ignores-disks", "standing(other, cell).isPresent()", "false")
+                of("hook-ignores-disks", "standing.apply(other).isPresent()", "false")
                         .shownBy("disk-of-running-vm"),
                 of("down-vm-frees-its-disk", "catalog.entries().policy(other).restartOrDefault()", "false")
                         .shownBy("disk-of-down-vm"),

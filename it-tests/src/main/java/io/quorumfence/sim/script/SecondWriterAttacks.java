@@ -20,6 +20,11 @@ final class SecondWriterAttacks {
 
     static List<Attack> all() {
         return List.of(
+                attack(
+                        "disk-of-migrated-vm",
+                        "the source has no news from the destination",
+                        SecondWriterAttacks::migrated),
+                attack("disk-left-unscanned", "libvirt lists nothing after a block copy", SecondWriterAttacks::left),
                 attack("refusals-in-a-row", "only the first two wait for news", SecondWriterAttacks::manyRefusals),
                 attack(
                         "moves-in-a-row",
@@ -130,6 +135,24 @@ final class SecondWriterAttacks {
         cell.h(1).vms.libvirtHangs = true;
         cell.h(1).vms.stop(VM);
         mustStart(cell, 1, TWIN);
+    }
+
+    private static void migrated(RecoveryStage cell) {
+        cell.recovery.stallFeeds(cell.h(1), true);
+        cell.h(1).vms.heardEnds = 1;
+        new SimMove(cell.h(1), cell.h(2), VM, 0, 0, 2_000 * SimCell.MILLI).begin();
+        cell.run(1_500);
+        cell.h(1).vms.libvirtHangs = true;
+        cell.within(REFUSAL_MS, () -> !cell.h(1).vms.isRunning(VM), "the VM does not migrate");
+        mustBeRefused(cell, 1, TWIN);
+    }
+
+    private static void left(RecoveryStage cell) {
+        cell.owners.passDiskOn(VM, TWIN);
+        cell.owners.blockJob(cell.h(1), VM, false, SimCell.MILLI);
+        cell.h(1).vms.libvirtHangs = true;
+        cell.h(1).vms.start(TWIN, 10 * SimCell.MILLI, SimCell.MILLI);
+        cell.within(REFUSAL_MS, () -> cell.runs(TWIN), "a VM does not start on a free disk");
     }
 
     private static void briefly(RecoveryStage cell) {

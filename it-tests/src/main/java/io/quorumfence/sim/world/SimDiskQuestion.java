@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** One question of the hook about a VM's disks, taken to the recovery core as DiskQuestions does. */
 final class SimDiskQuestion {
@@ -46,7 +47,7 @@ final class SimDiskQuestion {
             if (ordered.isPresent() || running.hasTriedPeers() || waitedNs >= DiskGuard.PEERS_NS) {
                 Optional<String> refusal = running.core
                         .disks()
-                        .admit(ordered.orElseGet(() -> request(running)), running.view(), host.nowNs());
+                        .admit(ordered.orElseGet(() -> request(running)), present(), running.view(), host.nowNs());
                 agent.save(running);
                 if (refusal.isEmpty()) {
                     disk.filter(any -> ordered.isEmpty() && !incoming)
@@ -62,6 +63,12 @@ final class SimDiskQuestion {
             }
         }
         host.after(AGAIN_NS, () -> ask(passes, refuses));
+    }
+
+    private Map<VmId, List<Part>> present() {
+        return host.vms.all().stream()
+                .flatMap(other -> recovery.domains(host).running(other).stream())
+                .collect(Collectors.toMap(VmSpec::vm, recovery.images::parts));
     }
 
     private DiskGuard.Request request(SimRecoveryProcess running) {

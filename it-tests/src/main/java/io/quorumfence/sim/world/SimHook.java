@@ -41,7 +41,10 @@ final class SimHook {
         long askedNs = host.nowNs();
         Runnable admit = () -> {
             listener.accept(source.isPresent() ? "reserve" : "start");
-            ask(vm, id -> new RequestObservation.StartAsked(id, vm, source.isPresent(), 0, askedNs), result);
+            ask(
+                    vm,
+                    id -> new RequestObservation.StartAsked(id, vm, source.isPresent(), 0, askedNs),
+                    yes -> result.accept(yes.filter(claim -> !isSuperseded(vm, source.isPresent()))));
         };
         SimRecovery recovery = host.cell.recovery;
         Runnable refuse = () -> result.accept(Optional.empty());
@@ -54,6 +57,14 @@ final class SimHook {
             new SimDiskQuestion(host, recovery, vm, source)
                     .ask(() -> recovery.agent(host).guard(vm, source.isPresent(), admit, refuse), refuse);
         }
+    }
+
+    /** The agent asks recovery once more after its fencing core has admitted the start. */
+    private boolean isSuperseded(VmId vm, boolean incoming) {
+        return Optional.ofNullable(host.cell.recovery)
+                .flatMap(recovery -> recovery.agent(host).awake())
+                .flatMap(running -> running.core.startRefusal(vm, incoming, running.view()))
+                .isPresent();
     }
 
     void askArrival(VmId vm, long reservation, Consumer<Optional<Long>> result) {

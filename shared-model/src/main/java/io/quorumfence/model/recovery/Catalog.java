@@ -299,6 +299,7 @@ public final class Catalog {
         /** The planner looks up every VM several times in a step. */
         private final Map<K, V> index = new HashMap<>();
 
+        private long changedAt;
         private final Function<V, K> key;
         private final BinaryOperator<V> join;
 
@@ -325,11 +326,15 @@ public final class Catalog {
         void merge(V value) {
             if (lacks(value)) {
                 V joined = index.merge(key.apply(value), value, join);
-                rows.put(key.apply(value), new Row<>(joined, ++sequence));
+                changedAt = ++sequence;
+                rows.put(key.apply(value), new Row<>(joined, changedAt));
             }
         }
 
         List<V> since(long seen) {
+            if (changedAt <= seen) {
+                return List.of();
+            }
             return rows.values().stream()
                     .filter(row -> row.sequence() > seen)
                     .map(Row::value)

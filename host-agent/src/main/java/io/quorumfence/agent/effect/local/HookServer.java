@@ -88,7 +88,7 @@ public final class HookServer implements AutoCloseable {
         this(run, file, hook, inbox, asked -> Optional.empty(), nowNs);
     }
 
-    /** @param guard may refuse a start before the core hears of it, and may block meanwhile */
+    /** @param guard may refuse a start before the core hears of it and after the core admits it; may block */
     public HookServer(
             Path run,
             Path file,
@@ -293,8 +293,7 @@ public final class HookServer implements AutoCloseable {
         if (asked.isEmpty()) {
             return HookLine.NOT_UNDERSTOOD;
         }
-        Optional<ReplyCommand> refusal =
-                asked.get() instanceof RequestObservation.StartAsked start ? guard.apply(start) : Optional.empty();
+        Optional<ReplyCommand> refusal = guarded(asked.get());
         if (refusal.isPresent()) {
             return noted(asked.get(), HookLine.of(refusal.get(), asked.get()));
         }
@@ -302,7 +301,12 @@ public final class HookServer implements AutoCloseable {
         waiting.put(id, call);
         inbox.accept(asked.get());
         try {
-            return noted(asked.get(), HookLine.of(await(call, patient), asked.get()));
+            ReplyCommand reply = await(call, patient);
+            if (reply instanceof ReplyCommand.ReplyAdmitted) {
+                // The VM's last host may have reported other disks while the core waited for its stop.
+                reply = guarded(asked.get()).orElse(reply);
+            }
+            return noted(asked.get(), HookLine.of(reply, asked.get()));
         } catch (TimeoutException | ExecutionException e) {
             return noted(asked.get(), HookLine.NO_ANSWER);
         } catch (InterruptedException e) {
@@ -311,6 +315,10 @@ public final class HookServer implements AutoCloseable {
         } finally {
             waiting.remove(id);
         }
+    }
+
+    private Optional<ReplyCommand> guarded(RequestObservation asked) {
+        return asked instanceof RequestObservation.StartAsked start ? guard.apply(start) : Optional.empty();
     }
 
     private ReplyCommand await(CompletableFuture<ReplyCommand> call, Optional<SocketChannel> patient)

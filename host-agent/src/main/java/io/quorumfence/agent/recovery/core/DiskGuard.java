@@ -73,14 +73,28 @@ public final class DiskGuard {
                         new Request(vm, entry.profile().name(), partsOf(vm).toList(), false));
     }
 
-    /** Why the start must be refused. If there is no reason, the images count as this VM's from now on. */
-    public Optional<String> admit(Request request, Scan.Cell cell, long nowNs) {
+    /** The VMs of this host that had one of the images at the last scan. */
+    public List<VmEntry> localRivals(Request request) {
+        return catalog.entries()
+                .diskUsers()
+                .clashesOf(entry(request, request.images), tracker::runsHere)
+                .map(clash -> clash.writer().vm().equals(request.vm) ? clash.other() : clash.writer())
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Why the start must be refused. If there is no reason, the images count as this VM's from now on.
+     *
+     * @param present the images that {@link #localRivals} have now, where that is known
+     */
+    public Optional<String> admit(Request request, Map<VmId, List<Part>> present, Scan.Cell cell, long nowNs) {
         VmEntry added = entry(request, request.incoming ? addedByMigration(request) : request.images);
         if (jobs.starting.contains(request.vm)) {
             // Recovery has compared it with the catalog, where its entry keeps others off its disks.
             return clashWithStart(added, cell);
         }
-        Optional<String> refusal = clashWithCatalog(added, cell).or(() -> clashWithStart(added, cell));
+        Optional<String> refusal = clashWithCatalog(added, present, cell).or(() -> clashWithStart(added, cell));
         if (refusal.isEmpty() && !request.incoming && writesSharedImage(request)) {
             refusal = unknownRun(request.vm, cell);
         }
@@ -148,13 +162,37 @@ public final class DiskGuard {
                                 .noneMatch(sight -> sight.flaw().equals(Optional.of(Part.Flaw.UNCHECKED))));
     }
 
-    private Optional<String> clashWithCatalog(VmEntry start, Scan.Cell cell) {
-        return catalog.entries()
-                .diskUsers()
-                .clashesOf(start, other -> standing(other, cell).isPresent())
+    private Optional<String> clashWithCatalog(VmEntry start, Map<VmId, List<Part>> present, Scan.Cell cell) {
+        DiskUsers users = catalog.entries().diskUsers();
+        if (!users.isContested(start)) {
+            return Optional.empty();
+        }
+        Map<VmId, HostId> owners = new HashMap<>();
+        ownedByPeers(cell).forEach(permit -> owners.put(permit.vm(), permit.destination()));
+        // A host owns a VM from before its arrival until its last writes have landed.
+        Function<VmEntry, Optional<String>> standing = other -> standing(other, cell)
+                .or(() -> Optional.ofNullable(owners.get(other.vm()))
+                        .map(host -> "is not yet known to have stopped on " + host + "; try again"));
+        return users.clashesOf(start, other -> standing.apply(other).isPresent() && stillClashes(start, other, present))
                 .findFirst()
                 .map(clash ->
-                        sentence(start, clash, other -> standing(other, cell).orElseThrow()));
+                        sentence(start, clash, other -> standing.apply(other).orElseThrow()));
+    }
+
+    /** Since the last scan, the other VM may have given the image up or put an overlay on it. */
+    private boolean stillClashes(VmEntry start, VmEntry other, Map<VmId, List<Part>> present) {
+        List<Part> now = present.get(other.vm());
+        if (now == null) {
+            return true;
+        }
+        List<Part> kept = partsOf(other.vm())
+                .flatMap(old -> now.stream()
+                        .filter(image -> image.need().equals(old.need()))
+                        .map(image -> new Part(old.need(), image.use(), old.ids())))
+                .toList();
+        return DiskUsers.clashesBetween(start, entry(new Request(other.vm(), "", kept, false), kept))
+                .findAny()
+                .isPresent();
     }
 
     private Optional<String> clashWithStart(VmEntry start, Scan.Cell cell) {
@@ -179,18 +217,18 @@ public final class DiskGuard {
         if (tracker.runsHere(other) && releasedNs.containsKey(other.vm())) {
             return Optional.empty();
         }
-        if (other.state() == VmEntry.State.RUNNING && (!cell.isOver(other.at()) || cell.ignores(other.vm()))) {
-            return Optional.of((cell.suspects().contains(host) ? "may still run on " : "runs on ") + host);
+        // A proof may spare an ignored VM, and recovery never restarts one.
+        boolean isIgnored = cell.ignores(other.vm());
+        boolean mayRun = isIgnored ? cell.hasJoined(host, other.at().bootId()) : !cell.isOver(other.at());
+        if (other.state() == VmEntry.State.RUNNING && mayRun) {
+            boolean isSilent = cell.suspects().contains(host) || cell.isOver(other.at());
+            return Optional.of((isSilent ? "may still run on " : "runs on ") + host);
         }
-        if (other.state() != VmEntry.State.STOPPED
-                && catalog.entries().policy(other).restartOrDefault()) {
-            return Optional.of("last ran on " + host + " and waits for its restart, which qf vm forget cancels");
-        }
-        // A host keeps its ownership of a stopped VM until that VM's last writes have landed.
-        return ownedByPeers(cell)
-                .filter(permit -> permit.vm().equals(other.vm()))
-                .findFirst()
-                .map(permit -> "is not yet known to have stopped on " + permit.destination() + "; try again");
+        return other.state() != VmEntry.State.STOPPED
+                        && !isIgnored
+                        && catalog.entries().policy(other).restartOrDefault()
+                ? Optional.of("last ran on " + host + " and waits for its restart, which qf vm forget cancels")
+                : Optional.empty();
     }
 
     /** A peer's heartbeat tells of a start whose entry has not arrived, so that VM may use any shared disk. */

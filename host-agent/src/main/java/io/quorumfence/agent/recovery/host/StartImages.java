@@ -3,7 +3,10 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -26,10 +29,10 @@ import org.w3c.dom.Element;
  * @param images with their ids on this host
  */
 public record StartImages(String name, List<Part> images) {
-    /** After this long, a file has only the ids that follow from the mount table. */
+    /** After this long, the ids that follow from the mount table will do, if there are any. */
     private static final long LOOK_MS = 2_000;
 
-    private static final long VOLUMES_MS = 5_000;
+    private static final long LIMIT_MS = 8_000;
 
     /** Blocks for a few seconds at most. */
     public static StartImages read(String xml, Hypervisor hypervisor, HostResources resources)
@@ -51,6 +54,19 @@ public record StartImages(String name, List<Part> images) {
                                         .or(() -> volume.apply(part).map(Hypervisor.Place::ids))
                                         .orElse(part.ids())))
                         .toList());
+    }
+
+    /** The images of another VM of this host, without ids. Only its status file tells them while the hook waits. */
+    public static Optional<List<Part>> ofRunning(VmEntry vm) {
+        try {
+            Element status = Xml.parse(
+                    Files.readString(Path.of("/run/libvirt/qemu", vm.profile().name() + ".xml")));
+            return Xml.first(status, "domain")
+                    .filter(domain -> Xml.text(domain, "uuid").equals(vm.vm().toString()))
+                    .map(DiskXml::parts);
+        } catch (IOException | InvalidPathException e) {
+            return Optional.empty();
+        }
     }
 
     /** libvirt puts an overlay on a transient disk before the guest runs, so the VM only reads that image. */
@@ -82,7 +98,7 @@ public record StartImages(String name, List<Part> images) {
                 return session.locate(needs, false);
             }
         };
-        return within(VOLUMES_MS, locate, resources)
+        return within(LIMIT_MS, locate, resources)
                 .filter(found -> found.keySet().containsAll(needs))
                 .orElseThrow(
                         () -> new IOException("libvirt did not say where it keeps " + String.join(" and ", needs)));
@@ -95,9 +111,15 @@ public record StartImages(String name, List<Part> images) {
         Map<String, List<String>> ids = new HashMap<>();
         for (Map.Entry<Path, List<String>> mount :
                 HostResources.byMount(mounts, paths).entrySet()) {
-            mount.getValue().forEach(path -> ids.put(path, identities.byPlace(mounts.resolve(path))));
-            within(LOOK_MS, () -> MountProbe.look(mount.getKey(), mount.getValue(), () -> {}), resources)
-                    .ifPresent(files -> files.forEach((path, file) -> ids.put(path, file.ids())));
+            List<String> files = mount.getValue();
+            files.forEach(path -> ids.put(path, identities.byName(path)));
+            boolean areNamed = files.stream().map(ids::get).noneMatch(List::isEmpty);
+            Optional<Map<String, MountProbe.Found>> found = within(
+                    areNamed ? LOOK_MS : LIMIT_MS, () -> MountProbe.look(mount.getKey(), files, () -> {}), resources);
+            if (found.isEmpty() && !areNamed) {
+                throw new IOException("the storage of " + files.get(0) + " does not answer");
+            }
+            found.orElse(Map.of()).forEach((path, file) -> ids.put(path, file.ids()));
         }
         return ids;
     }

@@ -35,6 +35,7 @@ class HookStartKindTest {
 
     private final List<String> questions = new CopyOnWriteArrayList<>();
     private volatile Optional<String> diskRefusal = Optional.empty();
+    private volatile boolean isSupersededMeanwhile;
     private volatile String shown = "";
     private HookServer server;
 
@@ -57,14 +58,7 @@ class HookStartKindTest {
     void serve() {
         Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(10));
         server = new HookServer(
-                dir,
-                dir.resolve("hook"),
-                hook,
-                this::admit,
-                asked -> Optional.empty(),
-                new Disks(),
-                () -> 0,
-                System::nanoTime);
+                dir, dir.resolve("hook"), hook, this::admit, this::guard, new Disks(), () -> 0, System::nanoTime);
         server.start();
         HookSocket.await(dir);
         HookSocket.confineLibvirt(dir);
@@ -73,6 +67,12 @@ class HookStartKindTest {
     @AfterEach
     void close() {
         server.close();
+    }
+
+    private Optional<ReplyCommand> guard(RequestObservation.StartAsked asked) {
+        return isSupersededMeanwhile && !questions.isEmpty()
+                ? Optional.of(new ReplyCommand.ReplyRefused(asked.reply(), "definition-superseded", "old", false))
+                : Optional.empty();
     }
 
     private void admit(Observation observation) {
@@ -126,6 +126,13 @@ class HookStartKindTest {
 
         assertThat(questions).containsExactly("start");
         assertThat(hook("started", marked).code()).isZero();
+    }
+
+    @Test
+    void aDefinitionThatIsSupersededWhileTheCoreDecidesIsRefused() throws Exception {
+        isSupersededMeanwhile = true;
+
+        assertThat(hook("start", XML).text()).contains("definition-superseded");
     }
 
     @Test
