@@ -38,7 +38,8 @@ steps:
   - shell:
       on: h2
       run: |
-        virsh migrate --offline --persistent --undefinesource app qemu+tcp://10.77.1.1/system
+        virsh migrate --offline --persistent app qemu+tcp://10.77.1.1/system
+        virsh undefine app
         sleep 2
         virsh snapshot-create-as app second --disk-only --no-metadata --diskspec sda,snapshot=no
   - virsh: {on: h1, vm: app, say: domblklist app, mentions: [app.second, next.img], within: 8s}
