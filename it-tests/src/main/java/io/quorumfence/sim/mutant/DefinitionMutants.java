@@ -111,6 +111,8 @@ final class DefinitionMutants {
                         .shownBy("recovery-updates-on-arrival"),
                 agent("spare-copy-refuses-arrival", "RecoveryCore", "incoming && isSpare", "false")
                         .shownBy("recovery-admits-arrival"),
+                agent("new-definition-unwatched", "Arrivals", "watch(scan, vm, adoption, out)", "{}")
+                        .shownBy("recovery-defines-during-snapshot"),
                 agent("last-definition-removed", file, "isTransient(entry) ||", "")
                         .shownBy("recovery-keeps-last-definition"),
                 agent("edit-on-source-removed", file, "copy.upkeepOrNone().unique()", "false")

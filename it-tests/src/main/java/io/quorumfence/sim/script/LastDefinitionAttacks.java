@@ -34,6 +34,10 @@ final class LastDefinitionAttacks {
                         "the disks change again meanwhile",
                         LastDefinitionAttacks::lateUpdate),
                 attack("recovery-refuses-last-definition", "its host missed a snapshot", LastDefinitionAttacks::missed),
+                attack(
+                        "recovery-defines-during-snapshot",
+                        "libvirt misses the definition",
+                        LastDefinitionAttacks::raced),
                 attack("recovery-admits-arrival", "it comes just after a snapshot", LastDefinitionAttacks::soonBack),
                 attack(
                         "recovery-updates-on-arrival",
@@ -132,5 +136,12 @@ final class LastDefinitionAttacks {
         cell.h(1).vms.libvirtHangs = false;
         migratePlainly(cell, 2, 1);
         mustStore(cell, 1, cell.live());
+    }
+
+    private static void raced(RecoveryStage cell) {
+        migratePlainly(cell, 1, 2);
+        cell.owners.endEarlierSnapshot(cell.h(2), VM);
+        cell.run(START_MS);
+        mustStore(cell, 2, cell.live());
     }
 }

@@ -68,6 +68,13 @@ public final class SimOwners {
         idle(host, vm).ifPresent(spec -> switchDisk(Kind.SNAPSHOT, host, spec, images.overlay(spec.disk())));
     }
 
+    /** The end of an external snapshot that began before the VM was defined. It leaves that definition as it is. */
+    public void endEarlierSnapshot(SimHost host, VmId vm) {
+        Optional<VmSpec> defined = recovery.domains(host).stored(vm);
+        snapshot(host, vm);
+        defined.ifPresent(spec -> recovery.domains(host).stored.put(vm, spec));
+    }
+
     /** Copies the disk, or commits it into its backing file, and switches to the result after that time. */
     public void blockJob(SimHost host, VmId vm, boolean commits, long lastsNs) {
         SimDomains domains = recovery.domains(host);

@@ -3,18 +3,33 @@ package io.quorumfence.agent.recovery.core;
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Gives a VM that has come from another host a stored definition with its current disks. From then on libvirt keeps
  * that definition up to date, also while no agent runs.
  */
 final class Arrivals {
+    private static final long WATCH_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A definition that this host has just stored for a running VM. */
+    private static final class Adoption {
+        /** The disks that the VM wrote while it was transient. */
+        final Set<String> written = new HashSet<>();
+
+        String digest = "";
+        long orderedNs;
+    }
+
     private final HostCatalog catalog;
+    private final Map<VmId, Adoption> adoptions = new TreeMap<>();
     /** How the sources of migrations had their VMs defined. */
     private final Map<VmId, Definition> sources = new TreeMap<>();
     /** The copies that may have been out of date when their VMs came. */
@@ -52,25 +67,52 @@ final class Arrivals {
         sources.forEach((vm, source) -> {
             if (scan.described().containsKey(vm) && !jobs.isMigrating(vm)) {
                 out.add(new HostAction.AdoptDefinition(vm, source));
+                Adoption adoption = adoptions.computeIfAbsent(vm, id -> new Adoption());
+                adoption.orderedNs = scan.begunNs();
+                catalog.entries().vm(vm).map(VmEntry::machine).ifPresent(now -> adoption.written.addAll(now.disks()));
             }
         });
+        adoptions
+                .entrySet()
+                .removeIf(one -> !scan.active().containsKey(one.getKey())
+                        || scan.begunNs() - one.getValue().orderedNs > WATCH_NS);
+        adoptions.forEach((vm, adoption) -> watch(scan, vm, adoption, out));
         for (LocalCopy copy : List.copyOf(outdated.values())) {
             if (scan.described().containsKey(copy.vm()) && !jobs.hasOvertaken(copy.vm(), scan)) {
-                catalog.find(copy.vm()).ifPresent(known -> update(copy, known, out));
+                update(
+                                copy.vm(),
+                                copy.digest(),
+                                copy.disks(),
+                                copy.upkeepOrNone().pending())
+                        .ifPresentOrElse(out::add, () -> outdated.remove(copy.vm()));
             }
         }
     }
 
-    private void update(LocalCopy copy, Bundle.Vm known, List<HostAction> out) {
-        Machine machine = known.entry().machine();
-        Definition current = known.definition();
-        List<String> pending = copy.upkeepOrNone().pending();
-        if (machine != null && current != null && KeptDefinitions.hasStaleDisk(copy.disks(), pending, machine)) {
-            out.add(new HostAction.UpdateDisks(
-                    copy.vm(), copy.digest(), current, KeptDefinitions.unused(pending, machine)));
-        } else {
-            outdated.remove(copy.vm());
+    /** A snapshot that began while the VM was transient switches its disks later, and not in the new definition. */
+    private void watch(Scan scan, VmId vm, Adoption adoption, List<HostAction> out) {
+        Hypervisor.Stored stored = scan.stored().get(vm);
+        if (stored == null || !scan.described().containsKey(vm)) {
+            return;
         }
+        if (adoption.digest.isEmpty() || adoption.digest.equals(stored.digest())) {
+            adoption.digest = stored.digest();
+            List<String> pending = stored.disks().stream()
+                    .filter(disk -> !adoption.written.contains(disk))
+                    .toList();
+            update(vm, stored.digest(), stored.disks(), pending).ifPresent(out::add);
+        }
+    }
+
+    private Optional<HostAction> update(VmId vm, String digest, List<String> disks, List<String> pending) {
+        return catalog.entries()
+                .vm(vm)
+                .map(VmEntry::machine)
+                .filter(machine -> KeptDefinitions.hasStaleDisk(disks, pending, machine))
+                .flatMap(machine -> catalog.find(vm)
+                        .map(Bundle.Vm::definition)
+                        .map(current -> new HostAction.UpdateDisks(
+                                vm, digest, current, KeptDefinitions.unused(pending, machine))));
     }
 
     private static boolean isUnchanged(Scan scan, LocalCopy copy) {
