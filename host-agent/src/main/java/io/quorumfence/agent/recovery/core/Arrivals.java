@@ -4,11 +4,9 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmEntry;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -21,9 +19,6 @@ final class Arrivals {
 
     /** A definition that this host has just stored for a running VM. */
     private static final class Adoption {
-        /** The disks that the VM wrote while it was transient. */
-        final Set<String> written = new HashSet<>();
-
         String digest = "";
         long orderedNs;
     }
@@ -67,9 +62,7 @@ final class Arrivals {
         sources.forEach((vm, source) -> {
             if (scan.described().containsKey(vm) && !jobs.isMigrating(vm)) {
                 out.add(new HostAction.AdoptDefinition(vm, source));
-                Adoption adoption = adoptions.computeIfAbsent(vm, id -> new Adoption());
-                adoption.orderedNs = scan.begunNs();
-                catalog.entries().vm(vm).map(VmEntry::machine).ifPresent(now -> adoption.written.addAll(now.disks()));
+                adoptions.computeIfAbsent(vm, id -> new Adoption()).orderedNs = scan.begunNs();
             }
         });
         adoptions
@@ -97,10 +90,8 @@ final class Arrivals {
         }
         if (adoption.digest.isEmpty() || adoption.digest.equals(stored.digest())) {
             adoption.digest = stored.digest();
-            List<String> pending = stored.disks().stream()
-                    .filter(disk -> !adoption.written.contains(disk))
-                    .toList();
-            update(vm, stored.digest(), stored.disks(), pending).ifPresent(out::add);
+            // Only a disk that has become a backing file is stale. One that is detached live stays defined.
+            update(vm, stored.digest(), stored.disks(), stored.disks()).ifPresent(out::add);
         }
     }
 

@@ -37,7 +37,7 @@ final class KeptDefinitions {
     }
 
     static Upkeep whileRunning(Stored stored, @Nullable Machine machine) {
-        return machine == null ? Upkeep.NONE : new Upkeep(false, unused(stored.disks(), machine), List.of());
+        return machine == null ? Upkeep.NONE : new Upkeep(false, unused(stored.disks(), machine), List.of(), false);
     }
 
     /**
@@ -55,8 +55,10 @@ final class KeptDefinitions {
         Upkeep old = before == null ? Upkeep.NONE : before.upkeepOrNone();
         List<String> named = before == null ? List.of() : before.disks();
         boolean isSame = machine.stored().equals(stored.digest());
+        // A host that has had the pending disks may have used and left them without this host seeing it.
+        List<String> stillPending = old.passedOn() && !machine.stored().isEmpty() ? List.of() : old.pending();
         List<String> pending = unused(stored.disks(), machine).stream()
-                .filter(disk -> isSame || old.pending().contains(disk) || (isEdited && !named.contains(disk)))
+                .filter(disk -> isSame || stillPending.contains(disk) || (isEdited && !named.contains(disk)))
                 .toList();
         // Once the disks differ, the digests no longer tell whether anything else does.
         boolean hasEdits = hasStaleDisk(stored.disks(), pending, machine) ? old.unique() || isEdited : !isSame;
@@ -65,14 +67,19 @@ final class KeptDefinitions {
         return new Upkeep(
                 before != null && before.run() > 0 && (hasEdits || hasOnlyAutostart),
                 pending,
-                before != null && before.digest().equals(stored.digest()) ? old.followed() : List.of());
+                before != null && before.digest().equals(stored.digest()) ? old.followed() : List.of(),
+                isSame);
     }
 
     static LocalCopy following(LocalCopy copy, Machine machine) {
         Upkeep old = copy.upkeepOrNone();
         return copy.with(
                 copy.standing(),
-                new Upkeep(old.unique(), old.pending(), union(old.followed(), union(copy.disks(), machine.disks()))));
+                new Upkeep(
+                        old.unique(),
+                        old.pending(),
+                        union(old.followed(), union(copy.disks(), machine.disks())),
+                        old.passedOn()));
     }
 
     /** Those disks that are nowhere in the VM's chains. */

@@ -35,9 +35,10 @@ public record LocalCopy(
      * @param unique it has edits or autostart that the VM's current host lacks
      * @param pending disks that its owner has configured for the next start, and that the VM has not used
      * @param followed the disks from and to which the agent is updating it; empty if no update is due
+     * @param passedOn the VM's current host has had this very definition, and so its pending disks
      */
-    public record Upkeep(boolean unique, List<String> pending, List<String> followed) {
-        static final Upkeep NONE = new Upkeep(false, List.of(), List.of());
+    public record Upkeep(boolean unique, List<String> pending, List<String> followed, boolean passedOn) {
+        static final Upkeep NONE = new Upkeep(false, List.of(), List.of(), false);
     }
 
     Upkeep upkeepOrNone() {

@@ -181,7 +181,7 @@ final class StoredDefinitions {
         if (entry == null || entry.machine() == null || entry.home().equals(self)) {
             return before == null
                     ? LocalCopy.Upkeep.NONE
-                    : new LocalCopy.Upkeep(false, before.upkeepOrNone().pending(), List.of());
+                    : new LocalCopy.Upkeep(false, before.upkeepOrNone().pending(), List.of(), false);
         }
         return KeptDefinitions.whileAway(before, stored, isEdited, entry.machine(), catalog.lastDefinition(entry));
     }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 import org.w3c.dom.Element;
 
 /** Stores definitions with the disks that their VMs now use. Calls block. */
-record DefinitionUpdates(Connect connection) {
+record DefinitionUpdates(Connect connection, Backups backups) {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionUpdates.class);
     /** The children of a disk element that describe its image rather than the guest's device. */
     private static final Set<String> OF_IMAGE = Set.of("source", "backingStore", "auth", "encryption");
@@ -37,12 +38,20 @@ record DefinitionUpdates(Connect connection) {
         if (!DomainReader.digest(stored).equals(digest)) {
             return false;
         }
-        define(domain, stored, domain.isActive() == 1 ? DomainReader.liveXml(domain) : current.live(), pending);
+        String live = domain.isActive() == 1 ? DomainReader.liveXml(domain) : current.live();
+        if (countDisks(withDisksOf(stored, live, pending)) < countDisks(stored)) {
+            backups.keep(VmId.of(domain.getUUIDString()), stored, Definition.Extras.NONE);
+        }
+        define(domain, stored, live, pending);
         LOG.info(
                 "The definition of VM {} on this host now names the VM's current disks. It named {}.",
                 domain.getName(),
                 DiskXml.written(Xml.parse(stored)));
         return true;
+    }
+
+    private static long countDisks(String xml) throws IOException {
+        return Xml.all(Xml.parse(xml), "devices", "disk").count();
     }
 
     private void define(Domain domain, String stored, String live, List<String> pending)
@@ -82,7 +91,10 @@ record DefinitionUpdates(Connect connection) {
 
     private static void copyImage(Element from, Element to) {
         image(to).forEach(to::removeChild);
-        image(from).forEach(child -> to.appendChild(to.getOwnerDocument().importNode(child, true)));
+        // libvirt would trust a stored chain, which a later pull or commit makes wrong. It reads the images instead.
+        image(from).stream()
+                .filter(child -> !child.getTagName().equals("backingStore"))
+                .forEach(child -> to.appendChild(to.getOwnerDocument().importNode(child, true)));
         to.setAttribute("type", from.getAttribute("type"));
         Xml.first(to, "driver").ifPresent(driver -> driver.setAttribute("type", Xml.attribute(from, "driver", "type")));
     }

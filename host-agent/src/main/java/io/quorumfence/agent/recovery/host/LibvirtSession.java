@@ -91,14 +91,14 @@ final class LibvirtSession implements Hypervisor.Session {
 
     @Override
     public void adopt(VmId vm, Definition source) throws IOException {
-        if (with(vm, domain -> new DefinitionUpdates(connection).adopt(domain, source))) {
+        if (with(vm, domain -> new DefinitionUpdates(connection, backups).adopt(domain, source))) {
             restore(vm, source.extrasOrNone());
         }
     }
 
     @Override
     public void updateDisks(VmId vm, String digest, Definition current, List<String> pending) throws IOException {
-        with(vm, domain -> new DefinitionUpdates(connection).updateDisks(domain, digest, current, pending));
+        with(vm, domain -> new DefinitionUpdates(connection, backups).updateDisks(domain, digest, current, pending));
     }
 
     @Override
