@@ -39,8 +39,8 @@ final class PausedArrival {
         Path qemu = Path.of(
                 "/proc",
                 Files.readString(PID_FILES.resolve(domain.getName() + ".pid")).strip());
-        if (!Files.readString(qemu.resolve("cmdline"), StandardCharsets.ISO_8859_1)
-                .contains("\0-incoming\0")) {
+        String arguments = new String(Files.readAllBytes(qemu.resolve("cmdline")), StandardCharsets.UTF_8);
+        if (!arguments.contains("\0-incoming\0")) {
             return false;
         }
         Set<Path> written = openForWriting(qemu);
@@ -49,7 +49,9 @@ final class PausedArrival {
         Map<String, Hypervisor.Place> places = LibvirtPlaces.locate(connection, volumes, false, new HashMap<>());
         for (String need : needs) {
             Optional<String> path = HostResources.path(need, Optional.ofNullable(places.get(need)));
-            if (path.isPresent() && written.contains(Path.of(path.get()).toRealPath())) {
+            // A disk that was copied or attached after the arrival is open for writing in any case.
+            if (path.filter(file -> arguments.contains("\"" + file + "\"")).isPresent()
+                    && written.contains(Path.of(path.get()).toRealPath())) {
                 return false;
             }
         }
