@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.recovery.core.Obstacles;
+import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.HostResources;
@@ -12,6 +13,7 @@ import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,27 @@ final class HostSurvey {
     /** What a host's CPU can run changes only with its packages. */
     private static final long CPU_NS = TimeUnit.MINUTES.toNanos(1);
 
+    /**
+     * What the cell's VMs need of a host. Scans are far more frequent than changes of the catalog.
+     *
+     * @param hidden the needs that only libvirt can locate
+     */
+    private record Demand(List<VmEntry> vms, Set<String> needs, Set<String> hidden, boolean hasFixedPorts) {
+        static Demand of(List<VmEntry> vms) {
+            Set<String> needs = new HashSet<>(2 * vms.size());
+            for (VmEntry vm : vms) {
+                needs.addAll(vm.profile().needs());
+                Optional.ofNullable(vm.machine())
+                        .ifPresent(machine -> machine.parts().forEach(part -> needs.add(part.need())));
+            }
+            return new Demand(
+                    vms,
+                    needs,
+                    needs.stream().filter(HostResources::needsLocating).collect(Collectors.toSet()),
+                    needs.stream().anyMatch(Port::isFixed));
+        }
+    }
+
     private final Host host;
     private final Optional<GuestAccess> guests;
     private final AtomicBoolean isLocating = new AtomicBoolean();
@@ -39,6 +61,7 @@ final class HostSurvey {
     private volatile List<RecoveryCalls.Obstacle> obstacles = List.of();
     private Map<String, Hypervisor.Place> places = Map.of();
     private Set<String> probed = Set.of();
+    private Demand demand = Demand.of(List.of());
     private long probedNs;
     private long cpusNs;
 
@@ -51,16 +74,14 @@ final class HostSurvey {
     void renew(Scan scan) throws IOException {
         memory = HostResources.memory();
         List<VmEntry> vms = host.replica().call(core -> core.catalog().entries().wanted());
-        boolean needsPorts = vms.stream().anyMatch(vm -> !Port.fixed(vm).isEmpty());
-        obstacles = Obstacles.find(vms, scan, needsPorts ? Listeners.read() : List.of(), host.bootId());
-        Set<String> needs = host.replica()
-                .call(core -> Stream.concat(
-                                core.parts().stream().map(Part::need),
-                                vms.stream().flatMap(entry -> entry.profile().needs().stream()))
-                        .collect(Collectors.toSet()));
+        if (!vms.equals(demand.vms)) {
+            demand = Demand.of(vms);
+        }
+        obstacles = Obstacles.find(vms, scan, demand.hasFixedPorts ? Listeners.read() : List.of(), host.bootId());
+        Set<String> needs = demand.needs;
         long nowNs = System.nanoTime();
         boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;
-        Set<String> hidden = needs.stream().filter(HostResources::needsLocating).collect(Collectors.toSet());
+        Set<String> hidden = demand.hidden;
         if ((isDue || !located.containsAll(hidden)) && !isLocating.getAndSet(true)) {
             host.threads().execute(() -> locate(hidden));
         }
@@ -70,9 +91,10 @@ final class HostSurvey {
                             needs,
                             host.hypervisor().resources(),
                             networkDevices(needs),
-                            host.hypervisor().hasSiteHook());
+                            host.hypervisor().hasSiteHook(),
+                            isDue);
             probed = needs;
-            probedNs = nowNs;
+            probedNs = isDue ? nowNs : probedNs;
         }
     }
 
@@ -91,26 +113,26 @@ final class HostSurvey {
 
     /** Does not block. */
     RecoveryCalls.Capacity capacity(String scanTrouble) {
+        List<VmEntry> vms = host.replica().call(core -> core.catalog().entries().wanted());
+        HostResources resources = host.resources();
+        List<String> missing = vms.stream()
+                .flatMap(entry -> entry.profile().needs().stream())
+                .distinct()
+                .filter(need -> !resources.has(need))
+                .toList();
+        List<RecoveryCalls.Finding> findings =
+                RecoveryCore.findings(vms, part -> resources.beforeStart(part, resources.sight(part)));
         return host.replica().call(core -> {
             String trouble = scanTrouble.isEmpty() && !core.isAnswering(System.nanoTime())
                     ? "gets no answer from libvirt"
                     : scanTrouble;
-            List<String> missing = core.catalog().entries().wanted().stream()
-                    .flatMap(entry -> entry.profile().needs().stream())
-                    .distinct()
-                    .filter(need -> !host.resources().has(need))
-                    .toList();
             return new RecoveryCalls.Capacity(
                     host.forced().isShuttingDown() ? "is shutting down" : trouble,
                     memory.totalMiB(),
                     memory.availableMiB(),
                     missing,
                     core.mover().underWay(),
-                    core.survey(
-                                    part -> host.resources()
-                                            .beforeStart(part, host.resources().sight(part)),
-                                    System.nanoTime())
-                            .with(obstacles));
+                    core.survey(findings, System.nanoTime()).with(obstacles));
         });
     }
 

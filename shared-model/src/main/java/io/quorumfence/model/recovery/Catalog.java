@@ -28,6 +28,8 @@ public final class Catalog {
     private final Table<HostId, Progress> omitted = progress();
     private List<VmEntry> starts = List.of();
     private long sequence;
+    private List<VmEntry> wanted = List.of();
+    private long wantedAt;
     private @Nullable DiskUsers diskUsers;
     private @Nullable Dependencies dependencies;
     private long dependenciesSequence;
@@ -228,9 +230,10 @@ public final class Catalog {
     }
 
     public Dependencies dependencies() {
-        if (dependencies == null || dependenciesSequence != sequence) {
+        long changedAt = Math.max(vms.changedAt, policies.changedAt);
+        if (dependencies == null || dependenciesSequence != changedAt) {
             dependencies = new Dependencies(vms.since(0), this::policy);
-            dependenciesSequence = sequence;
+            dependenciesSequence = changedAt;
         }
         return dependencies;
     }
@@ -253,9 +256,13 @@ public final class Catalog {
 
     /** The VMs that their owners have not stopped. */
     public List<VmEntry> wanted() {
-        return vms.since(0).stream()
-                .filter(entry -> entry.state() != VmEntry.State.STOPPED)
-                .toList();
+        if (wantedAt != vms.changedAt) {
+            wantedAt = vms.changedAt;
+            wanted = vms.since(0).stream()
+                    .filter(entry -> entry.state() != VmEntry.State.STOPPED)
+                    .toList();
+        }
+        return wanted;
     }
 
     public Optional<Policy> operatorPolicy(VmId vm) {

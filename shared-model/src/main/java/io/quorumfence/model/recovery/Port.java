@@ -45,6 +45,10 @@ public record Port(Kind kind, String address, int number) {
         return of(entry).stream().filter(port -> port.kind != Kind.AUTOMATIC).toList();
     }
 
+    public static boolean isFixed(String need) {
+        return need.startsWith(PREFIX) && !need.startsWith(PREFIX + Kind.AUTOMATIC);
+    }
+
     public static boolean isPort(Part part) {
         return part.need().startsWith(PREFIX);
     }

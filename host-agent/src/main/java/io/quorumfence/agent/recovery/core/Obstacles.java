@@ -28,7 +28,7 @@ public final class Obstacles {
                 found.add(new RecoveryCalls.Obstacle(
                         entry.vm(),
                         "has another VM named " + entry.profile().name() + " (rename or undefine that one)"));
-            } else if (!mayListen) {
+            } else if (!mayListen && !listeners.isEmpty()) {
                 Port.fixed(entry).stream()
                         .filter(port -> listeners.stream().anyMatch(port::collidesWith))
                         .findFirst()

@@ -227,7 +227,11 @@ public final class RecoveryCore {
 
     /** The parts of all VMs that this host may be asked to take. */
     public List<Part> parts() {
-        return catalog.entries().wanted().stream()
+        return parts(catalog.entries().wanted());
+    }
+
+    private static List<Part> parts(List<VmEntry> vms) {
+        return vms.stream()
                 .map(VmEntry::machine)
                 .flatMap(machine -> Stream.ofNullable(machine).map(Machine::parts))
                 .flatMap(List::stream)
@@ -235,13 +239,22 @@ public final class RecoveryCore {
                 .toList();
     }
 
+    /** The flaws of these VMs' parts. It reads no state of the core, so other threads need not wait for it. */
+    public static List<RecoveryCalls.Finding> findings(List<VmEntry> vms, Function<Part, Part.Sight> sights) {
+        return parts(vms).stream()
+                .flatMap(part -> part.flawIn(sights.apply(part)).stream()
+                        .map(flaw -> new RecoveryCalls.Finding(part.key(), flaw)))
+                .distinct()
+                .toList();
+    }
+
     public RecoveryCalls.Survey survey(Function<Part, Part.Sight> sights, long nowNs) {
+        return survey(findings(catalog.entries().wanted(), sights), nowNs);
+    }
+
+    public RecoveryCalls.Survey survey(List<RecoveryCalls.Finding> findings, long nowNs) {
         return new RecoveryCalls.Survey(
-                parts().stream()
-                        .flatMap(part -> part.flawIn(sights.apply(part)).stream()
-                                .map(flaw -> new RecoveryCalls.Finding(part.key(), flaw)))
-                        .distinct()
-                        .toList(),
+                findings,
                 catalog.entries().isDrained(self) ? shutOff : List.of(),
                 guests.vitals(checks.all(nowNs), nowNs),
                 hookEnforces);

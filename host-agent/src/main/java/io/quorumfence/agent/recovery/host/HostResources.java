@@ -96,8 +96,10 @@ public final class HostResources {
 
     /** Whether only {@link Hypervisor.Session#locate} can find it. */
     public static boolean needsLocating(String need) {
-        return Stream.of(DiskXml.VOLUME, Part.CPU, DeviceXml.FILTER, DeviceXml.SECRET_USAGE)
-                .anyMatch(need::startsWith);
+        return need.startsWith(DiskXml.VOLUME)
+                || need.startsWith(Part.CPU)
+                || need.startsWith(DeviceXml.FILTER)
+                || need.startsWith(DeviceXml.SECRET_USAGE);
     }
 
     /** Whether the latest probe found it. Does not block. */
@@ -159,15 +161,18 @@ public final class HostResources {
 
     /** Whether the probes so far have covered these needs. */
     public boolean covers(Collection<String> needs) {
+        return needs.stream().noneMatch(need -> uncovered(need).isPresent());
+    }
+
+    private Optional<String> uncovered(String need) {
         Map<String, MountProbe> known = probeOfPath;
-        return needs.stream()
-                .flatMap(need -> path(need).stream())
-                .allMatch(path -> known.containsKey(path) && known.get(path).covers(path));
+        return path(need)
+                .filter(path -> !known.containsKey(path) || !known.get(path).covers(path));
     }
 
     /** Begins to look for these needs. */
     public void probe(Set<String> needs, Set<String> ofHypervisor) throws IOException {
-        probe(needs, ofHypervisor, Map.of(), false);
+        probe(needs, ofHypervisor, Map.of(), false, true);
     }
 
     /**
@@ -175,8 +180,14 @@ public final class HostResources {
      *
      * @param networks by name, the bridge of each active network, or the devices of which it needs one
      * @param siteHook as {@link Hypervisor#hasSiteHook}
+     * @param allFiles false to look only at new files: one VM's start must not make each host look at every disk
      */
-    public void probe(Set<String> needs, Set<String> ofHypervisor, Map<String, List<String>> networks, boolean siteHook)
+    public void probe(
+            Set<String> needs,
+            Set<String> ofHypervisor,
+            Map<String, List<String>> networks,
+            boolean siteHook,
+            boolean allFiles)
             throws IOException {
         hasSiteHook = siteHook;
         Set<String> found = new HashSet<>(ofHypervisor);
@@ -199,16 +210,23 @@ public final class HostResources {
         others = found;
         Mounts mounts = Mounts.read();
         identities = new Identities(mounts, BlockDevices.OF_HOST);
-        Map<Path, List<String>> byMount = byMount(mounts, needs.stream().flatMap(need -> path(need).stream()));
-        probes.keySet().retainAll(byMount.keySet());
-        Map<String, MountProbe> index = new HashMap<>();
+        Map<Path, List<String>> byMount = byMount(
+                mounts,
+                needs.stream()
+                        .map(allFiles ? this::path : this::uncovered)
+                        .filter(Optional::isPresent)
+                        .map(Optional::orElseThrow));
+        if (allFiles) {
+            probes.keySet().retainAll(byMount.keySet());
+        }
+        Map<String, MountProbe> index = new HashMap<>(allFiles ? Map.of() : probeOfPath);
         byMount.forEach((mount, paths) -> {
             MountProbe probe = probes.computeIfAbsent(mount, MountProbe::new);
             paths.forEach(path -> index.put(path, probe));
         });
         probeOfPath = index;
-        byMount.forEach(
-                (mount, paths) -> probes.computeIfAbsent(mount, MountProbe::new).begin(paths, threads, changed));
+        byMount.forEach((mount, paths) ->
+                probes.computeIfAbsent(mount, MountProbe::new).begin(paths, allFiles, threads, changed));
     }
 
     /** The local file systems go together. */

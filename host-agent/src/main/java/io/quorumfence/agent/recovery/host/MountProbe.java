@@ -4,6 +4,8 @@ import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,8 +30,8 @@ final class MountProbe {
     record Found(FileLooks.Look look, List<String> ids) {}
 
     private final Path mount;
-    private Set<String> asked = Set.of();
-    private Map<String, Found> found = Map.of();
+    private final Set<String> asked = new HashSet<>();
+    private final Map<String, Found> found = new HashMap<>();
     private boolean isBusy;
     private boolean hasAnswered;
     private long begunNs;
@@ -48,8 +50,12 @@ final class MountProbe {
                         Map.Entry::getKey, file -> new Found(file.getValue(), identities.of(file.getValue()))));
     }
 
-    /** Begins a look unless one is under way, and calls back if it has covered new paths. */
-    synchronized void begin(List<String> paths, Executor threads, Runnable covered) {
+    /**
+     * Begins a look unless one is under way, and calls back if it has covered new paths.
+     *
+     * @param areAll forget the other paths
+     */
+    synchronized void begin(List<String> paths, boolean areAll, Executor threads, Runnable covered) {
         if (isBusy) {
             return;
         }
@@ -64,7 +70,7 @@ final class MountProbe {
             } catch (IOException | RuntimeException e) {
                 LOG.warn("cannot look for VM disks on {}: {}", mount, e.getMessage());
             }
-            ended(paths, now);
+            ended(paths, areAll, now);
             if (isNew) {
                 covered.run();
             }
@@ -95,9 +101,14 @@ final class MountProbe {
         hasAnswered = true;
     }
 
-    private synchronized void ended(List<String> paths, Map<String, Found> now) {
-        asked = Set.copyOf(paths);
-        found = now;
+    private synchronized void ended(List<String> paths, boolean areAll, Map<String, Found> now) {
+        if (areAll) {
+            asked.clear();
+            found.clear();
+        }
+        asked.addAll(paths);
+        paths.forEach(found::remove);
+        found.putAll(now);
         isBusy = false;
     }
 }

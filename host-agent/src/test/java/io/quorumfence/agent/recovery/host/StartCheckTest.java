@@ -136,6 +136,20 @@ class StartCheckTest {
         assertThat(flaw(identified)).contains(Part.Flaw.DIFFERENT);
     }
 
+    @Test
+    void aNewDiskDoesNotMakeTheHostLookAtTheOthersAgain() throws IOException {
+        String old = Part.PATH + disk;
+        Set<String> both = Set.of(old, Part.PATH + Files.createFile(disk.resolveSibling("added")));
+        resources.probe(Set.of(old), Set.of());
+        Files.delete(disk);
+
+        resources.probe(both, Set.of(), Map.of(), false, false);
+        assertThat(both).allMatch(resources::has);
+
+        resources.probe(both, Set.of());
+        assertThat(resources.has(old)).isFalse();
+    }
+
     private Optional<Part.Flaw> flaw(Part part) throws IOException {
         return part.flawIn(
                 requireNonNull(check(part, List.of(), Set.of()).sights().get(part.need())));
