@@ -55,7 +55,6 @@ steps:
         on 1 destroy third
         on 1 migrate --offline --persistent --undefinesource third "$(uri 2)"
         on 2 start third --paused
-        sleep 2 # until h1 has read who owns the VM
         on 2 migrate --live --unsafe third "$(uri 1)" tcp://10.77.1.1
   - qf: {say: hook status, mentions: [disk-in-use]}
   - power-off: h1

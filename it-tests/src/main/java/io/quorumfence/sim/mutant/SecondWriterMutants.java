@@ -10,6 +10,9 @@ final class SecondWriterMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of("source-from-old-record", "I7")
+                        .core("HookStarts.java", "handover.withSource(wait, nowNs)", "wait")
+                        .shownBy("moves-in-a-row"),
                 of("owners-of-disks-ignored", "owners.get(other.vm())", "null").shownBy("disk-of-migrated-vm"),
                 of("present-images-ignored", "present.get(other.vm())", "null").shownBy("disk-left-unscanned"),
                 Mutant.of("every-refusal-waits", "I7")

@@ -78,10 +78,9 @@ final class SecondWriterAttacks {
         cell.owners.moveDefinition(cell.h(1), cell.h(2), VM);
         cell.h(2).vms.start(VM, SimCell.MILLI, 300 * SimCell.MILLI);
         cell.within(REFUSAL_MS, () -> cell.runs(VM), "the moved definition does not start");
-        cell.run(1_000);
-        for (int to : List.of(3, 2)) {
+        for (int to : List.of(3, 2, 1, 3)) {
             SimHost from = cell.home();
-            new SimMove(from, cell.h(to), VM, 0, 0, 2_000 * SimCell.MILLI).begin();
+            new SimMove(from, cell.h(to), VM, 0, 0, 1_000 * SimCell.MILLI).begin();
             cell.within(2 * REFUSAL_MS, () -> !from.vms.isRunning(VM), "the VM does not migrate to h" + to);
             cell.run(100);
         }

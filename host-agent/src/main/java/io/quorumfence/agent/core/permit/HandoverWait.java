@@ -1,6 +1,8 @@
 package io.quorumfence.agent.core.permit;
 
 import io.quorumfence.agent.core.base.Refusal;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.replica.Pending;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.RefusalStreak;
 import io.quorumfence.model.message.StartRefusal;
@@ -16,7 +18,11 @@ final class HandoverWait {
     private static final Set<StartRefusal> PASSING =
             Set.of(StartRefusal.VM_SEEN_ELSEWHERE, StartRefusal.SILENT_HOST_MAY_HAVE_IT, StartRefusal.SOURCE_UNSEEN);
 
+    /** Nobody waits for the answer: the record that it brings is applied like any other. */
+    private record SourceWanted() implements Pending {}
+
     private final PermitContext agent;
+    private long readNs = Timing.NEVER;
     private RefusalStreak streak = RefusalStreak.NONE;
 
     HandoverWait(PermitContext agent) {
@@ -25,11 +31,38 @@ final class HandoverWait {
 
     void copyFrom(HandoverWait other) {
         streak = other.streak;
+        readNs = other.readNs;
+    }
+
+    /**
+     * The record of a migration's first moments tells its source. This host's copy may be a heartbeat old, so it is
+     * read again meanwhile. That is not done if the VM came from a silent host, which may still be the source.
+     */
+    StartWait withSource(StartWait wait, long nowNs) {
+        if (!seeksSource(wait, nowNs)) {
+            return wait;
+        }
+        if (nowNs - readNs >= agent.context.timing().beatNs() / 10) {
+            readNs = nowNs;
+            agent.replica.read(new SourceWanted(), nowNs);
+        }
+        return wait.by(StartWait.Way.migration(agent.record(), wait.vm(), agent.self()));
+    }
+
+    private boolean seeksSource(StartWait wait, long nowNs) {
+        return wait.way().incoming()
+                && !wait.deciding()
+                && nowNs - wait.askedNs() < agent.context.timing().beatNs() / 2
+                && agent.lease.lives(nowNs)
+                && agent.record().stream()
+                        .flatMap(record -> record.openPermits(wait.vm()).stream())
+                        .noneMatch(permit -> agent.detector.isSuspected(permit.lastHost()));
     }
 
     /** Whether the start should be judged again instead of getting this refusal. */
     boolean delays(StartWait wait, Refusal refusal, long nowNs) {
-        if (PASSING.stream().anyMatch(code -> code.is(refusal.code())) && isRecent(wait, nowNs)) {
+        if (seeksSource(wait, nowNs)
+                || (PASSING.stream().anyMatch(code -> code.is(refusal.code())) && isRecent(wait, nowNs))) {
             return true;
         }
         streak = streak.refused(wait.askedNs(), nowNs);

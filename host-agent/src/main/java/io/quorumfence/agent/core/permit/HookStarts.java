@@ -95,6 +95,7 @@ final class HookStarts {
             extraNs = 0;
         } else {
             extraNs = Math.max(extraNs, agent.config.hook().extraNs(DECISIONS * agent.lanes.decisionDelayNs()));
+            starts.replaceAll((reply, wait) -> handover.withSource(wait, nowNs));
             List.copyOf(starts.values()).forEach(wait -> judge(wait, nowNs, out));
         }
         ends.progress(out);

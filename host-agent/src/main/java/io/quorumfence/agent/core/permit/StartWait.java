@@ -56,6 +56,10 @@ record StartWait(ReplyId reply, VmId vm, long askedNs, Way way, boolean deciding
         return (way.incoming() ? Permit.MOVE_CLAIM : Permit.START_CLAIM) + life.counter() + "-" + askedNs;
     }
 
+    StartWait by(Way other) {
+        return new StartWait(reply, vm, askedNs, other, deciding, decided);
+    }
+
     StartWait asDeciding() {
         return new StartWait(reply, vm, askedNs, way, true, Optional.empty());
     }
