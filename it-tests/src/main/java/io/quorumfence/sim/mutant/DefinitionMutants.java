@@ -47,7 +47,7 @@ final class DefinitionMutants {
                         .shownBy("recovery-during-block-job"),
                 agent("overlay-ignored", "VmStarter", "overlay.isPresent() &&", "false &&")
                         .shownBy("recovery-after-snapshot"),
-                agent("leftover-is-an-overlay", "VmStarter", "machine.leftovers()", "List.of()")
+                agent("leftover-is-an-overlay", "VmStarter", "machine.leftovers().stream()", "Stream.empty()")
                         .shownBy("recovery-after-commit"),
                 agent("next-agent-forgets-the-chain", "RecoveryCore", "machine.home().equals(self))", "false)")
                         .shownBy("recovery-after-unseen-commit"),

@@ -155,7 +155,7 @@ public final class Catalog {
                 starts);
     }
 
-    /** Tells this replica's readers which VMs its host is starting. The list is neither merged nor stored. */
+    /** Tells this replica's readers of its host's starts; refused ones are STOPPED. They are not merged or stored. */
     public void announce(List<VmEntry> starting) {
         if (!starts.equals(starting)) {
             starts = List.copyOf(starting);

@@ -32,6 +32,8 @@ public record Machine(
         public static final long IN_BACKUP = -1;
         /** In place of a time: the file no longer exists. */
         public static final long DELETED = -2;
+        /** In place of a time: the file is the disk of a VM that a hook has refused, unless it holds data. */
+        public static final long WHILE_EMPTY = -3;
     }
 
     /** A reason not to start a VM from its entry. */

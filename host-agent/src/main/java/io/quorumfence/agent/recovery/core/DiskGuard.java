@@ -13,6 +13,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * So the guard also counts the starts that the hooks of all hosts have admitted, and the stops that its own has seen.
  */
 public final class DiskGuard {
+    private static final int REFUSED_MAX = 16;
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
 
     /** How long the hook should wait after the agent's start for the catalogs of peers that do not answer. */
@@ -52,6 +54,9 @@ public final class DiskGuard {
     private final VmTracker tracker;
     private final Jobs jobs;
     private final Map<VmId, Admitted> admitted = new TreeMap<>();
+    /** The latest linked clones that this host has refused. */
+    private final Map<VmId, VmEntry> refused = new LinkedHashMap<>();
+
     private final Map<VmId, Long> releasedNs = new HashMap<>();
     private final Map<HostId, List<VmEntry>> startsOfPeers = new TreeMap<>();
     private RefusalStreak streak = RefusalStreak.NONE;
@@ -100,9 +105,28 @@ public final class DiskGuard {
         }
         if (refusal.isEmpty()) {
             admitted.put(request.vm, new Admitted(entry(request, request.images), nowNs));
-            announce();
+            refused.remove(request.vm);
+        } else if (request.images.stream().anyMatch(image -> image.use() == Part.Use.BACKING)) {
+            refused.put(request.vm, added.ended(VmEntry.State.STOPPED));
+            if (refused.size() > REFUSED_MAX) {
+                refused.remove(refused.keySet().iterator().next());
+            }
         }
+        announce();
         return refusal;
+    }
+
+    /** The disks of refused VMs that lie on this VM's disks. A restart must not take them for its newer overlays. */
+    Stream<Machine.Leftover> refusedClones(VmEntry of) {
+        return Stream.concat(
+                        refused.values().stream(),
+                        startsOfPeers.values().stream().flatMap(List::stream))
+                .filter(start -> start.state() == VmEntry.State.STOPPED
+                        && DiskUsers.clashesBetween(start, of).findAny().isPresent())
+                .flatMap(start -> Stream.ofNullable(start.machine()))
+                .flatMap(machine -> machine.disks().stream())
+                .filter(need -> need.startsWith(Part.PATH))
+                .map(need -> new Machine.Leftover(need.substring(Part.PATH.length()), Machine.Leftover.WHILE_EMPTY));
     }
 
     /** Whether a refusal by {@link #admit} is final. If not, ask again soon: a host may be about to report a stop. */
@@ -207,8 +231,9 @@ public final class DiskGuard {
                 admitted.values().stream().map(Admitted::start),
                 startsOfPeers.values().stream()
                         .flatMap(List::stream)
-                        .filter(start ->
-                                cell.hasJoined(start.home(), start.at().bootId()) && !cell.isOver(start.at())));
+                        .filter(start -> start.state() == VmEntry.State.RUNNING
+                                && cell.hasJoined(start.home(), start.at().bootId())
+                                && !cell.isOver(start.at())));
     }
 
     /** Completes "the VM ..." if it uses its disks or may still do so. */
@@ -288,6 +313,7 @@ public final class DiskGuard {
 
     private void announce() {
         catalog.entries()
-                .announce(admitted.values().stream().map(Admitted::start).toList());
+                .announce(Stream.concat(admitted.values().stream().map(Admitted::start), refused.values().stream())
+                        .toList());
     }
 }

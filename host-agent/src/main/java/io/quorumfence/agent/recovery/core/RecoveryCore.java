@@ -48,10 +48,10 @@ public final class RecoveryCore {
         tracker = new VmTracker(self, bootId, catalog);
         acts = new OwnerActs(self, bootId, catalog);
         stored = new StoredDefinitions(self, bootId, catalog, acts);
-        starter = new VmStarter(self, catalog, tracker, stored, acts, jobs);
+        disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
+        starter = new VmStarter(self, catalog, tracker, stored, acts, disks, jobs);
         mover = new VmMover(catalog, tracker, jobs, checks);
         guests = new Guests(self, catalog, tracker, jobs);
-        disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
     }
 
     public HostCatalog catalog() {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Checks a VM's parts, redeems its permit and starts it once, and ends the permits of starts that came to nothing.
@@ -57,6 +58,7 @@ public final class VmStarter {
     private final VmTracker tracker;
     private final StoredDefinitions stored;
     private final OwnerActs acts;
+    private final DiskGuard disks;
     private final Jobs jobs;
     private final Map<Long, Job> byPermit = new HashMap<>();
     private final TreeSet<Long> taken = new TreeSet<>();
@@ -64,7 +66,14 @@ public final class VmStarter {
     private final Map<Long, Long> unorderedNs = new HashMap<>();
 
     VmStarter(
-            HostId self, HostCatalog catalog, VmTracker tracker, StoredDefinitions stored, OwnerActs acts, Jobs jobs) {
+            HostId self,
+            HostCatalog catalog,
+            VmTracker tracker,
+            StoredDefinitions stored,
+            OwnerActs acts,
+            DiskGuard disks,
+            Jobs jobs) {
+        this.disks = disks;
         this.self = self;
         this.catalog = catalog;
         this.tracker = tracker;
@@ -116,7 +125,8 @@ public final class VmStarter {
         return Optional.ofNullable(entry.machine())
                 .map(machine -> new StartStep.Check(
                         machine.parts(),
-                        machine.leftovers(),
+                        Stream.concat(machine.leftovers().stream(), disks.refusedClones(entry))
+                                .toList(),
                         catalog.entries().diskUsers().needs()));
     }
 

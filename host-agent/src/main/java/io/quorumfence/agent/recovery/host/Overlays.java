@@ -102,16 +102,18 @@ final class Overlays {
                 .filter(image -> image.getKey().equals(image.getValue())
                         || candidates.getOrDefault(image.getKey(), 0L)
                                 >= sinceNs.getOrDefault(image.getValue(), Long.MAX_VALUE))
-                .filter(image -> !isUnusedBackupFile(image.getKey(), image.getValue()))
+                .filter(image -> !isUnused(image.getKey(), image.getValue(), leftovers))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
 
     /**
-     * A backup may have begun too late to be published. A snapshot can have the same name, so the file must also be
-     * empty: then the disk below has all the data either way.
+     * A backup may have begun too late to be published, and a linked clone that the hook refused is in no catalog.
+     * Either file could be a snapshot, so it must also be empty: then the disk below has all the data either way.
      */
-    private static boolean isUnusedBackupFile(Path image, Path disk) {
-        return BackupJobs.hasDefaultName(image, disk) && Qcow2.isEmpty(image);
+    private static boolean isUnused(Path image, Path disk, List<Machine.Leftover> leftovers) {
+        return (BackupJobs.hasDefaultName(image, disk)
+                        || leftovers.contains(new Machine.Leftover(image.toString(), Machine.Leftover.WHILE_EMPTY)))
+                && Qcow2.isEmpty(image);
     }
 }

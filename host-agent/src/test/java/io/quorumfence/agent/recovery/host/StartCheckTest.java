@@ -175,4 +175,18 @@ class StartCheckTest {
         Files.write(scratch, image.putLong(8_200, 1 << 16).array());
         assertThat(found(List.of(), Set.of())).contains(scratch.toString());
     }
+
+    @Test
+    void passesOverARefusedCloneOnlyWhileItIsEmpty() throws IOException {
+        ByteBuffer image = ByteBuffer.allocate(16_384)
+                .put(header(disk.toString()))
+                .putInt(36, 2)
+                .putLong(40, 8_192);
+        Path clone = Files.write(disk.resolveSibling("clone"), image.array());
+        List<Machine.Leftover> refused = List.of(new Machine.Leftover(clone.toString(), Machine.Leftover.WHILE_EMPTY));
+        assertThat(found(List.of(), Set.of())).contains(clone.toString());
+        assertThat(found(refused, Set.of())).isEmpty();
+        Files.write(clone, image.putLong(8_200, 1 << 16).array());
+        assertThat(found(refused, Set.of())).contains(clone.toString());
+    }
 }

@@ -1,0 +1,79 @@
+package io.quorumfence.agent.recovery.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DiskGuardTest {
+    private static final VmId OTHER = new VmId(new UUID(0, 2));
+
+    private final CoreHost host = new CoreHost(CoreHost.H2);
+
+    private static Part shared(String path, Part.Use use) {
+        return new Part(Part.PATH + path, use, List.of(Part.EXPORT + "nas:" + path));
+    }
+
+    private VmEntry runsOnTheOtherHost(Part image) {
+        VmProfile profile = VmProfile.plain("db", 1);
+        VmEntry entry = VmEntry.first(CoreHost.VM, new VmEntry.Location(CoreHost.H1, CoreHost.BOOT, 1), profile)
+                .described(profile, new Machine(CoreHost.H1, "", List.of(image), false, false, null, false, List.of()));
+        host.core.catalog().merge(Bundle.of(List.of(new Bundle.Vm(entry, host.definition))));
+        return entry;
+    }
+
+    private Optional<String> start(Part... images) {
+        return host.core
+                .disks()
+                .admit(new DiskGuard.Request(OTHER, "new", List.of(images), false), Map.of(), host.cell(), 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DISK, DISK, true",
+        "DISK, BACKING, true",
+        "BACKING, DISK, true",
+        "SHARED_DISK, DISK, true",
+        "DISK, SHARED_DISK, true",
+        "BACKING, SHARED_DISK, true",
+        "SHARED_DISK, SHARED_DISK, false",
+        "BACKING, BACKING, false"
+    })
+    void refusesAnImageUnlessBothReadOrBothShareIt(Part.Use theirs, Part.Use ours, boolean isRefused) {
+        runsOnTheOtherHost(shared("/a", theirs));
+
+        assertThat(start(shared("/a", ours)).stream())
+                .hasSize(isRefused ? 1 : 0)
+                .allMatch(why -> why.contains("VM db") && why.endsWith("runs on h1"));
+    }
+
+    @Test
+    void aLocalFileOfTheSamePathIsAnotherDisk() {
+        runsOnTheOtherHost(Part.of("path /a", Part.Use.DISK));
+
+        assertThat(start(Part.of("path /a", Part.Use.DISK))).isEmpty();
+    }
+
+    @Test
+    void aPeerLearnsThatARefusedCloneIsNoOverlayOfTheVm() {
+        VmEntry vm = runsOnTheOtherHost(shared("/a", Part.Use.DISK));
+        start(shared("/clone", Part.Use.DISK), shared("/a", Part.Use.BACKING));
+        host.core.disks().released(OTHER, 2);
+        CoreHost peer = new CoreHost(CoreHost.H1);
+
+        peer.core.fetched(CoreHost.H2, host.core.catalog().entries().since(0));
+
+        assertThat(peer.starter.checkOf(vm).orElseThrow().leftovers())
+                .containsExactly(new Machine.Leftover("/clone", Machine.Leftover.WHILE_EMPTY));
+    }
+}
