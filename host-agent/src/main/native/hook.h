@@ -55,8 +55,8 @@ bool libvirt_receives(const struct hook_conf *conf, const char *domain);
 /* A qemu of this VM, or one that does not say whose it is; 0 if there is none. Looks again until then. */
 int64_t remains_of(const char *uuid, int64_t until_ns);
 
-/* One line to the agent and one back, by the deadline. False with a reason. An agent that answers "send" gets the XML
- * read last, and then gives its answer. */
+/* One line to the agent and one back, by the deadline. False with a reason. Before its answer, the agent may ask for
+ * the XML read last, and for what a path leads to. */
 bool agent_ask(const struct hook_conf *conf, const char *line, int64_t deadline_ns, char *answer, unsigned room,
                const char **why);
 

@@ -1,10 +1,14 @@
 /* What qf-hook has to know: which VM, whether a process of it is left, and what the agent says. */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
@@ -145,16 +149,34 @@ static bool read_line(int fd, int64_t deadline_ns, char *line, unsigned room) {
     return false;
 }
 
-static bool send_xml(int fd, int64_t deadline_ns) {
-    for (const char *rest = xml; *rest != '\0';) {
+/* Sends the text with its terminating zero. */
+static bool send_text(int fd, const char *text, int64_t deadline_ns) {
+    for (const char *end = text + strlen(text) + 1; text < end;) {
         if (!ready(fd, POLLOUT, deadline_ns))
             return false;
-        ssize_t n = send(fd, rest, strlen(rest), MSG_NOSIGNAL);
+        ssize_t n = send(fd, text, (size_t)(end - text), MSG_NOSIGNAL);
         if (n < 0 && errno != EINTR && errno != EAGAIN)
             return false;
-        rest += n > 0 ? n : 0;
+        text += n > 0 ? n : 0;
     }
-    return shutdown(fd, SHUT_WR) == 0;
+    return true;
+}
+
+/* A file's path without symbolic links, a block device's MAJOR:MINOR, or nothing. The agent would need a child process
+ * for this, because a hung mount must not hold one of its threads. */
+static const char *resolved(const char *path) {
+    static char real[PATH_MAX];
+    struct stat st;
+    if (realpath(path, real) == NULL || stat(real, &st) != 0 || !(S_ISREG(st.st_mode) || S_ISBLK(st.st_mode)))
+        return "";
+    if (S_ISBLK(st.st_mode))
+        (void)snprintf(real, sizeof real, "%u:%u", major(st.st_rdev), minor(st.st_rdev));
+    return real;
+}
+
+/* What the agent wants before its answer; NULL if this line is the answer. */
+static const char *wanted_by(const char *line) {
+    return strcmp(line, "send") == 0 ? xml : strncmp(line, "resolve ", 8) == 0 ? resolved(line + 8) : NULL;
 }
 
 bool agent_ask(const struct hook_conf *conf, const char *line, int64_t deadline_ns, char *answer, unsigned room,
@@ -163,8 +185,8 @@ bool agent_ask(const struct hook_conf *conf, const char *line, int64_t deadline_
     if (fd < 0)
         return false;
     bool answered = read_line(fd, deadline_ns, answer, room);
-    if (answered && strcmp(answer, "send") == 0)
-        answered = send_xml(fd, deadline_ns) && read_line(fd, deadline_ns, answer, room);
+    for (const char *text; answered && (text = wanted_by(answer)) != NULL;)
+        answered = send_text(fd, text, deadline_ns) && read_line(fd, deadline_ns, answer, room);
     (void)close(fd); /* the answer is in, or is not waited for */
     return answered;
 }

@@ -50,7 +50,8 @@ agent() {
       $word = "reserve" if $line =~ /^start .* incoming=1/;
       if ($word eq "disks") {
         print $call "send\n";
-        $word .= "=" . join "+", join("", <$call>) =~ /<source .*?(?:file|volume)=.(?:\S*\/)?([\w.-]+)/g;
+        local $/ = "\0";
+        $word .= "=" . join "+", scalar(<$call>) =~ /<source .*?(?:file|volume)=.(?:\S*\/)?([\w.-]+)/g;
       }
       open my $calls, ">>", $ARGV[1];
       print $calls "[$word]";

@@ -34,14 +34,13 @@ final class DiskQuestions implements HookDisks {
     }
 
     @Override
-    public Optional<String> refusal(VmId vm, boolean incoming, DomainText domain)
-            throws IOException, InterruptedException {
+    public Optional<String> refusal(VmId vm, boolean incoming, Start start) throws IOException, InterruptedException {
         if (!keepsCatalog.getAsBoolean()) {
             return Optional.empty();
         }
         Optional<DiskGuard.Request> ordered =
                 host.replica().call(core -> core.disks().ordered(vm));
-        DiskGuard.Request request = ordered.isPresent() ? ordered.get() : read(vm, incoming, domain);
+        DiskGuard.Request request = ordered.isPresent() ? ordered.get() : read(vm, incoming, start);
         long begunNs = System.nanoTime();
         Map<VmId, List<Part>> present = new HashMap<>();
         while (true) {
@@ -66,9 +65,8 @@ final class DiskQuestions implements HookDisks {
         }
     }
 
-    private DiskGuard.Request read(VmId vm, boolean incoming, DomainText domain)
-            throws IOException, InterruptedException {
-        StartImages found = StartImages.read(domain.read(), host.hypervisor(), host.resources());
+    private DiskGuard.Request read(VmId vm, boolean incoming, Start start) throws IOException, InterruptedException {
+        StartImages found = StartImages.read(start, host.hypervisor(), host.resources());
         synced.copy()
                 .completeOnTimeout(false, DiskGuard.PEERS_NS, TimeUnit.NANOSECONDS)
                 .join();

@@ -38,6 +38,7 @@ final class ReplicaFiles {
     private final Path directory;
     private final Replica replica;
     private final Catalog progress = new Catalog();
+    private boolean hasUnsynced;
     private Cursor saved = Cursor.START;
     private long savedRevision;
 
@@ -103,7 +104,10 @@ final class ReplicaFiles {
             write("drain-" + drain.host() + ".json", new Bundle(List.of(), List.of(), List.of(drain), null));
         }
         saveCopies();
-        PrivateFiles.force(directory);
+        if (hasUnsynced) {
+            PrivateFiles.force(directory);
+            hasUnsynced = false;
+        }
         saveProgress(sync);
         saved = feed.next();
     }
@@ -147,6 +151,7 @@ final class ReplicaFiles {
     }
 
     private void write(String name, Record content) throws IOException {
+        hasUnsynced = true;
         Path fresh = PrivateFiles.write(
                 directory.resolve("entry.new"),
                 Json.encode(Messages.toMap(content)).getBytes(StandardCharsets.UTF_8));

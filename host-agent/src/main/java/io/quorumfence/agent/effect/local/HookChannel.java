@@ -1,16 +1,14 @@
 package io.quorumfence.agent.effect.local;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
 /** Reads and writes one connection from {@code qf-hook}. Every call blocks until it is done or the channel closes. */
-final class HookChannel {
+record HookChannel(SocketChannel call) implements HookDisks.Start {
     private static final int XML_MAX = 1 << 20;
-
-    private HookChannel() {}
 
     static String read(SocketChannel call) throws IOException {
         ByteBuffer line = ByteBuffer.allocate(HookLine.MAX);
@@ -31,8 +29,30 @@ final class HookChannel {
         }
     }
 
-    static String fetchXml(SocketChannel call) throws IOException {
-        write(call, HookLine.SEND);
-        return new String(Channels.newInputStream(call).readNBytes(XML_MAX), StandardCharsets.UTF_8);
+    @Override
+    public String xml() throws IOException {
+        return fetch("send");
+    }
+
+    @Override
+    public String resolve(String path) throws IOException {
+        boolean fitsALine =
+                !path.contains("\n") && path.getBytes(StandardCharsets.UTF_8).length <= HookLine.DETAIL_BYTES;
+        return fitsALine ? fetch("resolve " + path) : "";
+    }
+
+    /** The hook ends its text with a zero. */
+    private String fetch(String request) throws IOException {
+        write(call, request + "\n");
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        ByteBuffer block = ByteBuffer.allocate(8_192);
+        while (text.size() < XML_MAX && call.read(block.clear()) > 0) {
+            boolean isLast = block.get(block.position() - 1) == 0;
+            text.write(block.array(), 0, block.position() - (isLast ? 1 : 0));
+            if (isLast) {
+                return text.toString(StandardCharsets.UTF_8);
+            }
+        }
+        throw new IOException("the hook did not finish its answer");
     }
 }

@@ -9,7 +9,7 @@ public interface HookDisks {
     /** For an agent without a catalog. */
     HookDisks UNCHECKED = new HookDisks() {
         @Override
-        public Optional<String> refusal(VmId vm, boolean incoming, DomainText domain) {
+        public Optional<String> refusal(VmId vm, boolean incoming, Start start) {
             return Optional.empty();
         }
 
@@ -17,9 +17,12 @@ public interface HookDisks {
         public void released(VmId vm) {}
     };
 
-    /** Fetches the VM's XML from the hook, at most once. */
-    interface DomainText {
-        String read() throws IOException;
+    /** What the waiting hook can tell. Calls block until its deadline at most. */
+    interface Start {
+        String xml() throws IOException;
+
+        /** A file's path without symbolic links, a block device's {@code MAJOR:MINOR}, or else an empty text. */
+        String resolve(String path) throws IOException;
     }
 
     /**
@@ -28,7 +31,7 @@ public interface HookDisks {
      * @param incoming the start receives a live migration
      * @throws IOException if the VM's disks cannot be identified
      */
-    Optional<String> refusal(VmId vm, boolean incoming, DomainText domain) throws IOException, InterruptedException;
+    Optional<String> refusal(VmId vm, boolean incoming, Start start) throws IOException, InterruptedException;
 
     /** libvirt has ended the VM's qemu, or has given its start up. */
     void released(VmId vm);

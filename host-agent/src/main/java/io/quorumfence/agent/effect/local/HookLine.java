@@ -23,9 +23,6 @@ final class HookLine {
     /** Ends a question of a hook that understands {@link #waitLine}. An older agent refuses it, and is asked again. */
     static final String PATIENT = " patient";
 
-    /** Asks the hook for the VM's XML. */
-    static final String SEND = "send\n";
-
     static final String FREE = "free\n";
     static final String REFUSE = "refuse ";
     static final String NOT_UNDERSTOOD =
@@ -42,7 +39,7 @@ final class HookLine {
 
     private static final Pattern DISKS = Pattern.compile("disks v1 vm=" + UUID + " incoming=([01])");
     /** The hook reads answers of up to 1,023 bytes. */
-    private static final int DETAIL_BYTES = 960;
+    static final int DETAIL_BYTES = 960;
 
     /** Asks whether another VM uses the disks of this one. */
     record DisksAsked(VmId vm, boolean incoming) {}

@@ -251,7 +251,7 @@ public final class HookServer implements AutoCloseable {
     private String checkDisks(HookLine.DisksAsked asked, SocketChannel call) {
         Optional<String> refusal;
         try {
-            refusal = disks.refusal(asked.vm(), asked.incoming(), () -> HookChannel.fetchXml(call))
+            refusal = disks.refusal(asked.vm(), asked.incoming(), new HookChannel(call))
                     .map(why -> HookLine.refusal(HostRefusal.DISK_IN_USE.code(), why));
         } catch (IOException | InvalidPathException e) {
             refusal = Optional.of(HookLine.refusal(

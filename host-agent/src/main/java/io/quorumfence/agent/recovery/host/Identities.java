@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -58,6 +59,18 @@ record Identities(Mounts mounts, BlockDevices devices) {
             ids.add(mount.type() + " " + mount.source() + " " + mount.inside(file));
         }
         return ids;
+    }
+
+    /** The ids of a path without symbolic links or of a device's number, unless they need a look at the file. */
+    Optional<List<String>> ofResolved(String target) {
+        if (!target.startsWith("/")) {
+            return target.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(devices.id(target).stream().toList());
+        }
+        return Optional.of(Path.of(target))
+                .filter(file -> !DISTRIBUTED.contains(mounts.covering(file).type()))
+                .map(this::byPlace);
     }
 
     List<String> of(FileLooks.Look file) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.recovery.Part;
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.w3c.dom.Element;
 
 /**
@@ -29,20 +29,18 @@ import org.w3c.dom.Element;
  * @param images with their ids on this host
  */
 public record StartImages(String name, List<Part> images) {
-    /** After this long, the ids that follow from the mount table will do, if there are any. */
-    private static final long LOOK_MS = 2_000;
-
     private static final long LIMIT_MS = 8_000;
 
-    /** Blocks for a few seconds at most. */
-    public static StartImages read(String xml, Hypervisor hypervisor, HostResources resources)
+    /** Blocks while the hook or a storage answers, within their limits. */
+    public static StartImages read(HookDisks.Start start, Hypervisor hypervisor, HostResources resources)
             throws IOException, InterruptedException {
-        Element domain = Xml.parse(xml);
+        Element domain = Xml.parse(start.xml());
         List<Part> parts = images(domain);
         Map<String, Hypervisor.Place> volumes = volumes(parts, hypervisor, resources);
         Function<Part, Optional<Hypervisor.Place>> volume = part -> Optional.ofNullable(volumes.get(part.need()));
         Function<Part, Optional<String>> path = part -> HostResources.path(part.need(), volume.apply(part));
-        Map<String, List<String>> ids = identify(parts.stream().map(path).flatMap(Optional::stream), resources);
+        Map<String, List<String>> ids =
+                identify(parts.stream().map(path).flatMap(Optional::stream).toList(), start, resources);
         return new StartImages(
                 Xml.text(domain, "name"),
                 parts.stream()
@@ -98,39 +96,38 @@ public record StartImages(String name, List<Part> images) {
                 return session.locate(needs, false);
             }
         };
-        return within(LIMIT_MS, locate, resources)
+        return within(locate, resources)
                 .filter(found -> found.keySet().containsAll(needs))
                 .orElseThrow(
                         () -> new IOException("libvirt did not say where it keeps " + String.join(" and ", needs)));
     }
 
-    private static Map<String, List<String>> identify(Stream<String> paths, HostResources resources)
+    private static Map<String, List<String>> identify(
+            List<String> paths, HookDisks.Start start, HostResources resources)
             throws IOException, InterruptedException {
         Mounts mounts = Mounts.read();
         Identities identities = new Identities(mounts, BlockDevices.OF_HOST);
         Map<String, List<String>> ids = new HashMap<>();
-        for (Map.Entry<Path, List<String>> mount :
-                HostResources.byMount(mounts, paths).entrySet()) {
-            List<String> files = mount.getValue();
-            files.forEach(path -> ids.put(path, identities.byName(path)));
-            boolean areNamed = files.stream().map(ids::get).noneMatch(List::isEmpty);
-            Optional<Map<String, MountProbe.Found>> found = within(
-                    areNamed ? LOOK_MS : LIMIT_MS, () -> MountProbe.look(mount.getKey(), files, () -> {}), resources);
-            if (found.isEmpty() && !areNamed) {
-                throw new IOException("the storage of " + files.get(0) + " does not answer");
-            }
-            found.orElse(Map.of()).forEach((path, file) -> ids.put(path, file.ids()));
+        for (String path : paths) {
+            identities.ofResolved(start.resolve(path)).ifPresent(found -> ids.put(path, found));
+        }
+        for (Map.Entry<Path, List<String>> mount : HostResources.byMount(
+                        mounts, paths.stream().filter(path -> !ids.containsKey(path)))
+                .entrySet()) {
+            within(() -> MountProbe.look(mount.getKey(), mount.getValue(), () -> {}), resources)
+                    .orElseThrow(() -> new IOException(mount.getKey() + " does not answer"))
+                    .forEach((path, file) -> ids.put(path, file.ids()));
         }
         return ids;
     }
 
-    /** Empty if the work takes longer. It then goes on unheeded. */
-    private static <T> Optional<T> within(long limitMs, Callable<T> work, HostResources resources)
+    /** Empty if the work takes too long. It then goes on unheeded. */
+    private static <T> Optional<T> within(Callable<T> work, HostResources resources)
             throws IOException, InterruptedException {
         FutureTask<T> task = new FutureTask<>(work);
         resources.threads().execute(task);
         try {
-            return Optional.of(task.get(limitMs, TimeUnit.MILLISECONDS));
+            return Optional.of(task.get(LIMIT_MS, TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (ExecutionException e) {

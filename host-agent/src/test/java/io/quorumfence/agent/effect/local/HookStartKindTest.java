@@ -36,6 +36,7 @@ class HookStartKindTest {
     private final List<String> questions = new CopyOnWriteArrayList<>();
     private volatile Optional<String> diskRefusal = Optional.empty();
     private volatile boolean isSupersededMeanwhile;
+    private volatile List<String> resolved = List.of();
     private volatile String shown = "";
     private HookServer server;
 
@@ -43,8 +44,10 @@ class HookStartKindTest {
 
     private final class Disks implements HookDisks {
         @Override
-        public Optional<String> refusal(VmId vm, boolean incoming, DomainText domain) throws IOException {
-            shown = domain.read();
+        public Optional<String> refusal(VmId vm, boolean incoming, Start start) throws IOException {
+            shown = start.xml();
+            Path link = Files.createSymbolicLink(dir.resolve("link"), Path.of("in"));
+            resolved = List.of(start.resolve(link.toString()), start.resolve("/dev/null"), start.resolve("/a\nfree"));
             return diskRefusal;
         }
 
@@ -172,6 +175,7 @@ class HookStartKindTest {
         Ended ended = hook("start", xml);
         hook("release", xml);
 
+        assertThat(resolved).containsExactly(dir.resolve("in").toRealPath().toString(), "", "");
         assertThat(shown).isEqualTo(xml);
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.text())
