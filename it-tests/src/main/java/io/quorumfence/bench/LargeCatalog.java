@@ -2,11 +2,13 @@ package io.quorumfence.bench;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.management.OperatingSystemMXBean;
 import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.ground.Box;
 import io.quorumfence.lab.ground.Command;
 import io.quorumfence.lab.ground.LabException;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ final class LargeCatalog {
     private static final int OTHER_HOSTS = 61;
     private static final Duration LOAD = Duration.ofSeconds(45);
     /** For the agents' first exchange of all entries, and their first look at all disks. */
-    private static final Duration SETTLE = Duration.ofSeconds(30);
+    private static final Duration SETTLE = Duration.ofMinutes(4);
 
     private LargeCatalog() {}
 
@@ -42,8 +44,16 @@ final class LargeCatalog {
             throw new LabException("cannot write the large catalog: " + e.getMessage(), e);
         }
         cell.lab().boxes().forEach(box -> box.signalAgent("KILL"));
-        LiveCell.reached(() -> false, SETTLE);
+        LiveCell.await(LargeCatalog::isMachineQuiet, SETTLE, "the agents stay busy with the large catalog");
         awaitGuarded(cell, "copy" + (count - 1));
+    }
+
+    /** Whether less than one processor was busy during ten seconds. */
+    private static boolean isMachineQuiet() {
+        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        system.getCpuLoad(); // The next call measures from here.
+        LiveCell.reached(() -> false, Duration.ofSeconds(10));
+        return system.getCpuLoad() * system.getAvailableProcessors() < 1;
     }
 
     /** A refusal shows that the hook consults the new entries. The image is empty, so qemu would not start either. */
