@@ -15,6 +15,8 @@ final class Pace {
 
     /** After losing this many ballots for one version, a host lets the highest ballot finish. */
     private static final int LOSSES_BEFORE_YIELDING = 2;
+    /** From this round on, every host does so. Otherwise each of many proposers would first lose its own ballots. */
+    private static final int CONTESTED_ROUND = 5;
     /** Two phases and the publication, with the beats between them. */
     private static final int YIELD_ROUNDS = 6;
 
@@ -80,7 +82,8 @@ final class Pace {
      * overtakes each ballot before it ends. An owner that has failed is overtaken after one decision's time.
      */
     boolean yieldsTo(Ballot highest, long nowNs) {
-        if (lostForVersion < LOSSES_BEFORE_YIELDING || highest.hostIndex() == index || highest.equals(Ballot.ZERO)) {
+        boolean isContested = lostForVersion >= LOSSES_BEFORE_YIELDING || highest.round() >= CONTESTED_ROUND;
+        if (!isContested || highest.hostIndex() == index || highest.equals(Ballot.ZERO)) {
             return false;
         }
         long pauseNs = Math.max(STEP_NS, roundNs);
