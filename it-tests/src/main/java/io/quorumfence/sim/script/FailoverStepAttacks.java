@@ -133,7 +133,7 @@ final class FailoverStepAttacks {
 
     private List<VmId> addVms(int count, VmPolicy policy) {
         List<VmId> vms = IntStream.range(0, count)
-                .mapToObj(vm -> new VmId(new UUID(9, vm)))
+                .mapToObj(vm -> new VmId(new UUID(9, 100 + vm))) // The low half gives each VM its own name.
                 .toList();
         vms.forEach(vm -> cell.recovery.guests.policies.put(vm, policy));
         stage.cell.gated = false;

@@ -61,6 +61,11 @@ final class Migrations {
             return Optional.of(new Refusal(StartRefusal.NO_SOURCE, detail));
         }
         if (wait.way().incoming() && held.get(0).id() >= wait.way().knownBelow()) {
+            if (held.size() > 1) {
+                String detail = "hosts " + held.get(0).destination() + " and "
+                        + held.get(1).destination() + " both own the VM; try again";
+                return Optional.of(new Refusal(StartRefusal.MIGRATION_UNDER_WAY, detail));
+            }
             String detail = "host " + held.get(0).destination()
                     + " has taken over the VM since this migration began; try again";
             return Optional.of(new Refusal(StartRefusal.NO_SOURCE, detail));
