@@ -47,7 +47,8 @@ final class DiskQuestions implements HookDisks {
             Optional<String> refusal = host.replica()
                     .call(core ->
                             core.disks().admit(request, present, host.cell().get(), System.nanoTime()));
-            if (refusal.isEmpty() || host.replica().call(core -> core.disks().givesUp(begunNs, System.nanoTime()))) {
+            if (refusal.isEmpty()
+                    || host.replica().call(core -> core.disks().givesUp(refusal.get(), begunNs, System.nanoTime()))) {
                 return refusal;
             }
             present.clear();

@@ -93,6 +93,9 @@ final class SecondWriterAttacks {
                 cell.within(i < 2 ? REFUSAL_MS : 200, () -> !cell.h(2).vms.isActive(vm), "the hook holds libvirt up");
             }
         }
+        cell.h(1).vms.stop(VM);
+        cell.run(200);
+        mustStart(cell, 2, TWIN);
     }
 
     private static void running(RecoveryStage cell) {

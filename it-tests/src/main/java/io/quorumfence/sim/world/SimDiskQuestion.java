@@ -55,7 +55,7 @@ final class SimDiskQuestion {
                     passes.run();
                     return;
                 }
-                if (running.core.disks().givesUp(askedNs, host.nowNs())) {
+                if (running.core.disks().givesUp(refusal.get(), askedNs, host.nowNs())) {
                     host.note("disk-in-use: " + refusal.get());
                     refuses.run();
                     return;

@@ -32,6 +32,9 @@ import java.util.stream.Stream;
  * So the guard also counts the starts that the hooks of all hosts have admitted, and the stops that its own has seen.
  */
 public final class DiskGuard {
+    /** Ends a refusal for a VM that has stopped. Its wait is short, so a streak of refusals does not skip it. */
+    private static final String SOON_FREE = "; try again";
+
     private static final int REFUSED_MAX = 16;
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -130,8 +133,8 @@ public final class DiskGuard {
     }
 
     /** Whether a refusal by {@link #admit} is final. If not, ask again soon: a host may be about to report a stop. */
-    public boolean givesUp(long askedNs, long nowNs) {
-        if (nowNs - askedNs < PATIENCE_NS && streak.allowsWait(askedNs)) {
+    public boolean givesUp(String refusal, long askedNs, long nowNs) {
+        if (nowNs - askedNs < PATIENCE_NS && (streak.allowsWait(askedNs) || refusal.endsWith(SOON_FREE))) {
             return false;
         }
         streak = streak.refused(askedNs, nowNs);
@@ -196,7 +199,7 @@ public final class DiskGuard {
         // A host owns a VM from before its arrival until its last writes have landed.
         Function<VmEntry, Optional<String>> standing = other -> standing(other, cell)
                 .or(() -> Optional.ofNullable(owners.get(other.vm()))
-                        .map(host -> "is not yet known to have stopped on " + host + "; try again"));
+                        .map(host -> "is not yet known to have stopped on " + host + SOON_FREE));
         return users.clashesOf(start, other -> standing.apply(other).isPresent() && stillClashes(start, other, present))
                 .findFirst()
                 .map(clash ->
