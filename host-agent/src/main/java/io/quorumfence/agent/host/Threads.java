@@ -1,0 +1,75 @@
+package io.quorumfence.agent.host;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Named daemon threads and bounded pools. Each feature makes its own, so that none waits for another's work. */
+public final class Threads {
+    private Threads() {}
+
+    /** A thread that is not started yet. */
+    public static Thread daemon(String name, Runnable work) {
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    public static Thread start(String name, Runnable work) {
+        Thread thread = daemon(name, work);
+        thread.start();
+        return thread;
+    }
+
+    /** Runs work that may hang on a new thread, so that the caller can stop waiting for it. */
+    public static <T> Future<T> call(String name, Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
+        start(name, task);
+        return task;
+    }
+
+    /** One thread for delayed and periodic tasks. */
+    public static ScheduledThreadPoolExecutor timer(String name) {
+        return new ScheduledThreadPoolExecutor(1, work -> daemon(name, work));
+    }
+
+    /** One thread, which refuses a task while {@code waitingMax} others wait. */
+    public static ThreadPoolExecutor serial(String name, int waitingMax) {
+        return pool(name, 1, new ArrayBlockingQueue<>(waitingMax));
+    }
+
+    /** Runs a task at once, or refuses it while all threads are busy. */
+    public static ThreadPoolExecutor refusing(String name, int threadsMax) {
+        return pool(name, threadsMax, new SynchronousQueue<>());
+    }
+
+    /** Runs a task at once, or queues it while all threads are busy. The caller bounds the number of its tasks. */
+    public static ThreadPoolExecutor queueing(String name, int threadsMax) {
+        // The executor adds a thread only if the queue declines the task, so it declines unless a thread is idle.
+        ThreadPoolExecutor pool = pool(name, threadsMax, new LinkedTransferQueue<>() {
+            @Override
+            public boolean offer(Runnable task) {
+                return tryTransfer(task);
+            }
+        });
+        pool.setRejectedExecutionHandler((task, full) -> {
+            if (full.isShutdown()) {
+                throw new RejectedExecutionException(name + " is closed");
+            }
+            full.getQueue().add(task);
+        });
+        return pool;
+    }
+
+    private static ThreadPoolExecutor pool(String name, int threadsMax, BlockingQueue<Runnable> queue) {
+        return new ThreadPoolExecutor(1, threadsMax, 30, TimeUnit.SECONDS, queue, work -> daemon(name, work));
+    }
+}
