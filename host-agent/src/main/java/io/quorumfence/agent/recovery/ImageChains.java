@@ -32,12 +32,20 @@ final class ImageChains {
     private static final class Chain {
         Set<String> images;
         final Set<String> departed = new HashSet<>();
+        final Map<String, Long> inBackupNs = new TreeMap<>();
         long departedNs;
         List<Machine.Leftover> leftovers = List.of();
         CompletableFuture<List<Machine.Leftover>> look = CompletableFuture.completedFuture(List.of());
 
         Chain(Set<String> images) {
             this.images = images;
+        }
+
+        /** A job's files count as its own until qemu has closed them, which modifies them once more. */
+        Set<String> backupFiles(Set<String> ofJob, long nowNs) {
+            ofJob.forEach(path -> inBackupNs.put(path, nowNs));
+            inBackupNs.values().removeIf(seenNs -> nowNs - seenNs > CLOSING_NS);
+            return inBackupNs.keySet();
         }
     }
 
@@ -84,7 +92,8 @@ final class ImageChains {
     List<Machine.Leftover> leftovers(
             VmId vm, Description description, Supplier<List<Part>> published, Supplier<List<String>> backupFiles) {
         Chain chain = active.computeIfAbsent(vm, any -> new Chain(imagePaths(published.get(), backupFiles.get())));
-        Set<String> images = imagePaths(description.parts(), description.backupFiles());
+        Set<String> inBackup = chain.backupFiles(description.backupFiles(), System.nanoTime());
+        Set<String> images = imagePaths(description.parts(), inBackup);
         boolean hasLost = !images.containsAll(chain.images);
         if (hasLost) {
             chain.departed.addAll(chain.images);
@@ -104,8 +113,7 @@ final class ImageChains {
         }
         return Stream.concat(
                         chain.leftovers.stream(),
-                        description.backupFiles().stream()
-                                .sorted()
+                        inBackup.stream()
                                 .map(path -> new Machine.Leftover(path, Machine.Leftover.IN_BACKUP)))
                 .toList();
     }

@@ -1,0 +1,29 @@
+package io.quorumfence.agent.recovery;
+
+import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.model.VmId;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import org.junit.jupiter.api.Test;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.model.recovery.VmProfile;
+import java.util.List;
+import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.quorumfence.model.recovery.Machine;
+import java.util.UUID;
+class ImageChainsTest {
+    private final ImageChains chains = new ImageChains(new HostResources(Runnable::run), work -> {}, () -> {});
+
+    private List<Machine.Leftover> scan(String... backupFiles) {
+        Hypervisor.Description found = new Hypervisor.Description(
+                new Definition("", "", false), VmProfile.plain("db", 1), List.of(), "", "", Set.of(backupFiles));
+        return chains.leftovers(new VmId(new UUID(0, 1)), found, List::of, List::of);
+    }
+
+    @Test
+    void qemuMayStillModifyABackupJustAfterItsJob() {
+        scan("/backup");
+
+        assertThat(scan()).containsExactly(new Machine.Leftover("/backup", Machine.Leftover.IN_BACKUP));
+    }
+}
