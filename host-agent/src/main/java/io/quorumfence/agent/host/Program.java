@@ -83,6 +83,16 @@ public final class Program {
         }
     }
 
+    /**
+     * Starts it without a deadline, for a caller that has to know for how long a disk hangs: the kernel may not let
+     * such a program be killed anyway. The caller reads the output as it comes, and closes it.
+     */
+    public InputStream stream(String input) throws IOException {
+        Process process = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        feed(process, input);
+        return process.getInputStream();
+    }
+
     private static Optional<Ended> await(Process process, long endNs) throws IOException, InterruptedException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
