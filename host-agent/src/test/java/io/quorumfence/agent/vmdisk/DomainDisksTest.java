@@ -3,6 +3,7 @@ package io.quorumfence.agent.vmdisk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.quorumfence.agent.host.DiskViews;
 import io.quorumfence.agent.vmdisk.core.DiskCalls;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
 import io.quorumfence.agent.vmdisk.core.DiskSource.Kind;
@@ -13,7 +14,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class DomainDisksTest {
     private static final VmId VM = new VmId(new UUID(1, 1));
@@ -33,10 +37,14 @@ class DomainDisksTest {
             </devices></domain>""";
 
     private static DomainDisks read() throws IOException {
+        return read(XML);
+    }
+
+    private static DomainDisks read(String xml) throws IOException {
         return DomainDisks.read(
                 VM,
                 1,
-                XML,
+                xml,
                 new DomainDisks.Host(
                         (pool, volume) -> Optional.of("/" + pool + "/" + volume),
                         (path, isWritten) -> new DiskSource(Kind.PATH, path, List.of(), isWritten, null)));
@@ -46,6 +54,18 @@ class DomainDisksTest {
         return read().vm().disks().stream()
                 .flatMap(disk -> disk.chain().stream())
                 .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource(DiskViews.ALL)
+    void agreesWithTheOtherFeaturesAboutADisk(DiskViews views) throws IOException {
+        String seen = read(views.xml()).vm().disks().stream()
+                .map(disk -> disk.chain().stream()
+                                .map(image -> image.kind() + " " + image.name() + (image.written() ? " w" : ""))
+                                .toList()
+                        + (disk.cached() ? " cached" : ""))
+                .collect(Collectors.joining());
+        assertThat(seen).isEqualTo(views.watch());
     }
 
     @Test

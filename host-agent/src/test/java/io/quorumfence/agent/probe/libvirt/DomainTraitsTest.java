@@ -3,6 +3,7 @@ package io.quorumfence.agent.probe.libvirt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.agent.host.DiskViews;
 import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.VmTraits;
 import java.util.List;
@@ -12,11 +13,20 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.libvirt.Connect;
 import org.libvirt.Domain;
 import org.libvirt.LibvirtException;
 
 class DomainTraitsTest {
+    @ParameterizedTest
+    @MethodSource(DiskViews.ALL)
+    void agreesWithTheOtherFeaturesAboutADisk(DiskViews views) {
+        VmTraits traits = DomainTraits.of(views.xml(), (pool, volume) -> Optional.of("/" + pool + "/" + volume))
+                .orElseThrow();
+        assertThat(traits.disks() + (traits.isCached() ? " cached" : "")).isEqualTo(views.fencing());
+    }
+
     @Test
     void namesDisksAndAllThatTheyAreBuiltOnButNoCd() {
         assertThat(DomainTraits.of("""

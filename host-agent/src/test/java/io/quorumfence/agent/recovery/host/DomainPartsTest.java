@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.host.DiskViews;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.util.List;
@@ -87,6 +88,12 @@ class DomainPartsTest {
     void readsThePartsOfDevices(String paragraph) throws IOException {
         String[] halves = paragraph.split("=>", 2);
         assertThat(parts(domain(halves[0])).strip()).isEqualTo(halves[1].strip());
+    }
+
+    @ParameterizedTest
+    @MethodSource(DiskViews.ALL)
+    void agreesWithTheOtherFeaturesAboutADisk(DiskViews views) throws IOException {
+        assertThat(parts(views.xml())).isEqualTo(views.recovery());
     }
 
     @Test
