@@ -14,13 +14,13 @@ public record DiskViews(String xml, String fencing, String recovery, String watc
 
                 <disk type='network'><driver cache='writeback'/><source protocol='rbd' name='p/i'/>
                 <backingStore type='file'><source file='/base'/></backingStore></disk>
-                => [/base] cached => DISK device rbd:p/i [rbd /p/i]; BACKING path /base => [RBD p/i w, PATH /base]
+                => [/base] => DISK device rbd:p/i [rbd /p/i]; BACKING path /base => [RBD p/i w, PATH /base]
 
                 <disk type='network'><driver cache='writeback'/><source protocol='rbd' name='p/i'/>
                 <backingStore type='file'><source file='/base'/></backingStore><mirror job='active-commit'/></disk>
                 => [/base] cached
                 => DISK device rbd:p/i [rbd /p/i]; BACKING path /base
-                => [RBD p/i w, PATH /base]
+                => [RBD p/i w, PATH /base] cached
 
                 <disk type='file'><source file='/top'/><backingStore type='network'>
                 <source protocol='rbd' name='p/i'><snapshot name='s'/><host name='m'/></source></backingStore></disk>

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.probe.libvirt;
 
+import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmTraits;
 import java.util.Comparator;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -22,7 +22,7 @@ final class Descriptions {
     static final long SPEND_NS = 200_000_000;
 
     private final LongSupplier nowNs;
-    private final DomainTraits.Volumes volumes;
+    private final DomainDisk.Volumes volumes;
     private final Map<VmId, Described> known = new HashMap<>();
     private long reads;
 
@@ -32,7 +32,7 @@ final class Descriptions {
      */
     private record Described(int run, long read, String text, Optional<VmTraits> traits, boolean whole) {}
 
-    Descriptions(LongSupplier nowNs, DomainTraits.Volumes volumes) {
+    Descriptions(LongSupplier nowNs, DomainDisk.Volumes volumes) {
         this.volumes = volumes;
         this.nowNs = nowNs;
     }
@@ -66,13 +66,11 @@ final class Descriptions {
     }
 
     private Described describe(int run, String text) {
-        AtomicBoolean whole = new AtomicBoolean(true);
-        Optional<VmTraits> traits = DomainTraits.of(text, (pool, volume) -> {
-            Optional<String> path = volumes.path(pool, volume);
-            whole.compareAndSet(true, path.isPresent());
-            return path;
-        });
-        return new Described(run, ++reads, text, traits, whole.get());
+        Map<String, Optional<String>> paths = new HashMap<>();
+        DomainDisk.Volumes askedOnce =
+                (pool, volume) -> paths.computeIfAbsent(pool + "/" + volume, key -> volumes.path(pool, volume));
+        Optional<VmTraits> traits = DomainTraits.of(text, askedOnce);
+        return new Described(run, ++reads, text, traits, !paths.containsValue(Optional.empty()));
     }
 
     private long lastRead(VmId vm) {

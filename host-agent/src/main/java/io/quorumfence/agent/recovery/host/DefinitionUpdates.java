@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,8 +26,8 @@ record DefinitionUpdates(Connect connection, Backups backups) {
         if (domain.isPersistent() == 1) {
             return false;
         }
-        List<String> pending = new ArrayList<>(DiskXml.written(Xml.parse(source.persistent())));
-        pending.removeAll(DiskXml.written(Xml.parse(source.live())));
+        List<String> pending = new ArrayList<>(DiskXml.written(DomainDefinition.parse(source.persistent())));
+        pending.removeAll(DiskXml.written(DomainDefinition.parse(source.live())));
         define(domain, DomainXml.named(source.persistent(), domain.getName()), DomainReader.liveXml(domain), pending);
         LOG.info("VM {} was persistent before its migration, so it is now defined on this host.", domain.getName());
         return true;
@@ -46,12 +48,12 @@ record DefinitionUpdates(Connect connection, Backups backups) {
         LOG.info(
                 "The definition of VM {} on this host now names the VM's current disks. It named {}.",
                 domain.getName(),
-                DiskXml.written(Xml.parse(stored)));
+                DiskXml.written(DomainDefinition.parse(stored)));
         return true;
     }
 
     private static long countDisks(String xml) throws IOException {
-        return Xml.all(Xml.parse(xml), "devices", "disk").count();
+        return DomainDefinition.parse(xml).disks().size();
     }
 
     private void define(Domain domain, String stored, String live, List<String> pending)
@@ -70,23 +72,22 @@ record DefinitionUpdates(Connect connection, Backups backups) {
 
     /** Each disk that the VM no longer writes gets the image that is now at its target, or is left out. */
     static String withDisksOf(String stored, String live, List<String> pending) throws IOException {
-        Element domain = Xml.parse(stored);
-        Element running = Xml.parse(live);
+        DomainDefinition domain = DomainDefinition.parse(stored);
+        DomainDefinition running = DomainDefinition.parse(live);
         Set<String> valid = new HashSet<>(pending);
         valid.addAll(DiskXml.written(running));
-        for (Element disk : Xml.all(domain, "devices", "disk").toList()) {
-            if (!valid.containsAll(DiskXml.written(domain, disk))) {
-                String target = Xml.attribute(disk, "target", "dev");
-                Xml.all(running, "devices", "disk")
-                        .filter(now -> Xml.attribute(now, "target", "dev").equals(target)
-                                && !DiskXml.written(running, now).isEmpty())
+        for (DomainDisk disk : domain.disks()) {
+            if (!valid.containsAll(DiskXml.written(disk))) {
+                running.disks().stream()
+                        .filter(now -> now.target().equals(disk.target())
+                                && !DiskXml.written(now).isEmpty())
                         .findFirst()
                         .ifPresentOrElse(
-                                now -> copyImage(now, disk),
-                                () -> disk.getParentNode().removeChild(disk));
+                                now -> copyImage(now.xml(), disk.xml()),
+                                () -> disk.xml().getParentNode().removeChild(disk.xml()));
             }
         }
-        return Xml.print(domain);
+        return Xml.print(domain.xml());
     }
 
     private static void copyImage(Element from, Element to) {

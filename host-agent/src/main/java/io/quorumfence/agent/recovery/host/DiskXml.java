@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Use;
 import java.util.ArrayList;
@@ -19,70 +21,60 @@ final class DiskXml {
 
     private DiskXml() {}
 
-    static List<Part> parts(Element domain) {
-        return Xml.all(domain, "devices", "disk")
+    static List<Part> parts(DomainDefinition domain) {
+        return domain.disks().stream()
                 .flatMap(disk -> parts(domain, disk).stream())
                 .toList();
     }
 
-    private static List<Part> parts(Element domain, Element disk) {
+    private static List<Part> parts(DomainDefinition domain, DomainDisk disk) {
         List<Part> parts = new ArrayList<>();
-        Use use = use(domain, disk);
-        layer(disk, use, use.writesDisk() ? Use.BACKING : use, parts);
+        Use ofDisk = use(domain, disk);
+        for (DomainDisk.Image image : disk.chain()) {
+            Use use = image.isBacking() && ofDisk.writesDisk() ? Use.BACKING : ofDisk;
+            part(image, use).ifPresent(parts::add);
+            if (!image.pool().isEmpty()) {
+                parts.add(Part.of(POOL + image.pool(), use.needsIdentity() ? Use.PRESENT : use));
+            }
+        }
         return parts;
     }
 
     /** The needs of the disks that the domain writes. */
-    static List<String> written(Element domain) {
-        return Xml.all(domain, "devices", "disk")
-                .flatMap(disk -> written(domain, disk).stream())
-                .toList();
+    static List<String> written(DomainDefinition domain) {
+        return domain.disks().stream().flatMap(disk -> written(disk).stream()).toList();
     }
 
-    static List<String> written(Element domain, Element disk) {
-        return parts(domain, disk).stream()
-                .filter(part -> part.use().writesDisk())
-                .map(Part::need)
-                .toList();
+    static List<String> written(DomainDisk disk) {
+        return disk.chain().stream().filter(disk::writes).flatMap(DiskXml::need).toList();
     }
 
-    /** qemu accepts no USB drive without a medium. */
-    static boolean mustHaveMedium(Element disk) {
-        return Xml.attribute(disk, "target", "bus").equals("usb");
+    static Stream<String> need(DomainDisk.Image image) {
+        return part(image, Use.PRESENT).map(Part::need).stream();
     }
 
     /** The copy or active commit that may switch a disk; empty if there is none. */
-    static String blockJob(Element domain) {
-        return Xml.all(domain, "devices", "disk")
-                .flatMap(disk -> Xml.all(disk, "mirror")
-                        .map(job -> "a block " + job.getAttribute("job").replace("active-", "") + " of "
-                                + Xml.attribute(disk, "target", "dev")))
+    static String blockJob(DomainDefinition domain) {
+        return domain.disks().stream()
+                .flatMap(disk -> disk.job().stream()
+                        .map(job -> "a block " + job.replace("active-", "") + " of " + disk.target()))
                 .findFirst()
                 .orElse("");
     }
 
-    static boolean isRemovable(Element disk) {
-        return Set.of("cdrom", "floppy").contains(disk.getAttribute("device"));
-    }
-
-    /** The part that a source element names. */
-    static Optional<Part> source(Element source, Use use) {
-        String path = source.getAttribute("file") + source.getAttribute("dev") + source.getAttribute("dir");
+    static Optional<Part> part(DomainDisk.Image image, Use use) {
+        String path = image.path();
+        Element source = image.xml();
         if (path.startsWith("/")) {
             return Optional.of(Part.of(Part.PATH + path, use));
         }
-        if (source.hasAttribute("volume")) {
-            return Optional.of(
-                    Part.of(VOLUME + source.getAttribute("pool") + "/" + source.getAttribute("volume"), use));
+        if (!image.volume().isEmpty()) {
+            return Optional.of(Part.of(VOLUME + image.pool() + "/" + image.volume(), use));
         }
-        if (source.hasAttribute("protocol")) {
-            String snapshot = Xml.attribute(source, "snapshot", "name");
-            String name = source.getAttribute("name") + (snapshot.isEmpty() ? "" : "@" + snapshot);
-            String protocol = source.getAttribute("protocol");
-            return Optional.of(new Part(
-                    DEVICE + protocol + ":" + name,
-                    use,
-                    use.needsIdentity() ? networkIds(protocol, source, name) : List.of()));
+        if (!image.protocol().isEmpty()) {
+            String name = image.name() + (image.snapshot().isEmpty() ? "" : "@" + image.snapshot());
+            List<String> ids = use.needsIdentity() ? networkIds(image.protocol(), source, name) : List.of();
+            return Optional.of(new Part(DEVICE + image.protocol() + ":" + name, use, ids));
         }
         // NVMe, vhost-user and whatever libvirt adds later.
         return source.hasAttribute("type") || !path.isEmpty()
@@ -103,41 +95,30 @@ final class DiskXml {
                 .collect(Collectors.toList());
     }
 
-    private static void layer(Element layer, Use use, Use below, List<Part> parts) {
-        Xml.all(layer, "source").forEach(source -> {
-            source(source, use).ifPresent(parts::add);
-            if (source.hasAttribute("pool")) {
-                parts.add(Part.of(POOL + source.getAttribute("pool"), use.needsIdentity() ? Use.PRESENT : use));
-            }
-            Xml.all(source, "dataStore").forEach(data -> layer(data, use, below, parts));
-        });
-        Xml.all(layer, "backingStore").forEach(next -> layer(next, below, below, parts));
-    }
-
-    static Use use(Element domain, Element disk) {
-        boolean isReadOnly = Xml.first(disk, "readonly").isPresent();
-        if (isRemovable(disk) && isReadOnly) {
-            boolean isOptional = Xml.attribute(disk, "source", "startupPolicy").equals("optional");
+    static Use use(DomainDefinition domain, DomainDisk disk) {
+        if (disk.isRemovable() && disk.isReadOnly()) {
+            boolean isOptional =
+                    Xml.attribute(disk.xml(), "source", "startupPolicy").equals("optional");
             return !isOptional && bootsFrom(domain, disk) ? Use.AS_AT_HOME : Use.OPTIONAL;
         }
-        if (isReadOnly) {
+        if (disk.isReadOnly()) {
             return Use.PRESENT;
         }
-        return Xml.first(disk, "shareable").isPresent() ? Use.SHARED_DISK : Use.DISK;
+        return disk.isShareable() ? Use.SHARED_DISK : Use.DISK;
     }
 
     /** A boot list means the first drive of each kind. If it names a hard disk too, the guest boots from that. */
-    private static boolean bootsFrom(Element domain, Element disk) {
-        String kind = disk.getAttribute("device");
-        List<String> order = Xml.all(domain, "os", "boot")
+    private static boolean bootsFrom(DomainDefinition domain, DomainDisk disk) {
+        String kind = disk.device();
+        List<String> order = Xml.all(domain.xml(), "os", "boot")
                 .map(boot -> boot.getAttribute("dev"))
                 .toList();
-        boolean isFirstDrive = Xml.all(domain, "devices", "disk")
-                .filter(other -> other.getAttribute("device").equals(kind))
+        boolean isFirstDrive = domain.disks().stream()
+                .filter(other -> other.device().equals(kind))
                 .limit(1)
-                .anyMatch(disk::isSameNode);
+                .anyMatch(disk::equals);
         return (isFirstDrive && order.indexOf(kind.equals("floppy") ? "fd" : "cdrom") == 0 && !order.contains("hd"))
-                || Xml.attribute(disk, "boot", "order").equals("1")
-                || Xml.all(domain, "devices", "disk").allMatch(DiskXml::isRemovable);
+                || Xml.attribute(disk.xml(), "boot", "order").equals("1")
+                || domain.fixedDisks().isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.recovery.host.Hypervisor.Description;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
@@ -17,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.libvirt.Domain;
 import org.libvirt.LibvirtException;
-import org.w3c.dom.Element;
 
 /** What libvirt last said about one domain. It parses the XML only when that has changed. One thread uses it. */
 final class DomainReader {
@@ -96,7 +96,7 @@ final class DomainReader {
                 || stored.isEmpty()
                 || stored.get().saved() != isSaved
                 || stored.get().autostart() != autostart) {
-            Element definition = Xml.parse(xml);
+            DomainDefinition definition = DomainDefinition.parse(xml);
             variables = FirmwareState.variables(definition);
 
             stored = Optional.of(
@@ -114,15 +114,15 @@ final class DomainReader {
         if (parsed != null && parsed.texts.equals(texts)) {
             return;
         }
-        Element running = Xml.parse(texts.running);
+        DomainDefinition running = DomainDefinition.parse(texts.running);
         String start = DomainXml.withStoredCpuMode(texts.started, persistent);
-        Element started = Xml.parse(start);
+        DomainDefinition started = DomainDefinition.parse(start);
         variables = FirmwareState.variables(running);
         List<Part> disks = DiskXml.parts(running);
         if (!written(disks).equals(written(DiskXml.parts(started)))) {
             throw new IOException("its disks changed while it was read");
         }
-        List<Part> parts = Stream.concat(disks.stream(), DeviceXml.parts(started, running).stream())
+        List<Part> parts = Stream.concat(disks.stream(), DeviceXml.parts(started.xml(), running.xml()).stream())
                 .distinct()
                 .toList();
         parsed = new Parsed(
@@ -131,7 +131,7 @@ final class DomainReader {
                 Snapshots.read(domain, texts.history),
                 parts,
                 FirmwareState.places(running),
-                DomainXml.profile(new Definition(texts.started, persistent, false), parts, mounts),
+                DomainXml.profile(started, persistent, parts, mounts),
                 DiskXml.blockJob(running));
     }
 

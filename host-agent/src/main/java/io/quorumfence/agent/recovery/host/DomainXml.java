@@ -1,6 +1,9 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
@@ -15,7 +18,6 @@ import org.w3c.dom.Element;
 
 /** Reads a domain's XML as libvirt prints it, and adapts it for a start. */
 final class DomainXml {
-    private static final String CLASS_NAMESPACE = "urn:quorumfence:vm:1";
     private static final Pattern ARRIVAL =
             Pattern.compile("\\s*<qf:arrival xmlns:qf=\"urn:quorumfence:hook:1\"[^>]*/>");
     private static final Pattern EMPTY_METADATA = Pattern.compile("\\s*<metadata>\\s*</metadata>");
@@ -29,12 +31,12 @@ final class DomainXml {
         return EMPTY_METADATA.matcher(ARRIVAL.matcher(xml).replaceAll("")).replaceAll("");
     }
 
-    static VmProfile profile(Definition definition, List<Part> parts, Mounts mounts) throws IOException {
-        Element live = Xml.parse(definition.live());
+    static VmProfile profile(DomainDefinition live, String persistent, List<Part> parts, Mounts mounts)
+            throws IOException {
         List<String> warnings = new ArrayList<>();
         VmPolicy policy = policy(live, warnings);
-        if (!definition.persistent().isEmpty()) {
-            policy = policy.over(policy(Xml.parse(definition.persistent()), warnings));
+        if (!persistent.isEmpty()) {
+            policy = policy.over(policy(DomainDefinition.parse(persistent), warnings));
         }
         parts.stream()
                 .filter(part -> part.use().writesDisk() && part.need().startsWith(Part.PATH))
@@ -42,14 +44,9 @@ final class DomainXml {
                 .filter(Mounts.Mount::keepsLocksOfDeadHosts)
                 .forEach(mount -> warnings.add(
                         mount.point() + " is NFSv3 with locks: a dead host's image lock stays until that host boots"));
-        boolean bestEffort = Xml.elements(live.getElementsByTagNameNS(CLASS_NAMESPACE, "vm"))
-                .anyMatch(vm -> vm.getAttribute("class").equals("best-effort"));
-        long memoryKiB = Xml.all(live, "memory")
-                .mapToLong(memory -> Long.parseLong(memory.getTextContent()))
-                .sum();
         return new VmProfile(
-                Xml.text(live, "name"),
-                memoryKiB / 1024,
+                live.name(),
+                live.memoryMiB(),
                 parts.stream()
                         .map(Part::need)
                         .filter(OLDER_NEED.asMatchPredicate())
@@ -57,7 +54,7 @@ final class DomainXml {
                         .sorted()
                         .toList(),
                 policy,
-                bestEffort,
+                live.declared() == DeclaredClass.BEST_EFFORT,
                 "",
                 false,
                 warnings.stream().distinct().toList());
@@ -74,23 +71,21 @@ final class DomainXml {
         if (media.isEmpty()) {
             return xml;
         }
-        Element domain = Xml.parse(xml);
-        for (Element disk :
-                Xml.all(domain, "devices", "disk").filter(DiskXml::isRemovable).toList()) {
-            if (Xml.first(disk, "source")
-                    .flatMap(source -> DiskXml.source(source, Part.Use.OPTIONAL))
-                    .filter(medium -> media.contains(medium.need()))
-                    .isPresent()) {
+        DomainDefinition domain = DomainDefinition.parse(xml);
+        for (DomainDisk drive : domain.disks()) {
+            if (drive.isRemovable()
+                    && drive.chain().stream().limit(1).flatMap(DiskXml::need).anyMatch(media::contains)) {
+                Element disk = drive.xml();
                 Stream.concat(Xml.all(disk, "source"), Xml.all(disk, "backingStore"))
                         .toList()
                         .forEach(disk::removeChild);
                 disk.setAttribute("type", "file");
-                if (DiskXml.mustHaveMedium(disk)) {
+                if (drive.mustHaveMedium()) {
                     disk.getParentNode().removeChild(disk);
                 }
             }
         }
-        return Xml.print(domain);
+        return Xml.print(domain.xml());
     }
 
     /** libvirt may show a running host-model CPU as this host's model, but an owner's start adapts to any host. */
@@ -130,14 +125,14 @@ final class DomainXml {
 
     /** The XML for the destination of a migration, which may lack removable media; empty if the domain's will do. */
     static Optional<String> forMigration(String xml, boolean sharesTpm) throws IOException {
-        Element domain = Xml.parse(sharesTpm ? keepingTpmState(xml) : xml);
-        List<Element> media = Xml.all(domain, "devices", "disk")
+        DomainDefinition domain = DomainDefinition.parse(sharesTpm ? keepingTpmState(xml) : xml);
+        List<Element> media = domain.disks().stream()
                 .filter(disk -> DiskXml.use(domain, disk) == Part.Use.OPTIONAL)
-                .flatMap(disk -> Xml.all(disk, "source"))
+                .flatMap(disk -> Xml.all(disk.xml(), "source"))
                 .filter(source -> source.hasAttribute("file") || source.hasAttribute("volume"))
                 .toList();
         media.forEach(source -> source.setAttribute("startupPolicy", "optional"));
-        return sharesTpm || !media.isEmpty() ? Optional.of(Xml.print(domain)) : Optional.empty();
+        return sharesTpm || !media.isEmpty() ? Optional.of(Xml.print(domain.xml())) : Optional.empty();
     }
 
     static Stream<Element> emulatedTpms(Element domain) {
@@ -145,9 +140,8 @@ final class DomainXml {
                 .filter(backend -> backend.getAttribute("type").equals("emulator"));
     }
 
-    private static VmPolicy policy(Element domain, List<String> warnings) {
-        return Xml.elements(domain.getElementsByTagNameNS(PolicyMetadata.NAMESPACE, "*"))
-                .findFirst()
+    private static VmPolicy policy(DomainDefinition domain, List<String> warnings) {
+        return domain.metadata(PolicyMetadata.NAMESPACE, "*")
                 .map(element -> PolicyMetadata.read(element, warnings::add))
                 .orElse(VmPolicy.UNSET);
     }

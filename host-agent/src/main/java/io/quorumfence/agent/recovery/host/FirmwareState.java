@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
@@ -15,7 +17,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.w3c.dom.Element;
 
 /** Follows the UEFI variables and TPM state of one VM. It reads only local file systems. One thread uses it. */
 final class FirmwareState {
@@ -39,10 +40,10 @@ final class FirmwareState {
     }
 
     /** The files and directories in which a domain keeps that state. */
-    static List<Part> places(Element domain) {
-        Stream<Part> variables = Xml.all(domain, "os", "nvram")
+    static List<Part> places(DomainDefinition domain) {
+        Stream<Part> variables = Xml.all(domain.xml(), "os", "nvram")
                 .flatMap(nvram -> Xml.first(nvram, "source")
-                        .map(source -> DiskXml.source(source, Part.Use.SAME).stream())
+                        .map(source -> DiskXml.part(DomainDisk.Image.of(source, false), Part.Use.SAME).stream())
                         .orElse(Stream.of(nvram.getTextContent())
                                 .filter(path -> path.startsWith("/"))
                                 .map(FirmwareState::place)));
@@ -51,17 +52,17 @@ final class FirmwareState {
     }
 
     /** With firmware='efi', libvirt names the file only at the start. Empty without UEFI. */
-    static String variables(Element domain) {
-        String named = Xml.text(domain, "os", "nvram").strip();
-        return named.isEmpty() && Xml.attribute(domain, "os", "firmware").equals("efi")
-                ? "/var/lib/libvirt/qemu/nvram/" + Xml.text(domain, "name") + "_VARS.fd"
+    static String variables(DomainDefinition domain) {
+        String named = Xml.text(domain.xml(), "os", "nvram").strip();
+        return named.isEmpty() && Xml.attribute(domain.xml(), "os", "firmware").equals("efi")
+                ? "/var/lib/libvirt/qemu/nvram/" + domain.name() + "_VARS.fd"
                 : named;
     }
 
-    static Stream<String> tpmStates(Element domain) {
-        return DomainXml.emulatedTpms(domain)
+    static Stream<String> tpmStates(DomainDefinition domain) {
+        return DomainXml.emulatedTpms(domain.xml())
                 .map(backend -> Xml.attribute(backend, "source", "path"))
-                .map(path -> path.isEmpty() ? TPM_STATES + Xml.text(domain, "uuid") : path);
+                .map(path -> path.isEmpty() ? TPM_STATES + domain.uuid() : path);
     }
 
     /** @param isActive an active VM has its state, so a place without any is one that this agent cannot see */

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection.DomainState;
 import io.quorumfence.model.VmId;
@@ -209,13 +210,14 @@ public final class LibvirtGuests implements GuestAccess {
 
     /** Received packets do not count: a dead guest gets broadcasts too. */
     private static long activity(Domain domain) throws LibvirtException, IOException {
-        Element xml = Xml.parse(domain.getXMLDesc(0));
+        DomainDefinition live = DomainDefinition.parse(domain.getXMLDesc(0));
         long count = 0;
-        if (Xml.first(xml, "devices", "disk", "source").isPresent()) {
+        if (live.disks().stream().anyMatch(disk -> !disk.chain().isEmpty())) {
             DomainBlockStats allDisks = domain.blockStats("");
             count = allDisks.rd_req + allDisks.wr_req;
         }
-        for (Element target : Xml.all(xml, "devices", "interface", "target").toList()) {
+        for (Element target :
+                Xml.all(live.xml(), "devices", "interface", "target").toList()) {
             count += domain.interfaceStats(target.getAttribute("dev")).tx_packets;
         }
         return count;

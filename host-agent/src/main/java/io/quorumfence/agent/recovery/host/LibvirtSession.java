@@ -1,5 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.model.VmId;
@@ -18,7 +20,6 @@ import org.libvirt.Domain;
 import org.libvirt.LibvirtException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.w3c.dom.Element;
 
 /**
  * Does one job with libvirt. The connection has no keepalive on purpose: a hung daemon would still carry out a start
@@ -129,15 +130,15 @@ final class LibvirtSession implements Hypervisor.Session {
     /** libvirt deletes the TPM's state on the host that loses the domain, even from a directory that both share. */
     private void migrate(VmId vm, Domain domain, String uri, String address, boolean unsafe)
             throws LibvirtException, IOException {
-        String live = DomainReader.liveXml(domain);
-        if (PausedArrival.mayBe(connection, domain, Xml.parse(live))) {
+        DomainDefinition live = DomainDefinition.parse(DomainReader.liveXml(domain));
+        if (PausedArrival.mayBe(connection, domain, live)) {
             throw new IOException("the VM may have been paused since its last migration, and qemu would then crash in"
                     + " another one; run virsh resume first");
         }
         Identities identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
-        boolean sharesTpm = FirmwareState.tpmStates(Xml.parse(live)).anyMatch(identities::isShared);
+        boolean sharesTpm = FirmwareState.tpmStates(live).anyMatch(identities::isShared);
         boolean isPersistent = domain.isPersistent() == 1;
-        prepareDestination(uri, vm, Xml.parse(live), isPersistent);
+        prepareDestination(uri, vm, live, isPersistent);
         Snapshots.Names history = Snapshots.names(domain);
         if (!history.snapshots().isEmpty() || !history.checkpoints().isEmpty()) {
             backups.keepIfPossible(vm, DomainReader.storedXml(domain), Snapshots.read(domain, history));
@@ -174,10 +175,10 @@ final class LibvirtSession implements Hypervisor.Session {
         if (!error.contains("drive property not set")) {
             return false;
         }
-        Element running = Xml.parse(domain.getXMLDesc(0));
-        for (Element disk : Xml.all(running, "devices", "disk").toList()) {
-            String alias = Xml.attribute(disk, "alias", "name");
-            if (DiskXml.mustHaveMedium(disk)
+        DomainDefinition running = DomainDefinition.parse(domain.getXMLDesc(0));
+        for (DomainDisk disk : running.disks()) {
+            String alias = disk.alias();
+            if (disk.mustHaveMedium()
                     && DiskXml.use(running, disk) == Part.Use.OPTIONAL
                     && Pattern.compile(Pattern.quote(alias) + "[\",]")
                             .matcher(error)
@@ -185,9 +186,9 @@ final class LibvirtSession implements Hypervisor.Session {
                     && unplugged.add(alias)) {
                 LOG.warn(
                         "The drain unplugs USB drive {} of VM {}, because the destination lacks its medium.",
-                        Xml.attribute(disk, "target", "dev"),
+                        disk.target(),
                         domain.getName());
-                domain.detachDevice(Xml.print(disk));
+                domain.detachDevice(Xml.print(disk.xml()));
                 return true;
             }
         }
@@ -195,7 +196,8 @@ final class LibvirtSession implements Hypervisor.Session {
     }
 
     /** If libvirt refuses this, the migration gives libvirt's own reason. */
-    private void prepareDestination(String uri, VmId vm, Element domain, boolean isPersistent) throws IOException {
+    private void prepareDestination(String uri, VmId vm, DomainDefinition domain, boolean isPersistent)
+            throws IOException {
         Set<String> volumes = DiskXml.parts(domain).stream()
                 .map(Part::need)
                 .filter(need -> need.startsWith(DiskXml.VOLUME))
@@ -205,7 +207,7 @@ final class LibvirtSession implements Hypervisor.Session {
             try {
                 LibvirtPlaces.locate(destination, volumes, true, new HashMap<>());
                 new DomainStart(destination, backups, starts.firmware())
-                        .clearOtherName(vm, Xml.text(domain, "name"), isPersistent);
+                        .clearOtherName(vm, domain.name(), isPersistent);
             } finally {
                 close(destination);
             }

@@ -1,15 +1,13 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.libvirt.Domain;
 import org.libvirt.LibvirtException;
-import org.w3c.dom.Element;
 import org.xml.sax.SAXParseException;
 
 /** Stores a definition that an operator has chosen in this host's libvirt. Calls block. */
@@ -23,16 +21,16 @@ public final class ManualDefinition {
 
     /** Without its UUID, libvirt would make a second VM on the same disks. */
     public static void requireUuid(String xml, VmId vm) throws IOException {
-        Element domain;
+        DomainDefinition domain;
         try {
-            domain = Xml.parse(xml);
+            domain = DomainDefinition.parse(xml);
         } catch (IOException e) {
             throw new IOException(
                     "the definition is not well-formed XML"
                             + (e.getCause() instanceof SAXParseException at ? " in line " + at.getLineNumber() : ""),
                     e);
         }
-        if (!Xml.text(domain, "uuid").strip().equalsIgnoreCase(vm.toString())) {
+        if (!domain.uuid().equalsIgnoreCase(vm.toString())) {
             throw new IOException("the definition must keep <uuid>" + vm + "</uuid>");
         }
     }
@@ -65,9 +63,6 @@ public final class ManualDefinition {
     }
 
     private static Set<String> disks(String xml) throws IOException {
-        return DiskXml.parts(Xml.parse(xml)).stream()
-                .filter(part -> part.use().writesDisk())
-                .map(Part::need)
-                .collect(Collectors.toSet());
+        return Set.copyOf(DiskXml.written(DomainDefinition.parse(xml)));
     }
 }

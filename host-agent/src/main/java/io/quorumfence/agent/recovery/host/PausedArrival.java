@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,6 @@ import java.util.stream.Collectors;
 import org.libvirt.Domain;
 import org.libvirt.DomainInfo;
 import org.libvirt.LibvirtException;
-import org.w3c.dom.Element;
 
 /**
  * Finds a VM that a migration brought in paused, and that has not run since. Its qemu has not activated its disks, and
@@ -30,7 +30,7 @@ final class PausedArrival {
     private PausedArrival() {}
 
     /** Only a disk that qemu has open for writing shows that the VM has run, so network disks leave it in doubt. */
-    static boolean mayBe(LibvirtConnection connection, Domain domain, Element live)
+    static boolean mayBe(LibvirtConnection connection, Domain domain, DomainDefinition live)
             throws LibvirtException, IOException {
         Set<String> needs = Set.copyOf(DiskXml.written(live));
         if (DiskXml.parts(live).isEmpty() || domain.getInfo().state != DomainInfo.DomainState.VIR_DOMAIN_PAUSED) {

@@ -1,6 +1,8 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.effect.local.HookDisks;
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.recovery.Part;
@@ -34,7 +36,7 @@ public record StartImages(String name, List<Part> images) {
     /** Blocks while the hook or a storage answers, within their limits. */
     public static StartImages read(HookDisks.Start start, Hypervisor hypervisor, HostResources resources)
             throws IOException, InterruptedException {
-        Element domain = Xml.parse(start.xml());
+        DomainDefinition domain = DomainDefinition.parse(start.xml());
         List<Part> parts = images(domain);
         Map<String, Hypervisor.Place> volumes = volumes(parts, hypervisor, resources);
         Function<Part, Optional<Hypervisor.Place>> volume = part -> Optional.ofNullable(volumes.get(part.need()));
@@ -42,7 +44,7 @@ public record StartImages(String name, List<Part> images) {
         Map<String, List<String>> ids =
                 identify(parts.stream().map(path).flatMap(Optional::stream).toList(), start, resources);
         return new StartImages(
-                Xml.text(domain, "name"),
+                domain.name(),
                 parts.stream()
                         .map(part -> new Part(
                                 part.need(),
@@ -60,7 +62,8 @@ public record StartImages(String name, List<Part> images) {
             Element status = Xml.parse(
                     Files.readString(Path.of("/run/libvirt/qemu", vm.profile().name() + ".xml")));
             return Xml.first(status, "domain")
-                    .filter(domain -> Xml.text(domain, "uuid").equals(vm.vm().toString()))
+                    .map(DomainDefinition::of)
+                    .filter(domain -> domain.uuid().equals(vm.vm().toString()))
                     .map(DiskXml::parts);
         } catch (IOException | InvalidPathException e) {
             return Optional.empty();
@@ -68,12 +71,10 @@ public record StartImages(String name, List<Part> images) {
     }
 
     /** libvirt puts an overlay on a transient disk before the guest runs, so the VM only reads that image. */
-    private static List<Part> images(Element domain) {
-        Set<String> covered = Xml.all(domain, "devices", "disk")
-                .filter(disk -> Xml.first(disk, "transient").isPresent())
-                .flatMap(disk -> Xml.all(disk, "source"))
-                .flatMap(source -> DiskXml.source(source, Part.Use.BACKING).stream())
-                .map(Part::need)
+    private static List<Part> images(DomainDefinition domain) {
+        Set<String> covered = domain.disks().stream()
+                .filter(DomainDisk::isTransient)
+                .flatMap(disk -> DiskXml.written(disk).stream())
                 .collect(Collectors.toSet());
         return DiskXml.parts(domain).stream()
                 .filter(StartCheck::isImage)

@@ -1,77 +1,8 @@
 package io.quorumfence.agent.recovery.host;
 
-import java.io.IOException;
-import java.io.StringReader;
-import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilder;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
-import org.w3c.dom.Element;
-import org.w3c.dom.NodeList;
-import org.w3c.dom.ls.DOMImplementationLS;
-import org.w3c.dom.ls.LSSerializer;
-import org.xml.sax.InputSource;
-import org.xml.sax.SAXException;
-import org.xml.sax.helpers.DefaultHandler;
+import io.quorumfence.agent.host.LibvirtXml;
 
-/** Reads and prints libvirt's XML. */
-public final class Xml {
+/** The released name of {@link LibvirtXml}. */
+public final class Xml extends LibvirtXml {
     private Xml() {}
-
-    /** The parser's own message is dropped, because it may quote a secret. */
-    public static Element parse(String xml) throws IOException {
-        try {
-            DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultNSInstance();
-            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
-            DocumentBuilder builder = factory.newDocumentBuilder();
-            builder.setErrorHandler(new DefaultHandler());
-            return builder.parse(new InputSource(new StringReader(xml))).getDocumentElement();
-        } catch (ParserConfigurationException | SAXException e) {
-            throw new IOException("libvirt's XML is not well-formed", e);
-        }
-    }
-
-    static String print(Element element) {
-        LSSerializer printer =
-                ((DOMImplementationLS) element.getOwnerDocument().getImplementation()).createLSSerializer();
-        printer.getDomConfig().setParameter("xml-declaration", false);
-        return printer.writeToString(element);
-    }
-
-    /** The elements at this path below the parent. */
-    public static Stream<Element> all(Element parent, String... path) {
-        Stream<Element> found = Stream.of(parent);
-        for (String name : path) {
-            found = found.flatMap(Xml::children)
-                    .filter(child -> child.getTagName().equals(name));
-        }
-        return found;
-    }
-
-    public static Optional<Element> first(Element parent, String... path) {
-        return all(parent, path).findFirst();
-    }
-
-    /** Empty if there is no such element. */
-    public static String text(Element parent, String... path) {
-        return first(parent, path).map(Element::getTextContent).orElse("");
-    }
-
-    /** Empty if there is no such child or attribute. */
-    public static String attribute(Element parent, String child, String name) {
-        return first(parent, child).map(found -> found.getAttribute(name)).orElse("");
-    }
-
-    static Stream<Element> children(Element parent) {
-        return elements(parent.getChildNodes());
-    }
-
-    static Stream<Element> elements(NodeList nodes) {
-        return IntStream.range(0, nodes.getLength())
-                .mapToObj(nodes::item)
-                .filter(Element.class::isInstance)
-                .map(Element.class::cast);
-    }
 }

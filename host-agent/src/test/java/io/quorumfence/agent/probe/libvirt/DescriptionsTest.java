@@ -17,7 +17,7 @@ class DescriptionsTest {
     private final List<VmId> asked = new ArrayList<>();
     private final Map<VmId, Integer> running = new LinkedHashMap<>();
     private long nowNs;
-    private final Descriptions descriptions = new Descriptions(() -> nowNs, DomainTraits.Volumes.UNKNOWN);
+    private final Descriptions descriptions = new Descriptions(() -> nowNs, (pool, volume) -> Optional.empty());
 
     private static VmId vm(int number) {
         return new VmId(new UUID(7, number));
@@ -28,7 +28,8 @@ class DescriptionsTest {
         descriptions.refresh(running, vm -> {
             nowNs += CALL_NS;
             asked.add(vm);
-            return Optional.of("<domain><disk><source file='/" + running.get(vm) + "'/></disk></domain>");
+            return Optional.of(
+                    "<domain><devices><disk><source file='/" + running.get(vm) + "'/></disk></devices></domain>");
         });
         return List.copyOf(asked);
     }

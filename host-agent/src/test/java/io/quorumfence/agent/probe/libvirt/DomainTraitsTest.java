@@ -29,7 +29,7 @@ class DomainTraitsTest {
 
     @Test
     void namesDisksAndAllThatTheyAreBuiltOnButNoCd() {
-        assertThat(DomainTraits.of("""
+        assertThat(traits("""
                         <domain type='kvm' id='3'>
                           <devices>
                             <emulator>/usr/bin/qemu-system-x86_64</emulator>
@@ -69,7 +69,7 @@ class DomainTraitsTest {
         String cd = "<disk type='file' device='cdrom'><source file='/srv/iso/d.iso'/></disk>"
                 + "<disk type='network'><driver cache='writeback'/><source protocol='rbd' name='p/c'/></disk>";
         String disk = "<disk type='file' device='disk'>" + driver + "<source file='/srv/nfs1/a'/></disk>";
-        assertThat(DomainTraits.of("<domain><devices>" + disk + cd + "</devices></domain>")
+        assertThat(traits("<domain><devices>" + disk + cd + "</devices></domain>")
                         .orElseThrow()
                         .isCached())
                 .isEqualTo(cached);
@@ -78,7 +78,7 @@ class DomainTraitsTest {
     /** Qemu gives a copy up when its destination fails, and the guest goes on. */
     @Test
     void aCopyThatIsBeingMadeIsNoDiskOfTheVm() {
-        assertThat(DomainTraits.of("""
+        assertThat(traits("""
                         <domain><devices>
                           <disk type='file' device='disk'>
                             <source file='/srv/nfs1/a.qcow2'/>
@@ -107,16 +107,28 @@ class DomainTraitsTest {
                 .isEqualTo(DeclaredClass.PROTECTED);
     }
 
+    private static Optional<VmTraits> traits(String xml) {
+        return DomainTraits.of(xml, (pool, volume) -> Optional.empty());
+    }
+
+    @Test
+    void readsTheLongestChainThatLibvirtAllowsAndNoDiskInMetadata() {
+        String chain = "<backingStore><source file='/b'/>".repeat(200) + "</backingStore>".repeat(200);
+        String disk = "<disk><source file='/a'/>" + chain + "</disk>";
+        String xml = "<domain><metadata>" + disk + "</metadata><devices>" + disk + "</devices></domain>";
+        assertThat(traits(xml).orElseThrow().disks()).hasSize(201);
+    }
+
     private static DeclaredClass declared(String metadata) {
-        return DomainTraits.of("<domain><metadata>" + metadata + "</metadata></domain>")
+        return traits("<domain><metadata>" + metadata + "</metadata></domain>")
                 .orElseThrow()
                 .declared();
     }
 
     @Test
     void whatCannotBeReadIsNotKnown() {
-        assertThat(DomainTraits.of("<domain><devices>")).isEmpty();
-        assertThat(DomainTraits.of("<!DOCTYPE d [<!ENTITY x SYSTEM 'file:///etc/hostname'>]><domain>&x;</domain>"))
+        assertThat(traits("<domain><devices>")).isEmpty();
+        assertThat(traits("<!DOCTYPE d [<!ENTITY x SYSTEM 'file:///etc/hostname'>]><domain>&x;</domain>"))
                 .isEmpty();
     }
 

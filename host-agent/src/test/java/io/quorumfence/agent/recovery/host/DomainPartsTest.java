@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.host.DiskViews;
+import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.util.List;
@@ -24,8 +25,11 @@ class DomainPartsTest {
     }
 
     private static String parts(String xml) throws IOException {
-        Element domain = Xml.parse(xml);
-        return Stream.of(DiskXml.parts(domain), DeviceXml.parts(domain, domain), FirmwareState.places(domain))
+        DomainDefinition domain = DomainDefinition.parse(xml);
+        return Stream.of(
+                        DiskXml.parts(domain),
+                        DeviceXml.parts(domain.xml(), domain.xml()),
+                        FirmwareState.places(domain))
                 .flatMap(List::stream)
                 .map(part -> part.use() + " " + part.need() + (part.ids().isEmpty() ? "" : " " + part.ids()))
                 .collect(Collectors.joining("; "));
@@ -121,8 +125,8 @@ class DomainPartsTest {
     @Test
     void seesABlockJobFromItsBeginning() throws IOException {
         String job = "<disk><source file='/a'/><mirror job='active-commit'/><target dev='vda'/></disk>";
-        assertThat(DiskXml.blockJob(Xml.parse(domain(job)))).isEqualTo("a block commit of vda");
-        assertThat(DiskXml.blockJob(Xml.parse(domain(DISK)))).isEmpty();
+        assertThat(DiskXml.blockJob(DomainDefinition.parse(domain(job)))).isEqualTo("a block commit of vda");
+        assertThat(DiskXml.blockJob(DomainDefinition.parse(domain(DISK)))).isEmpty();
     }
 
     @Test
@@ -160,10 +164,10 @@ class DomainPartsTest {
     @Test
     void needsOnlyTheFirstCdOfABootListWithoutAHardDisk() throws IOException {
         String xml = "<domain><os><boot dev='cdrom'/></os><devices>" + DISK + CDROM + CDROM + "</devices></domain>";
-        assertThat(DiskXml.parts(Xml.parse(xml)))
+        assertThat(DiskXml.parts(DomainDefinition.parse(xml)))
                 .extracting(Part::use)
                 .endsWith(Part.Use.AS_AT_HOME, Part.Use.OPTIONAL);
-        assertThat(DiskXml.parts(Xml.parse(xml.replace("</os>", "<boot dev='hd'/></os>"))))
+        assertThat(DiskXml.parts(DomainDefinition.parse(xml.replace("</os>", "<boot dev='hd'/></os>"))))
                 .extracting(Part::use)
                 .endsWith(Part.Use.OPTIONAL, Part.Use.OPTIONAL);
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -126,8 +127,8 @@ class LibvirtHypervisorTest {
     @ParameterizedTest
     @CsvSource({"nfs4 n:/ rw, false", "nfs n:/ rw, true", "nfs n:/ nolock, false", "xfs d rw, false"})
     void warnsOfLocksThatOutliveAHost(String mount, boolean warned) throws IOException {
-        VmProfile profile = DomainXml.profile(
-                new Definition(XML, "", false), DiskXml.parts(Xml.parse(XML)), IdentitiesTest.mounts("/", mount));
+        DomainDefinition domain = DomainDefinition.parse(XML);
+        VmProfile profile = DomainXml.profile(domain, "", DiskXml.parts(domain), IdentitiesTest.mounts("/", mount));
         assertThat(profile.warnings().toString().contains("NFSv3")).isEqualTo(warned);
     }
 
