@@ -4,6 +4,7 @@ import io.quorumfence.agent.blocklist.core.AgentSight;
 import io.quorumfence.agent.blocklist.core.BlocklistCommand;
 import io.quorumfence.agent.blocklist.core.BlocklistCore;
 import io.quorumfence.agent.blocklist.core.BlocklistInput;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
@@ -28,11 +29,8 @@ final class BlocklistLoop {
     private final LongSupplier nowNs;
     private final Outlets outlets;
     /** One thread for the call under way, the other for ticks. */
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2, task -> {
-        Thread thread = new Thread(task, "blocklist");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(2, task -> Threads.daemon("blocklist", task));
 
     /** None of them may block. */
     record Outlets(Consumer<Observation> inbox, Consumer<ReplyCommand> callers, Consumer<DeliverAlert> alerts) {}

@@ -4,6 +4,7 @@ import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.effect.storage.StorageProbe;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.config.Profile;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.StorageId;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -98,10 +98,7 @@ public final class StorageCheck implements Callable<Integer> {
 
     private boolean check(StorageSpec storage) throws InterruptedException {
         try (StorageProbe probe = new StorageProbe(storage, Natives.directory())) {
-            FutureTask<StorageProbe.Result> measuring = new FutureTask<>(probe::measure);
-            Thread thread = new Thread(measuring, "check-" + storage.id());
-            thread.setDaemon(true);
-            thread.start();
+            var measuring = Threads.call("check-" + storage.id(), probe::measure);
             return judge(storage, measuring.get(limitSeconds, TimeUnit.SECONDS));
         } catch (TimeoutException e) {
             return say(storage, false, "no result in " + limitSeconds + " s");

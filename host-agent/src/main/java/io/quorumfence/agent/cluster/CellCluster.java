@@ -2,6 +2,7 @@ package io.quorumfence.agent.cluster;
 
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.quorumfence.agent.api.MemberTls;
+import io.quorumfence.agent.host.Threads;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -36,8 +37,8 @@ public final class CellCluster {
     private final Optional<MemberTls> tls;
     private final Promise<Void> closed = Promise.promise();
     /** Once it is shut down, it drops further tasks. */
-    private final ScheduledExecutorService starter =
-            new ScheduledThreadPoolExecutor(1, CellCluster::threadOf, new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService starter = new ScheduledThreadPoolExecutor(
+            1, task -> Threads.daemon("qf-cluster", task), new ThreadPoolExecutor.DiscardPolicy());
 
     private volatile @Nullable ClusterNode joined;
     private volatile boolean started;
@@ -175,11 +176,5 @@ public final class CellCluster {
                     why,
                     RETRY_MS);
         }
-    }
-
-    private static Thread threadOf(Runnable task) {
-        Thread made = new Thread(task, "qf-cluster");
-        made.setDaemon(true);
-        return made;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.cluster;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.LockAnswer;
 import io.quorumfence.model.command.LocalCommand;
@@ -10,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -80,14 +80,7 @@ public final class CourtesyLock {
     private final LongSupplier nowNs;
     private final Map<HostId, Hold> holds = new HashMap<>();
     /** At most two tasks a suspect; once closed it takes none, and the timer answers. */
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            CourtesyLock::threadOf,
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPoolExecutor thread = Threads.serial("qf-courtesy-lock", 1024);
 
     /**
      * @param vertx the agent's, for timers
@@ -100,6 +93,7 @@ public final class CourtesyLock {
 
     CourtesyLock(
             Supplier<Optional<ClusterLocks>> cluster, Vertx vertx, Consumer<Observation> inbox, LongSupplier nowNs) {
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.cluster = cluster;
         this.vertx = vertx;
         this.inbox = inbox;
@@ -198,12 +192,6 @@ public final class CourtesyLock {
                     .sorted()
                     .toList();
         }
-    }
-
-    private static Thread threadOf(Runnable task) {
-        Thread made = new Thread(task, "qf-courtesy-lock");
-        made.setDaemon(true);
-        return made;
     }
 
     private static boolean isOver(Hold known, long atNs) {

@@ -1,10 +1,10 @@
 package io.quorumfence.agent.doctor;
 
+import io.quorumfence.agent.host.Threads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /** Does blocking work for several hosts at once. */
@@ -16,7 +16,7 @@ public final class Parallel {
 
     /** The results in order. If some fail, all still finish, and the first failure is thrown. */
     public static <T, R> List<R> map(List<T> items, Function<T, R> work) {
-        ExecutorService threads = Executors.newFixedThreadPool(WIDTH);
+        ExecutorService threads = Threads.queueing("hosts", WIDTH);
         try {
             List<CompletableFuture<R>> results = items.stream()
                     .map(item -> CompletableFuture.supplyAsync(() -> work.apply(item), threads))

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.doctor;
 
 import io.quorumfence.agent.effect.local.ProgramRun;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.host.Uplinks;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellConfig;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
@@ -47,13 +47,9 @@ final class SharedLinkCheck {
 
     /** Runs on a thread of its own, because a name server or the file system of ceph.conf may hang. */
     static Finding ofHost(CellConfig cell) throws InterruptedException {
-        FutureTask<Finding> task =
-                new FutureTask<>(() -> new SharedLinkCheck(cell, new StorageEndpoints(Path.of("/"))).judge());
-        Thread thread = new Thread(task, CHECK);
-        thread.setDaemon(true);
-        thread.start();
         try {
-            return task.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            return Threads.call(CHECK, () -> new SharedLinkCheck(cell, new StorageEndpoints(Path.of("/"))).judge())
+                    .get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return Finding.note(
                     CHECK,

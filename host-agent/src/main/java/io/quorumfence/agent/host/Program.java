@@ -36,6 +36,7 @@ public final class Program {
     }
 
     private final ProcessBuilder builder;
+    private boolean killsDescendants = true;
     private @Nullable Process last;
 
     private Program(List<String> words) {
@@ -57,6 +58,12 @@ public final class Program {
         return program;
     }
 
+    /** For a program whose children must finish their work even if it is killed. */
+    public Program sparingDescendants() {
+        killsDescendants = false;
+        return this;
+    }
+
     /**
      * Empty if it did not finish within the limit. It is then killed with its descendants. As long as it cannot be
      * killed, as on a hung device, later runs are empty at once.
@@ -76,11 +83,35 @@ public final class Program {
             return await(process, endNs);
         } finally {
             if (process.isAlive()) {
-                List<ProcessHandle> descendants = process.descendants().toList();
+                List<ProcessHandle> descendants =
+                        killsDescendants ? process.descendants().toList() : List.of();
                 process.toHandle().destroyForcibly();
                 descendants.forEach(ProcessHandle::destroyForcibly);
             }
         }
+    }
+
+    /** As {@link #run}, but throws if it did not finish. */
+    public Ended finish(String input, Duration limit) throws IOException {
+        try {
+            return run(input, limit).orElseThrow(() -> failure("killed after " + limit.toMillis() + " ms"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw failure("interrupted");
+        }
+    }
+
+    /** Throws unless it ends with 0. Its output goes to /dev/null, so it can still print after the agent has ended. */
+    public void execute(String input, Duration limit) throws IOException {
+        builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectErrorStream(true);
+        Ended ended = finish(input, limit);
+        if (ended.code() != 0) {
+            throw failure(ended.toString());
+        }
+    }
+
+    private IOException failure(String what) {
+        return new IOException(builder.command().get(0) + ": " + what);
     }
 
     /**
@@ -122,14 +153,10 @@ public final class Program {
             process.getOutputStream().close();
             return;
         }
-        Thread writer = new Thread(
-                () -> {
-                    try (PrintWriter in = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8))) {
-                        in.print(input);
-                    }
-                },
-                "program-input");
-        writer.setDaemon(true);
-        writer.start();
+        Threads.start("program-input", () -> {
+            try (PrintWriter in = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8))) {
+                in.print(input);
+            }
+        });
     }
 }

@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Named daemon threads and bounded pools. Each feature makes its own, so that none waits for another's work. */
 public final class Threads {
+    /** A pool size at which each hung disk of a large host can hold a thread without delaying other work. */
+    public static final int ONE_PER_DISK = 2048;
+
     private Threads() {}
 
     /** A thread that is not started yet. */

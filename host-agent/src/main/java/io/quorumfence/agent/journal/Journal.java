@@ -1,5 +1,6 @@
 package io.quorumfence.agent.journal;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.journal.JournalWriter.Dropped;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.Observation;
@@ -64,8 +65,7 @@ public final class Journal implements AutoCloseable {
         this.writer = new JournalWriter(spec);
         this.alarm = alarm;
         this.troubles = new Troubles(alarm);
-        this.thread = new Thread(this::run, "journal");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("journal", this::run);
     }
 
     /** Returns at once; the files are looked at by the journal's thread, and appends wait for it in the queue. */

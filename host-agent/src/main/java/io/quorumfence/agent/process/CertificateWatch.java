@@ -3,6 +3,7 @@ package io.quorumfence.agent.process;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.config.Secrets;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.EffectObservation.CertificatesRead;
 import io.quorumfence.model.observation.Observation;
@@ -19,9 +20,7 @@ public final class CertificateWatch {
     private CertificateWatch() {}
 
     static void start(AgentConfig.Security security, HostId host, Consumer<Observation> inbox) {
-        Thread thread = new Thread(() -> watch(security, host, inbox), "certificates");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("certificates", () -> watch(security, host, inbox));
     }
 
     private static void watch(AgentConfig.Security security, HostId host, Consumer<Observation> inbox) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.VmId;
@@ -7,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,7 @@ final class HostActions {
     }
 
     private final Host host;
-    private final Semaphore turns = new Semaphore(AT_ONCE, true);
+    private final Executor threads = Threads.queueing("recovery-actions", AT_ONCE);
     /** When an action that scans repeat may begin again. */
     private final Map<HostAction, Long> notBeforeNs = new ConcurrentHashMap<>();
 
@@ -38,7 +39,7 @@ final class HostActions {
         } else if (action instanceof HostAction.EndPermit end) {
             host.permits().end(end.permit(), true);
         } else if (action instanceof HostAction.Restore restore) {
-            host.threads().execute(() -> {
+            threads.execute(() -> {
                 run(
                         restore.vm(),
                         "apply the autostart and snapshots",
@@ -81,7 +82,7 @@ final class HostActions {
     private void once(HostAction action, VmId vm, String what, Work work) {
         notBeforeNs.values().removeIf(atNs -> atNs != Long.MAX_VALUE && System.nanoTime() - atNs >= 0);
         if (notBeforeNs.putIfAbsent(action, Long.MAX_VALUE) == null) {
-            host.threads().execute(() -> {
+            threads.execute(() -> {
                 boolean isDone = run(vm, what, work);
                 notBeforeNs.put(action, System.nanoTime() + (isDone ? RETRY_NS / 10 : RETRY_NS));
             });
@@ -89,7 +90,6 @@ final class HostActions {
     }
 
     private boolean run(VmId vm, String what, Work work) {
-        turns.acquireUninterruptibly();
         try (Hypervisor.Session session = host.hypervisor().connect()) {
             work.run(session);
             return true;
@@ -97,7 +97,6 @@ final class HostActions {
             LOG.warn("recovery cannot {} of VM {}: {}", what, vm, e.getMessage());
             return false;
         } finally {
-            turns.release();
             host.hypervisor().invalidate(vm);
         }
     }

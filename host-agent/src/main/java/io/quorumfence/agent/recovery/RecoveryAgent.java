@@ -4,6 +4,7 @@ import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
@@ -35,7 +36,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,8 +62,8 @@ public final class RecoveryAgent {
     private final Spec spec;
     private final CorePermits permits;
     private final Replica replica;
-    private final Executor threads = Executors.newCachedThreadPool(RecoveryAgent::daemon);
-    private final Executor calls = Executors.newSingleThreadExecutor(RecoveryAgent::daemon);
+    private final Executor threads = Threads.queueing("recovery", Threads.ONE_PER_DISK);
+    private final Executor calls = Threads.queueing("recovery-calls", 1);
     private final AtomicBoolean isEnabled = new AtomicBoolean();
     private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
     private final CompletableFuture<Boolean> known = new CompletableFuture<>();
@@ -308,11 +308,5 @@ public final class RecoveryAgent {
                 return;
             }
         }
-    }
-
-    private static Thread daemon(Runnable work) {
-        Thread thread = new Thread(work, "recovery");
-        thread.setDaemon(true);
-        return thread;
     }
 }

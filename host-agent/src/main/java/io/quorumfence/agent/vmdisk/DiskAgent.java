@@ -3,6 +3,7 @@ package io.quorumfence.agent.vmdisk;
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.vmdisk.core.DiskAlert;
 import io.quorumfence.agent.vmdisk.core.DiskCalls;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ public final class DiskAgent {
 
     private final DiskWatch.Spec spec;
     private final DiskWatch watch;
-    private final Executor calls = Executors.newSingleThreadExecutor(DiskWatch::daemon);
+    private final Executor calls = Threads.queueing("vm-disk-calls", 1);
     private final DiskPeers peers;
     private final Consumer<Observation> inbox;
     private final Consumer<LocalCommand> deliverAlert;

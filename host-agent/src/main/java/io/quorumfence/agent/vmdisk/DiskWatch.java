@@ -1,5 +1,6 @@
 package io.quorumfence.agent.vmdisk;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.vmdisk.core.DiskAlert;
 import io.quorumfence.agent.vmdisk.core.DiskCalls;
 import io.quorumfence.agent.vmdisk.core.DiskCommand;
@@ -12,10 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,9 +29,8 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
     private final Spec spec;
     private final Outlets outlets;
     private final DiskCore core;
-    private final ExecutorService threads = Executors.newCachedThreadPool(DiskWatch::daemon);
-    private final ThreadPoolExecutor resumes = new ThreadPoolExecutor(
-            RESUMES_AT_ONCE, RESUMES_AT_ONCE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), DiskWatch::daemon);
+    private final ExecutorService threads = Threads.queueing("vm-disks", Threads.ONE_PER_DISK);
+    private final ExecutorService resumes = Threads.queueing("vm-resumes", RESUMES_AT_ONCE);
     private final LibvirtGuests guests;
     private final DiskChecks checks;
     private volatile Set<VmId> troubled = Set.of();
@@ -61,7 +57,6 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
         core = new DiskCore(spec.settings());
         guests = new LibvirtGuests(spec.uri(), spec.nowNs(), this, this::take);
         checks = new DiskChecks(spec.lane(), "drbdsetup", guests::cephKey, threads, this::take);
-        resumes.allowCoreThreadTimeOut(true);
     }
 
     /** Returns at once. */
@@ -149,11 +144,5 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
             take(new DiskInput.ResumeEnded(resume.vm()));
             guests.changed();
         }
-    }
-
-    static Thread daemon(Runnable work) {
-        Thread thread = new Thread(work, "vm-disks");
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -3,6 +3,7 @@ package io.quorumfence.agent.vmdisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.vmdisk.core.DiskCommand.Request;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskChecksTest {
     private static final DiskSource DRBD = new DiskSource(Kind.DRBD, "/dev/drbd1000", List.of(), true, null);
-    private static final Executor THREADS = work -> DiskWatch.daemon(work).start();
+    private static final Executor THREADS = work -> Threads.start("vm-disks", work);
 
     private final BlockingQueue<DiskInput> answers = new LinkedBlockingQueue<>();
 

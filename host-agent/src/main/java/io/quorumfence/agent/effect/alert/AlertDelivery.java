@@ -58,7 +58,7 @@ public final class AlertDelivery implements AutoCloseable {
         long timeoutMs = spec.timeout().toMillis();
         spec.webhook().ifPresent(url -> channels.add(new WebhookChannel(vertx, url, spec.tokenFile(), timeoutMs)));
         if (!spec.command().isEmpty()) {
-            channels.add(new CommandChannel(vertx, spec.command(), timeoutMs));
+            channels.add(new CommandChannel(spec.command(), spec.timeout()));
         }
         Gauge.builder("quorumfence.alerts.pending", pending, AtomicInteger::get)
                 .description("alerts that no receiver has taken yet")

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.AgedClaim;
 import io.quorumfence.model.FenceToken;
@@ -14,10 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -32,17 +30,11 @@ public final class AgedClaimsFile {
 
     private final Path file;
     /** While the disk hangs, only the newest lists wait. */
-    private final Executor lane = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(2),
-            AgedClaimsFile::thread,
-            new ThreadPoolExecutor.DiscardOldestPolicy());
+    private final ThreadPoolExecutor lane = Threads.serial(NAME, 2);
 
     public AgedClaimsFile(Path directory) {
         file = directory.resolve(NAME);
+        lane.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardOldestPolicy());
     }
 
     /** Tells the core what the file holds, if there is one. Damaged lines are left out. */
@@ -77,11 +69,5 @@ public final class AgedClaimsFile {
                 LOG.warn("cannot write {}: {}; old fence claims count again after a restart", file, Causes.of(e));
             }
         });
-    }
-
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, NAME);
-        thread.setDaemon(true);
-        return thread;
     }
 }

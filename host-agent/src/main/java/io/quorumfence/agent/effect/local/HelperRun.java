@@ -1,21 +1,16 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Program;
 import io.quorumfence.model.Incarnation;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** One question to the fence helper about this host itself. Blocks for as long as the helper needs, 10 s at most. */
 final class HelperRun {
     /** The helper ends by itself within 4 s. */
-    private static final long LIMIT_S = 10;
-
-    private static final int ANSWER_MAX = 2 << 20;
+    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private final VmStopperSpec spec;
     private final Supplier<Optional<Incarnation>> life;
@@ -45,30 +40,13 @@ final class HelperRun {
     }
 
     private String call(Incarnation now, String vms) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(spec.command());
-        builder.environment().clear();
-        builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
-        builder.directory(Path.of("/").toFile());
-        Process process = builder.start();
-        Future<?> unused = process.onExit().orTimeout(LIMIT_S, TimeUnit.SECONDS).exceptionally(late -> {
-            process.destroyForcibly();
-            return process;
-        });
-        try {
-            String request = "fence v1 boot=" + now.bootId() + " counter=" + now.counter() + " vms=" + vms + "\n";
-            process.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            process.getOutputStream().close();
-            String answer = read(process.getInputStream());
-            if (answer.isEmpty()) {
-                throw new IOException(read(process.getErrorStream()).strip());
-            }
-            return answer;
-        } finally {
-            process.destroyForcibly();
+        String request = "fence v1 boot=" + now.bootId() + " counter=" + now.counter() + " vms=" + vms + "\n";
+        // Only the helper's readers can prove later that a killed VM's last writes have ended.
+        Program.Ended ended =
+                Program.isolated(spec.command()).sparingDescendants().finish(request, LIMIT);
+        if (ended.out().isEmpty()) {
+            throw new IOException(ended.err().strip());
         }
-    }
-
-    private static String read(InputStream in) throws IOException {
-        return new String(in.readNBytes(ANSWER_MAX), StandardCharsets.UTF_8);
+        return ended.out();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Hook;
 import io.quorumfence.model.ReplyId;
@@ -32,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -72,10 +72,8 @@ public final class HookServer implements AutoCloseable {
     private final AtomicLong lastId = new AtomicLong();
     private final HookAnswers answers = new HookAnswers();
     private final Map<ReplyId, CompletableFuture<ReplyCommand>> waiting = new ConcurrentHashMap<>();
-    private final ThreadPoolExecutor calls = new ThreadPoolExecutor(
-            0, AT_ONCE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> thread(work, "hook-call"));
-    private final ScheduledThreadPoolExecutor patience =
-            new ScheduledThreadPoolExecutor(1, work -> thread(work, "hook-patience"));
+    private final ThreadPoolExecutor calls = Threads.refusing("hook-call", AT_ONCE);
+    private final ScheduledThreadPoolExecutor patience = Threads.timer("hook-patience");
     private volatile Optional<ServerSocketChannel> server = Optional.empty();
     /** Said once, and not each second. */
     private volatile boolean troubled;
@@ -149,7 +147,7 @@ public final class HookServer implements AutoCloseable {
 
     /** Returns at once. The disk and the socket are waited for aside. */
     public void start() {
-        thread(this::serve, "hook").start();
+        Threads.start("hook", this::serve);
     }
 
     /** Hands the core's answer to the hook that waits for it; one that comes too late is dropped. */
@@ -380,11 +378,5 @@ public final class HookServer implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("a socket of the hook did not close: {}", Causes.of(e));
         }
-    }
-
-    private static Thread thread(Runnable work, String name) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

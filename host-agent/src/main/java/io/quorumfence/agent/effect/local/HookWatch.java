@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
 import java.util.function.Consumer;
@@ -18,9 +19,7 @@ public final class HookWatch implements Runnable {
     }
 
     public void start() {
-        Thread thread = new Thread(this, "hook-watch");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("hook-watch", this);
     }
 
     @Override

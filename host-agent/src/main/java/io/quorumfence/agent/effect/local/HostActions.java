@@ -1,5 +1,7 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Program;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.command.LocalCommand.ActOnHost;
 import io.quorumfence.model.observation.EffectObservation.HostActed;
@@ -9,12 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -48,12 +49,7 @@ public final class HostActions implements AutoCloseable {
     private final Spec spec;
     private final java.util.function.LongSupplier clockNs;
     private final Consumer<Observation> sink;
-    private final ExecutorService lane =
-            new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), work -> {
-                Thread thread = new Thread(work, "host-action");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final ExecutorService lane = Threads.serial("host-action", 1);
 
     public HostActions(Spec spec, java.util.function.LongSupplier clockNs, Consumer<Observation> sink) {
         this.spec = spec;
@@ -110,28 +106,8 @@ public final class HostActions implements AutoCloseable {
     }
 
     private String run(List<String> argv, long leftMs) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(argv)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .directory(Path.of("/").toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
-        Process process = builder.start();
-        try {
-            process.getOutputStream().close();
-            if (process.waitFor(leftMs, TimeUnit.MILLISECONDS)) {
-                if (process.exitValue() != 0) {
-                    throw new IOException(argv.get(0) + ": exit code " + process.exitValue());
-                }
-                return argv.get(0) + " done";
-            }
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
-            throw new IOException(argv.get(0) + ": killed after " + leftMs + " ms");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(argv.get(0) + ": interrupted", e);
-        }
+        Program.isolated(argv).execute("", Duration.ofMillis(leftMs));
+        return argv.get(0) + " done";
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,17 +68,13 @@ final class KeeperStarter {
         if (!starting.compareAndSet(false, true)) {
             return;
         }
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        work.run();
-                    } finally {
-                        starting.set(false);
-                    }
-                },
-                "keeper-start");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("keeper-start", () -> {
+            try {
+                work.run();
+            } finally {
+                starting.set(false);
+            }
+        });
     }
 
     private void startAndReport() {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.SelfFenceMemory;
 import io.quorumfence.model.command.LocalCommand.StoreMemory;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -45,8 +45,7 @@ public final class SelfFenceFile implements AutoCloseable {
     private final Path disk;
     private final Path tmpfs;
     private final Consumer<Observation> sink;
-    private final ThreadPoolExecutor lane = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), SelfFenceFile::thread);
+    private final ThreadPoolExecutor lane = Threads.serial("self-fence-file", QUEUE_MAX);
     private volatile boolean armedOnDisk;
 
     /** What was found; not intact when there may be something that cannot be read. */
@@ -173,12 +172,6 @@ public final class SelfFenceFile implements AutoCloseable {
             throw new IllegalArgumentException("'" + word + "' is neither true nor false");
         }
         return word.equals("true");
-    }
-
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "self-fence-file");
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override

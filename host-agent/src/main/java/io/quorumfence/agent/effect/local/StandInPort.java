@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.command.LocalCommand.BriefStandIn;
 import io.quorumfence.model.observation.LocalObservation.StandInChecked;
@@ -121,9 +122,7 @@ public final class StandInPort {
             inbox.accept(new StandInChecked(trouble));
             return;
         }
-        Thread thread = new Thread(() -> keepRunning(program, inbox), "stand-in-watch");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("stand-in-watch", () -> keepRunning(program, inbox));
     }
 
     private void keepRunning(Path program, Consumer<Observation> inbox) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.Incarnation;
@@ -25,11 +26,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,8 +71,7 @@ public final class TmpfsState implements AutoCloseable {
         this.files = files;
         this.bootId = bootId;
         this.sink = sink;
-        this.lane = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), TmpfsState::thread);
+        this.lane = Threads.serial("tmpfs-state", QUEUE_MAX);
     }
 
     /**
@@ -290,12 +287,6 @@ public final class TmpfsState implements AutoCloseable {
             LOG.error("state on tmpfs not stored: {}", Causes.of(e));
             return false;
         }
-    }
-
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "tmpfs-state");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** One store. */

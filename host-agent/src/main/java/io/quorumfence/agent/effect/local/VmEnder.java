@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand.EndVms;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -25,11 +25,7 @@ public final class VmEnder implements AutoCloseable {
 
     private final HelperRun helper;
     private final Consumer<Observation> sink;
-    private final ExecutorService lane = Executors.newSingleThreadExecutor(work -> {
-        Thread thread = new Thread(work, "vm-end");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService lane = Threads.queueing("vm-end", 1);
 
     /** @param life the incarnation that stands in the run directory: the helper acts for no other */
     public VmEnder(VmStopperSpec spec, Supplier<Optional<Incarnation>> life, Consumer<Observation> sink) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation.FreezeFinished;
 import io.quorumfence.model.observation.EffectObservation.ResumeFinished;
@@ -9,7 +10,6 @@ import io.quorumfence.model.observation.Observation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 public final class VmFreezer implements AutoCloseable {
     private final FreezeProgram program;
     private final Consumer<Observation> inbox;
-    private final ExecutorService commands = thread("vm-freezer");
+    private final ExecutorService commands = Threads.queueing("vm-freezer", 1);
     /** Of its own, so that no freeze waits for a check. */
-    private final ExecutorService checks = thread("freeze-check");
+    private final ExecutorService checks = Threads.queueing("freeze-check", 1);
 
     public VmFreezer(FreezeProgram program, Consumer<Observation> inbox) {
         this.program = program;
@@ -70,13 +70,5 @@ public final class VmFreezer implements AutoCloseable {
     public void close() {
         commands.shutdown();
         checks.shutdownNow();
-    }
-
-    private static ExecutorService thread(String name) {
-        return Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        });
     }
 }

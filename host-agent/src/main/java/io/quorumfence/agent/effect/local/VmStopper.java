@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.VmId;
@@ -10,12 +11,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -35,11 +34,9 @@ public final class VmStopper implements AutoCloseable {
     private final HelperRun helper;
     private final NanoClock clock;
     private final Consumer<Observation> sink;
-    private final ScheduledThreadPoolExecutor deadlines =
-            new ScheduledThreadPoolExecutor(1, work -> daemon(work, "vm-stop-deadline"));
+    private final ScheduledThreadPoolExecutor deadlines = Threads.timer("vm-stop-deadline");
     /** One run, and one that waits: whoever asks in between is served by that one. */
-    private final ExecutorService lane = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), work -> daemon(work, "vm-stop"));
+    private final ExecutorService lane = Threads.serial("vm-stop", 1);
 
     /** @param life the incarnation that stands in the run directory: the helper acts for no other */
     public VmStopper(
@@ -95,11 +92,5 @@ public final class VmStopper implements AutoCloseable {
             LOG.error("self-fence: {}", e.getMessage());
             return NOT_VERIFIED;
         }
-    }
-
-    private static Thread daemon(Runnable work, String name) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

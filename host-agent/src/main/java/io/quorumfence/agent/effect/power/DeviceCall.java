@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.power;
 
+import io.quorumfence.agent.host.Program;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.PowerAction;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeviceCall {
     private static final int SECRET_MAX = 4_096;
-    private static final long SECRET_SECONDS = 2;
+    private static final Duration SECRET_LIMIT = Duration.ofSeconds(2);
 
     private final PowerSpec spec;
     private final PowerDevice device;
@@ -149,25 +151,11 @@ final class DeviceCall {
     }
 
     private static String ofCommand(List<String> command) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .directory(Path.of("/").toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
-        Process process = builder.start();
-        try {
-            process.getOutputStream().close();
-            if (!process.waitFor(SECRET_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IOException("no password");
-            }
-            return first(process.getInputStream().readNBytes(SECRET_MAX));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted");
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+        Program.Ended ended = Program.isolated(command).finish("", SECRET_LIMIT);
+        if (ended.code() != 0) {
+            throw new IOException("no password");
         }
+        return first(ended.out().lines().findFirst().orElse("").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Says why, and never what. */

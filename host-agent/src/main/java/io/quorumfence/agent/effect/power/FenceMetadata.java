@@ -1,14 +1,12 @@
 package io.quorumfence.agent.effect.power;
 
+import io.quorumfence.agent.host.Program;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -18,8 +16,6 @@ final class FenceMetadata {
     /** An agent that cuts a fabric or revokes a reservation asks to be switched on again automatically. */
     private static final Pattern UNFENCING =
             Pattern.compile("<action\\s[^>]*\\b(?:automatic|required)\\s*=\\s*[\"'](?:1|true)[\"']");
-
-    private static final int METADATA_MAX = 1 << 20;
 
     private final PowerSpec spec;
     private final Map<String, String> lastRead = new ConcurrentHashMap<>();
@@ -49,32 +45,13 @@ final class FenceMetadata {
 
     /** Empty when the agent could not be run to its end. */
     private Optional<String> read(String agent) {
-        ProcessBuilder builder = new ProcessBuilder(spec.agents().resolve(agent).toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .directory(Path.of("/").toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
+        Program program = Program.isolated(List.of(spec.agents().resolve(agent).toString()));
         try {
-            Process process = builder.start();
-            CompletableFuture<Process> ended =
-                    process.onExit().orTimeout(spec.timeout().toMillis(), TimeUnit.MILLISECONDS);
-            CompletableFuture<Process> unused = ended.exceptionally(late -> killed(process));
-            process.getOutputStream().write("action=metadata\n".getBytes(StandardCharsets.US_ASCII));
-            process.getOutputStream().close();
-            String text = new String(process.getInputStream().readNBytes(METADATA_MAX), StandardCharsets.UTF_8);
-            if (ended.isCompletedExceptionally()) {
-                return Optional.empty();
-            }
+            String text = program.finish("action=metadata\n", spec.timeout()).out();
             lastRead.merge(agent, text, (before, now) -> now.isBlank() ? before : now);
             return Optional.of(text);
         } catch (IOException e) {
             return Optional.empty();
         }
-    }
-
-    /** With its children, for whoever holds its output holds up its reader. */
-    private static Process killed(Process process) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        return process.destroyForcibly();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.power;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
@@ -23,11 +24,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,14 +47,13 @@ public final class PowerFencer implements AutoCloseable {
     private final FenceMetadata metadata;
     private final NanoClock clock;
     private final Consumer<Observation> sink;
-    private final ExecutorService hosts = pool(HOSTS_MAX, "power-host");
-    private final ExecutorService devices = pool(DEVICES_MAX, "fence-device");
+    private final ExecutorService hosts = Threads.refusing("power-host", HOSTS_MAX);
+    private final ExecutorService devices = Threads.refusing("fence-device", DEVICES_MAX);
     /** In quiet times hosts wait for their turn, and never for a thread that a fence needs. */
-    private final ExecutorService quiet = Executors.newFixedThreadPool(LOOKS_MAX, work -> daemon(work, "power-look"));
+    private final ExecutorService quiet = Threads.queueing("power-look", LOOKS_MAX);
 
     private final Set<HostId> due = ConcurrentHashMap.newKeySet();
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, work -> daemon(work, "power-timer"));
+    private final ScheduledThreadPoolExecutor timer = Threads.timer("power-timer");
     private final Map<FenceToken, HostCall> running = new HashMap<>();
     private final Set<FenceToken> ended = new HashSet<>();
     private final Map<HostId, Look> looks = new ConcurrentHashMap<>();
@@ -69,17 +66,6 @@ public final class PowerFencer implements AutoCloseable {
         metadata = new FenceMetadata(spec);
         this.clock = clock;
         this.sink = sink;
-    }
-
-    private static ExecutorService pool(int most, String name) {
-        return new ThreadPoolExecutor(
-                0, most, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> daemon(work, name));
-    }
-
-    private static Thread daemon(Runnable work, String name) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Looks at every device now and every so often; changes nothing. */
@@ -219,16 +205,13 @@ public final class PowerFencer implements AutoCloseable {
     }
 
     private void awaitFree(HostId host, Runnable then) {
-        Thread waiter = daemon(
-                () -> {
-                    if (isFree(host)) {
-                        then.run();
-                    } else {
-                        timer.schedule(() -> awaitFree(host, then), FREE_AGAIN_MS, TimeUnit.MILLISECONDS);
-                    }
-                },
-                "power-end");
-        waiter.start();
+        Threads.start("power-end", () -> {
+            if (isFree(host)) {
+                then.run();
+            } else {
+                timer.schedule(() -> awaitFree(host, then), FREE_AGAIN_MS, TimeUnit.MILLISECONDS);
+            }
+        });
     }
 
     /** Blocks until no process of this host asks that host's devices; false when that could not be told. */
@@ -264,7 +247,7 @@ public final class PowerFencer implements AutoCloseable {
 
     /** For one look by hand. */
     public static PowerChecked lookOnce(PowerSpec spec, HostId host, NanoClock clock) {
-        ExecutorService threads = pool(DEVICES_MAX, "fence-device");
+        ExecutorService threads = Threads.refusing("fence-device", DEVICES_MAX);
         try {
             return new PowerCheck(spec, new FenceMetadata(spec), clock, threads).of(host);
         } finally {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.ssh;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.config.SshTarget;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,19 +115,14 @@ final class FenceAttempt {
             return;
         }
         running.put(session, nowNs + spec.handshakeLimit().toNanos());
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        ended.add(new Ended(
-                                session,
-                                session.run(config, key, request, () -> winner.compareAndSet(null, session), inTime)));
-                    } finally {
-                        threads.release();
-                    }
-                },
-                "ssh-" + session.address());
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("ssh-" + session.address(), () -> {
+            try {
+                ended.add(new Ended(
+                        session, session.run(config, key, request, () -> winner.compareAndSet(null, session), inTime)));
+            } finally {
+                threads.release();
+            }
+        });
     }
 
     /** Once: the winner gets its time, the others are not needed any more. */

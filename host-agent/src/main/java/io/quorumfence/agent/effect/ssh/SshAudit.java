@@ -3,6 +3,7 @@ package io.quorumfence.agent.effect.ssh;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.LocalCommand.FenceBySsh;
@@ -14,10 +15,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +32,7 @@ final class SshAudit implements AutoCloseable {
 
     private final Path file;
     private final JsonMapper json = new JsonMapper();
-    private final ExecutorService lane =
-            new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), SshAudit::thread);
+    private final ExecutorService lane = Threads.serial("ssh-audit", QUEUE_MAX);
 
     SshAudit(Path file) {
         this.file = file;
@@ -91,11 +89,5 @@ final class SshAudit implements AutoCloseable {
         } catch (IOException e) {
             LOG.error("ssh audit: a line was lost: {}", Causes.of(e));
         }
-    }
-
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "ssh-audit");
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.effect.ssh;
 
 import io.quorumfence.agent.effect.local.HelperLine;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.config.SshTarget;
 import io.quorumfence.model.Proof;
@@ -19,10 +20,7 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +42,6 @@ public final class SshFencer implements AutoCloseable {
     private final SshAccess access;
     private final SshAudit audit;
     private final Semaphore sessionThreads = new Semaphore(SESSIONS_MAX);
-    private final AtomicInteger threadNumber = new AtomicInteger();
     private final ExecutorService pool;
 
     public SshFencer(SshFenceSpec spec, NanoClock clock, Consumer<Observation> sink) {
@@ -53,13 +50,7 @@ public final class SshFencer implements AutoCloseable {
         this.sink = sink;
         this.access = new SshAccess(spec.keyFile());
         this.audit = new SshAudit(spec.auditFile());
-        this.pool = new ThreadPoolExecutor(
-                0,
-                ATTEMPTS_MAX,
-                30,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                work -> daemon(work, "ssh-fence-" + threadNumber.incrementAndGet()));
+        this.pool = Threads.refusing("ssh-fence", ATTEMPTS_MAX);
     }
 
     /**
@@ -67,18 +58,13 @@ public final class SshFencer implements AutoCloseable {
      * log when the key is unusable.
      */
     public void warmUp() {
-        daemon(
-                        () -> {
-                            try {
-                                SshWarmUp.run(access.get());
-                            } catch (IOException e) {
-                                LOG.error(
-                                        "{}; SSH fencing from this host does not work until this is fixed",
-                                        e.getMessage());
-                            }
-                        },
-                        "ssh-warm-up")
-                .start();
+        Threads.start("ssh-warm-up", () -> {
+            try {
+                SshWarmUp.run(access.get());
+            } catch (IOException e) {
+                LOG.error("{}; SSH fencing from this host does not work until this is fixed", e.getMessage());
+            }
+        });
     }
 
     public void fence(FenceBySsh command) {
@@ -175,11 +161,5 @@ public final class SshFencer implements AutoCloseable {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }
-    }
-
-    private static Thread daemon(Runnable work, String name) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

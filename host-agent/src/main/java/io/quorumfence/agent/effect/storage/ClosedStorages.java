@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.DurationText;
@@ -50,10 +51,7 @@ final class ClosedStorages {
         List<Thread> threads = new ArrayList<>();
         for (StorageSpec storage : cell.storages()) {
             states.put(storage.id(), "no answer");
-            Thread thread = new Thread(() -> watch(storage), "seals-" + storage.id());
-            thread.setDaemon(true);
-            thread.start();
-            threads.add(thread);
+            threads.add(Threads.start("seals-" + storage.id(), () -> watch(storage)));
         }
         try {
             for (long startNs = System.nanoTime(); System.nanoTime() - startNs < patience.toNanos(); ) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.IoResult;
 import io.quorumfence.model.StorageId;
@@ -56,8 +57,7 @@ final class Lane implements Runnable {
         this.rawClockNs = rawClockNs;
         this.sink = sink;
         this.replaced = replaced;
-        thread = new Thread(this, "lane-" + storage);
-        thread.setDaemon(true);
+        thread = Threads.daemon("lane-" + storage, this);
     }
 
     void start(MarkExchange exchange) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.model.Beat;
@@ -26,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -82,11 +82,8 @@ public final class StorageReader {
         Path lock = locks.resolve("lane.lock");
         try (StorageLink lane =
                 StorageLink.open(natives.resolve("qf-lane"), lock, storage, List.of(), System::nanoTime)) {
-            CompletableFuture<T> reading = new CompletableFuture<>();
-            Thread thread = new Thread(() -> reading.complete(work.apply(lane)), "read-" + storage.id());
-            thread.setDaemon(true);
-            thread.start();
-            return reading.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return Threads.call("read-" + storage.id(), () -> work.apply(lane))
+                    .get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return failed.apply("no answer in " + limit.toSeconds() + " s");
         } catch (ExecutionException | LaneGoneException e) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.RemoteStorage;
 import io.quorumfence.config.StorageSpec;
@@ -182,9 +183,7 @@ public final class StorageTransfer implements AutoCloseable {
             throws StorageInitException, InterruptedException {
         BlockingQueue<StorageReading> answers = new LinkedBlockingQueue<>();
         for (StorageSpec storage : storages) {
-            Thread thread = new Thread(() -> answers.add(read(storage)), "look-" + storage.id());
-            thread.setDaemon(true);
-            thread.start();
+            Threads.start("look-" + storage.id(), () -> answers.add(read(storage)));
         }
         List<StorageReading> good = new ArrayList<>();
         Map<StorageId, String> bad = new TreeMap<>();

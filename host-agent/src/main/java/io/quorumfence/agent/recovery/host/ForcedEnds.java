@@ -1,12 +1,13 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.Program;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ForcedEnds {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedEnds.class);
+    /** Longer than the 25 s after which systemctl gives up by itself. */
+    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final Path marks;
     private final List<String> systemState;
@@ -52,13 +55,9 @@ public final class ForcedEnds {
     }
 
     public boolean checkShutdown() {
-        try (InputStream out = new ProcessBuilder(systemState)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .getInputStream()) {
-            isShuttingDown = new String(out.readAllBytes(), StandardCharsets.UTF_8)
-                    .strip()
-                    .equals("stopping");
+        try {
+            String state = Program.inheriting(systemState).finish("", LIMIT).out();
+            isShuttingDown = state.strip().equals("stopping");
         } catch (IOException e) {
             LOG.debug("cannot tell whether the host shuts down: {}", e.getMessage());
         }
