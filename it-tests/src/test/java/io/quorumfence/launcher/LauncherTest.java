@@ -67,7 +67,7 @@ class LauncherTest {
         Run run = checkout.qf("test", "--fast");
 
         assertThat(run.exitCode()).isEqualTo(64);
-        assertThat(run.err()).containsExactly("qf: test knows --all, not '--fast'");
+        assertThat(run.err()).containsExactly("qf: test knows --all and --quick, not '--fast'");
     }
 
     @Test
@@ -244,10 +244,61 @@ class LauncherTest {
     }
 
     @Test
-    void testAllRunsTheNightlyTier() {
-        checkout.qf("test", "--all");
+    void testQuickNeedsNeitherTheLabNorItsPackages() {
+        checkout.installed("tini clang etcd-server");
 
-        assertThat(checkout.callsOf("java")).singleElement().asString().endsWith("[--tier][nightly][--again][--json]");
+        assertThat(checkout.qf("test", "--quick", "--no-install").exitCode()).isZero();
+        assertThat(checkout.callsOf("mvn")).singleElement().asString().contains("[-Dqf.test.tier=quick]");
+        assertThat(checkout.callsOf("java")).isEmpty();
+        assertThat(checkout.qf("test", "--quick", "--all").exitCode()).isEqualTo(64);
+    }
+
+    @Test
+    void testAllRunsTheNightlyTier() throws IOException {
+        checkout.addNightlyParts();
+
+        assertThat(checkout.qf("test", "--all").exitCode()).isZero();
+        assertThat(checkout.callsOf("mvn"))
+                .satisfiesExactly(
+                        call -> assertThat(call).endsWith("[verify]"),
+                        call -> assertThat(call).contains("=nightly]", "[-Dtest=*Test,*Properties,!p/SlowTest.java]"),
+                        call -> assertThat(call).contains("=nightly]", "[-Dtest=p/SlowTest.java]"));
+        assertThat(checkout.callsOf("java"))
+                .hasSize(3)
+                .allMatch(call -> call.endsWith("[--tier][nightly][--again][--json]"));
+    }
+
+    @Test
+    void testAllRepeatsOnlyWhatFailedOrWasInterruptedUntilTheTreeChanges() throws IOException {
+        checkout.addNightlyParts();
+        checkout.tool("java", "[[ $* != *scenarios/b* ]] || kill -KILL $PPID");
+        assertThat(checkout.qf("test", "--all").exitCode()).isEqualTo(137);
+
+        checkout.tool("java", "[[ $* != *scenarios/b* ]]");
+        Run failed = checkout.qf("test", "--all");
+        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(failed.out())
+                .contains("parts: 1 passed now, 4 earlier on this tree, 1 failed", "FAILED: scenario b");
+
+        checkout.tool("java", "");
+        assertThat(checkout.qf("test", "--all").out())
+                .contains("parts: 1 passed now, 5 earlier on this tree, 0 failed");
+        assertThat(checkout.callsOf("mvn")).hasSize(3);
+
+        Files.writeString(checkout.source("host-agent"), "class A { int changed; }");
+        assertThat(checkout.qf("test", "--all").out())
+                .contains("parts: 6 passed now, 0 earlier on this tree, 0 failed");
+    }
+
+    @Test
+    void testAllStopsWhenTheTreeChangesDuringAPart() throws IOException {
+        checkout.addNightlyParts();
+        checkout.tool("java", "echo >>" + checkout.source("host-agent"));
+
+        assertThat(checkout.qf("test", "--all").err())
+                .last()
+                .asString()
+                .contains("changed during the part 'scenario a'");
     }
 
     @Test

@@ -54,6 +54,15 @@ final class StandInCheckout {
         return root.resolve(module).resolve("src/main/java/A.java");
     }
 
+    /** One nightly test class, and the scenarios a, b and c. */
+    void addNightlyParts() throws IOException {
+        Path tests = Files.createDirectories(root.resolve("it-tests/src/test/java/p"));
+        Files.writeString(tests.resolve("SlowTest.java"), "@Nightly class SlowTest {}");
+        for (String name : List.of("a", "b", "c")) {
+            Files.createDirectories(root.resolve("it-tests/scenarios").resolve(name));
+        }
+    }
+
     Path report(String module) {
         return root.resolve(module).resolve("target/surefire-reports/A.txt");
     }
@@ -146,7 +155,7 @@ final class StandInCheckout {
         return tools.resolveSibling("calls");
     }
 
-    private void tool(String name, String body) {
+    void tool(String name, String body) {
         try {
             Files.createDirectories(tools);
             Path file = tools.resolve(name);
