@@ -46,6 +46,9 @@
 
     <!-- Much code and no hot loop, as the simulator's: the same as busy_java in ./qf, where the reason is. -->
     <argLine.busy>-XX:+UseParallelGC -Xmn768m -XX:MaxInlineLevel=7 -XX:FreqInlineSize=70 -XX:InlineSmallCode=800 -XX:LoopUnrollLimit=20</argLine.busy>
+    <!-- Tests of adapters end before the optimising compiler pays off. -->
+    <argLine.brief>-XX:+UseSerialGC -Xmn256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine.brief>
+    <argLine.jvm>${argLine.busy}</argLine.jvm>
     <!-- For one run: -DargLine.extra=-Dqf.test.eventLoopLimitMs=200 on a slow machine. -->
     <argLine.extra/>
     <!-- How many JVMs share a module's test classes. -->
@@ -296,7 +299,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- Huge pages save CPU time on a virtual machine; .mvn/jvm.config gives them to Maven too. -->
-            <argLine>${argLine.busy} -XX:+UseTransparentHugePages ${hazelcast.jvm.args} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true ${argLine.extra}</argLine>
+            <argLine>${argLine.jvm} -XX:+UseTransparentHugePages ${hazelcast.jvm.args} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true ${argLine.extra}</argLine>
             <forkCount>${test.jvms}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <properties>
@@ -445,37 +448,21 @@
       </properties>
     </profile>
     <profile>
-      <!-- Used by ./qf test: only the tests that wait on real time get a second try. -->
-      <id>retry-real-time</id>
+      <!-- ./qf test, quick tier: decisions, formats and configuration. None of these needs root or the lab. -->
+      <id>quick-tier</id>
+      <activation>
+        <property>
+          <name>qf.test.tier</name>
+          <value>quick</value>
+        </property>
+      </activation>
       <properties>
-        <real-time.tests>${maven.multiModuleProjectDirectory}/it-tests/real-time-tests.txt</real-time.tests>
+        <test>
+          **/core/**/*Test, **/core/**/*Properties, **/config/*Test, **/model/**/*Test, **/quorum/*Test,
+          **/quorum/*Properties, io/quorumfence/record/*Test, **/wire/**/*Test, **/wire/*Properties, **/yaml/*Test,
+          **/check/*Test, **/sim/world/*Test, AttacksTest, MutantsTest#everyMutantApplies, ManualLawTest
+        </test>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <excludesFile>${real-time.tests}</excludesFile>
-                </configuration>
-              </execution>
-              <execution>
-                <id>real-time</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <includes combine.self="override"/>
-                  <includesFile>${real-time.tests}</includesFile>
-                  <rerunFailingTestsCount>1</rerunFailingTestsCount>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- On unless -Dquick is given: the checks that a fast development build leaves out. -->

@@ -15,6 +15,7 @@
 
   <properties>
     <page.goal>check</page.goal>
+    <argLine.jvm>${argLine.brief}</argLine.jvm>
   </properties>
 
   <dependencies>

@@ -15,10 +15,7 @@
 
   <properties>
     <test.jvms>3</test.jvms>
-    <!-- The FenceHelper tests share a lock, so they block all JVMs if they run together. This seed keeps them apart.
-         A new agent test in real-time-tests.txt changes the order: check it then. -->
-    <surefire.runOrder>random</surefire.runOrder>
-    <surefire.runOrder.random.seed>74</surefire.runOrder.random.seed>
+    <argLine.jvm>${argLine.brief}</argLine.jvm>
   </properties>
 
   <dependencies>
@@ -120,6 +117,15 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <jvm>${project.basedir}/src/test/bin/java</jvm>
+          <environmentVariables>
+            <QF_TEST_JAVA>${java.home}/bin/java</QF_TEST_JAVA>
+          </environmentVariables>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

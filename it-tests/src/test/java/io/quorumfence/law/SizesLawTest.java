@@ -16,12 +16,13 @@ class SizesLawTest {
     private static final int METHOD_LINES_MAX = 60;
 
     private static final List<Path> JAVA = SourceTree.files(".java");
+    private static final List<JavaMethods.Method> METHODS = JavaMethods.of(JAVA);
     private static final List<Path> CODE = SourceTree.files(".java", ".c", ".h", ".sh", ".py");
 
     @Test
     void theWalkSeesTheTree() {
         assertThat(JAVA.size()).isGreaterThan(FILES_FLOOR);
-        assertThat(JavaMethods.of(JAVA)).extracting(JavaMethods.Method::name).contains("theWalkSeesTheTree");
+        assertThat(METHODS).extracting(JavaMethods.Method::name).contains("theWalkSeesTheTree");
     }
 
     @Test
@@ -31,7 +32,7 @@ class SizesLawTest {
 
     @Test
     void methodsStayBelowTheirLimit() {
-        assertThat(JavaMethods.of(JAVA).stream()
+        assertThat(METHODS.stream()
                         .filter(method -> method.lines() > METHOD_LINES_MAX)
                         .map(method -> SourceTree.name(method.file()) + ":" + method.line() + " " + method.name() + ": "
                                 + method.lines() + " lines"))

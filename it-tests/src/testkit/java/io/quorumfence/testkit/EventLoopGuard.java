@@ -84,7 +84,7 @@ public final class EventLoopGuard implements BeforeEachCallback, AfterEachCallba
         Vertx opened = vertx;
         vertx = null;
         if (opened != null) {
-            opened.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+            opened.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
         }
         failIfHeld();
     }

@@ -18,6 +18,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
+import io.quorumfence.testkit.RetriedTest;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -31,7 +32,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,7 +50,8 @@ class HttpAgentCallsTest {
     @TempDir
     static Path directory;
 
-    private static final Vertx VERTX = Vertx.vertx();
+    private final Vertx vertx = Vertx.vertx();
+    private AgentLimits limits = new AgentLimits(60_000, 60_000, 60_000, 4);
 
     private TestAuthority authority;
     private FakeCell cell;
@@ -64,22 +65,18 @@ class HttpAgentCallsTest {
     @BeforeEach
     void start() {
         authority = new TestAuthority(directory);
-        cell = FakeCell.start(VERTX, authority, "h1", "h2");
-        context = VERTX.getOrCreateContext();
+        cell = FakeCell.start(vertx, authority, "h1", "h2");
+        context = vertx.getOrCreateContext();
     }
 
     @AfterEach
     void stop() {
         cell.close();
-    }
-
-    @AfterAll
-    static void closeVertx() {
-        Waits.on(VERTX.close());
+        Waits.on(vertx.close());
     }
 
     private AgentCalls calls(TlsFiles files) {
-        return new HttpAgentCalls(VERTX, files, QUICK, System::nanoTime);
+        return new HttpAgentCalls(vertx, files, limits, System::nanoTime);
     }
 
     private <T> T on(Supplier<Future<T>> call) {
@@ -141,7 +138,7 @@ class HttpAgentCallsTest {
     void whoseCertificateHasEndedIsSaid() {
         Instant past = Instant.now().minus(2, ChronoUnit.DAYS);
         authority.files("h3", past);
-        try (FakeCell old = FakeCell.start(VERTX, authority, "h3")) {
+        try (FakeCell old = FakeCell.start(vertx, authority, "h3")) {
             AgentCalls calls = calls(authority.files("coordinator"));
             assertThat(why(calls, old.address("h3"))).isEqualTo("TLS: the certificate or its CA has expired");
         }
@@ -161,8 +158,9 @@ class HttpAgentCallsTest {
                         Silent.class, silent -> assertThat(silent.why()).isEqualTo("connection refused"));
     }
 
-    @Test
+    @RetriedTest(reason = "the TLS handshake must end before the limit of the call expires")
     void anAgentThatNeverAnswersIsSilentAfterTheLimit() {
+        limits = QUICK;
         cell.agent("h1").hangsOn = "status";
         assertThat(status("h1"))
                 .isInstanceOfSatisfying(
@@ -316,8 +314,9 @@ class HttpAgentCallsTest {
                 });
     }
 
-    @Test
+    @RetriedTest(reason = "the TLS handshake must end before the limit of the call expires")
     void aPermitCallThatHangsMayHaveBeenDone() {
+        limits = QUICK;
         cell.agent("h2").hangsOn = "permits";
         assertThat(grant("h2"))
                 .isInstanceOfSatisfying(
@@ -334,8 +333,9 @@ class HttpAgentCallsTest {
                         none -> assertThat(none.mayHaveBeenDone()).isFalse());
     }
 
-    @Test
+    @RetriedTest(reason = "the TLS handshake must end before the limit of the call expires")
     void callsBeyondTheCapAreAnsweredBusyAtOnce() {
+        limits = QUICK;
         cell.agent("h1").hangsOn = "absence";
         AgentCalls calls = calls(authority.files("coordinator"));
         List<HostAnswer> answers = on(() -> {
@@ -354,7 +354,7 @@ class HttpAgentCallsTest {
     void aPollerNeverAsksTwiceAtATimeAndHurriesWhenTold() {
         List<AgentReport> seen = new ArrayList<>();
         AgentCalls calls = calls(authority.files("coordinator"));
-        AgentPoller poller = new AgentPoller(VERTX, calls, cell.address("h1"), 600_000, 1, report -> seen.add(report));
+        AgentPoller poller = new AgentPoller(vertx, calls, cell.address("h1"), 600_000, 1, report -> seen.add(report));
         context.runOnContext(now -> poller.start());
         Waits.until("first poll", () -> cell.agent("h1").received.size() == 1);
         context.runOnContext(now -> poller.pace(true));
@@ -366,7 +366,7 @@ class HttpAgentCallsTest {
     @Test
     void aPollerThatIsHurriedDuringAPollAsksAgainAfterIt() {
         AgentCalls calls = calls(authority.files("coordinator"));
-        AgentPoller poller = new AgentPoller(VERTX, calls, cell.address("h1"), 600_000, 1, report -> {});
+        AgentPoller poller = new AgentPoller(vertx, calls, cell.address("h1"), 600_000, 1, report -> {});
         context.runOnContext(now -> {
             poller.start();
             poller.hurry();
@@ -377,8 +377,9 @@ class HttpAgentCallsTest {
         assertThat(cell.agent("h1").mostOut()).isEqualTo(1);
     }
 
-    @Test
+    @RetriedTest(reason = "the TLS handshake must end before the limit of the call expires")
     void aRecordChangeGetsMoreTimeOnSlowStorage() {
+        limits = new AgentLimits(60_000, 900, 900, 4);
         AgentCalls calls = calls(authority.files("coordinator"));
         cell.agent("h1").hangsOn = "redeem";
         cell.agent("h1").statusEdit = status -> {

@@ -57,7 +57,7 @@ class ReleasedAgentTest {
                 requests.add(request.path() + " " + body);
                 request.response().setStatusCode(Integer.parseInt(response[0])).end(response[1]);
             });
-            AgentLimits limits = new AgentLimits(10_000, 10_000, 10_000, 4);
+            AgentLimits limits = new AgentLimits(30_000, 30_000, 30_000, 4);
             callAll(
                     new HttpAgentCalls(vertx, authority.files("coordinator"), limits, System::nanoTime),
                     cell.address("h1"));

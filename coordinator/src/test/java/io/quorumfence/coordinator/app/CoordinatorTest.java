@@ -9,6 +9,7 @@ import io.quorumfence.model.Rung;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.PermitBasis;
 import io.quorumfence.record.RecordChange;
+import io.quorumfence.testkit.RetriedTest;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -91,7 +92,7 @@ class CoordinatorTest {
                 .anySatisfy(seen -> assertThat(seen).endsWith("/absence"));
     }
 
-    @Test
+    @RetriedTest(reason = "the first answer must come within the 2 s before the host is suspected")
     void powerLossIsPendingAndThenAllowedByTime() {
         rig.cell.run("h1", VM);
         rig.cell.powerLoss("h1");

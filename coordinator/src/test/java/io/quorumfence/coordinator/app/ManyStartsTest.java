@@ -121,7 +121,8 @@ class ManyStartsTest {
         rig.cell.provenByTime("h1", "h3");
         JsonArray requests = requests(24);
         requests.add(one(25, 9));
-        JsonObject first = batch(requests, "2s");
+        Waits.until("the first ten", () -> allowed(batch(requests, "300ms")).size() >= 10);
+        JsonObject first = batch(requests, "1s");
         List<JsonObject> allowed = allowed(first);
         assertThat(allowed).hasSize(10);
         assertThat(allowed).extracting(result -> result.getString("id")).contains("r25");

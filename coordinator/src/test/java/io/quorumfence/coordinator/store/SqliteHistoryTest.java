@@ -16,6 +16,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
+import io.quorumfence.testkit.RetriedTest;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -223,7 +224,7 @@ class SqliteHistoryTest {
         assertThat(history.health().trouble()).isEmpty();
     }
 
-    @Test
+    @RetriedTest(reason = "measures that the calls return within 2 s")
     void aDiskThatHangsHoldsNobodyAndTheRestIsCountedAsLost() throws SQLException {
         open();
         try (Connection other = connect();

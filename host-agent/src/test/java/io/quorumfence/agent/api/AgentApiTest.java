@@ -18,6 +18,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
+import io.quorumfence.testkit.RetriedTest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
@@ -240,8 +241,9 @@ class AgentApiTest {
         assertThat(bench.post("coordinator", "/v1/permits", GRANT).status()).isEqualTo(503);
     }
 
-    @Test
+    @RetriedTest(reason = "the second request must be answered within the shortened deadline")
     void silenceOfTheCoreIsARetryableProblemAndALateReplyIsDropped() throws Exception {
+        bench.shortenDeadline();
         ApiBench.Reply reply = bench.post("coordinator", "/v1/permits", GRANT);
         assertThat(reply.status()).isEqualTo(503);
         assertThat(reply.json().getString("code")).isEqualTo("no-answer-in-time");
@@ -360,7 +362,7 @@ class AgentApiTest {
             late = bench.deployed(taken);
             assertThat(late.bound().isComplete()).isFalse();
         }
-        late.bound().await(10, TimeUnit.SECONDS);
+        late.bound().await(60, TimeUnit.SECONDS);
     }
 
     private static Permit permit(PermitStage stage) {

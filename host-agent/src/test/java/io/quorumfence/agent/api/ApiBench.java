@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** The API of host h1 on loopback, callers with certificates of its cell, and a core that says what the test says. */
 final class ApiBench implements BeforeEachCallback, AfterEachCallback {
-    private static final Duration DEADLINE = Duration.ofMillis(700);
+    private Duration deadline = Duration.ofMinutes(1);
 
     private final BlockingQueue<RequestObservation> requests = new LinkedBlockingQueue<>();
     private final Map<String, WebClient> clients = new HashMap<>();
@@ -55,12 +55,12 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
         authority.files("two-names", "CN=coordinator,CN=h2", "two-names");
         port = freePort();
         api = deployed(port);
-        api.bound().await(10, TimeUnit.SECONDS);
+        api.bound().await(60, TimeUnit.SECONDS);
     }
 
     @Override
     public void afterEach(ExtensionContext context) throws Exception {
-        vertx().close().await(10, TimeUnit.SECONDS);
+        vertx().close().await(60, TimeUnit.SECONDS);
         try (Stream<Path> files = Files.walk(Objects.requireNonNull(directory))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
@@ -96,6 +96,14 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
         }
     }
 
+    /** Replaces the API by one that soon stops waiting for the core. */
+    void shortenDeadline() throws Exception {
+        deadline = Duration.ofMillis(700);
+        port = freePort();
+        api = deployed(port);
+        api.bound().await(60, TimeUnit.SECONDS);
+    }
+
     AgentApi api() {
         return Objects.requireNonNull(api);
     }
@@ -109,7 +117,7 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
     }
 
     RequestObservation seen() throws InterruptedException {
-        return Objects.requireNonNull(requests.poll(10, TimeUnit.SECONDS), "no request reached the core");
+        return Objects.requireNonNull(requests.poll(60, TimeUnit.SECONDS), "no request reached the core");
     }
 
     Reply get(String who, String path) throws Exception {
@@ -122,14 +130,14 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
 
     Reply send(String who, HttpMethod method, String path, @Nullable String type, @Nullable Buffer body)
             throws Exception {
-        return new Reply(call(client(who), method, path, type, body).await(10, TimeUnit.SECONDS));
+        return new Reply(call(client(who), method, path, type, body).await(60, TimeUnit.SECONDS));
     }
 
     @Nullable
     Throwable failureOf(WebClient client) {
         Future<HttpResponse<Buffer>> call = call(client, HttpMethod.GET, "/health", null, null);
         try {
-            call.await(10, TimeUnit.SECONDS);
+            call.await(60, TimeUnit.SECONDS);
             return null;
         } catch (Exception e) {
             return call.cause();
@@ -155,15 +163,15 @@ final class ApiBench implements BeforeEachCallback, AfterEachCallback {
                 List.of("127.0.0.1"),
                 onPort,
                 authority().host("h1"),
-                DEADLINE,
-                DEADLINE);
+                deadline,
+                deadline);
         ApiSources sources = new ApiSources(
                 () -> new JsonObject().put("status", "up"),
                 () -> new JsonObject().put("host", "h1"),
                 () -> "quorumfence_up 1\n",
                 Map.of("/v1/hook", () -> new JsonObject().put("mode", "warn")));
         AgentApi made = new AgentApi(settings, sources, this::inbox);
-        vertx().deployVerticle(made).await(10, TimeUnit.SECONDS);
+        vertx().deployVerticle(made).await(60, TimeUnit.SECONDS);
         return made;
     }
 

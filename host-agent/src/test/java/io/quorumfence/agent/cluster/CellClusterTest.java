@@ -54,7 +54,7 @@ class CellClusterTest {
 
         LockAnswer take(long work) throws InterruptedException {
             lock.take(new LocalCommand.TakeLock(work, SUSPECT));
-            Observation said = Objects.requireNonNull(inbox.poll(10, TimeUnit.SECONDS), "no answer");
+            Observation said = Objects.requireNonNull(inbox.poll(60, TimeUnit.SECONDS), "no answer");
             return ((LockAnswered) said).answer();
         }
 

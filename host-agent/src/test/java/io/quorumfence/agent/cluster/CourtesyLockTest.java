@@ -7,6 +7,8 @@ import io.quorumfence.model.LockAnswer;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.EffectObservation.LockAnswered;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.RetriedTest;
+import io.quorumfence.testkit.StoppedTimers;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.util.Objects;
@@ -49,7 +51,7 @@ class CourtesyLockTest {
 
     @BeforeEach
     void open(Vertx vertx) {
-        lock = lockOver(vertx, new SlowCluster());
+        lock = lockOver(StoppedTimers.of(vertx), new SlowCluster());
     }
 
     @AfterEach
@@ -100,11 +102,12 @@ class CourtesyLockTest {
         assertThat(unlocked).isEmpty();
 
         lock().release(new LocalCommand.ReleaseLock(1, H2));
-        assertThat(unlocked.poll(10, TimeUnit.SECONDS)).isEqualTo(H2);
+        assertThat(unlocked.poll(60, TimeUnit.SECONDS)).isEqualTo(H2);
     }
 
-    @Test
-    void aSilentClusterIsUnavailableInTimeAndItsLateLockIsGivenBackAtOnce() throws Exception {
+    @RetriedTest(reason = "the cluster must be asked before the 250 ms expire")
+    void aSilentClusterIsUnavailableInTimeAndItsLateLockIsGivenBackAtOnce(Vertx vertx) throws Exception {
+        lock = lockOver(vertx, new SlowCluster());
         lock().take(new LocalCommand.TakeLock(1, H2));
         assertThat(next()).isEqualTo(new LockAnswered(1, LockAnswer.UNAVAILABLE));
         lock().take(new LocalCommand.TakeLock(2, H2));
@@ -112,22 +115,24 @@ class CourtesyLockTest {
 
         given.add(true);
 
-        assertThat(unlocked.poll(10, TimeUnit.SECONDS)).isEqualTo(H2);
+        assertThat(unlocked.poll(60, TimeUnit.SECONDS)).isEqualTo(H2);
         assertThat(inbox).isEmpty();
     }
 
-    @Test
-    void aWorkThatEndsWhileItWaitsDoesNotKeepTheLock() throws Exception {
+    @RetriedTest(reason = "the cluster must be asked before the 250 ms expire")
+    void aWorkThatEndsWhileItWaitsDoesNotKeepTheLock(Vertx vertx) throws Exception {
+        lock = lockOver(vertx, new SlowCluster());
         lock().take(new LocalCommand.TakeLock(1, H2));
-        assertThat(asked.poll(10, TimeUnit.SECONDS)).isEqualTo(H2);
+        assertThat(asked.poll(60, TimeUnit.SECONDS)).isEqualTo(H2);
         lock().release(new LocalCommand.ReleaseLock(1, H2));
         assertThat(next()).isEqualTo(new LockAnswered(1, LockAnswer.UNAVAILABLE));
         given.add(true);
-        assertThat(unlocked.poll(10, TimeUnit.SECONDS)).isEqualTo(H2);
+        assertThat(unlocked.poll(60, TimeUnit.SECONDS)).isEqualTo(H2);
     }
 
-    @Test
-    void aStuckLockOfOneSuspectDoesNotDelayTheAnswerForAnother() throws Exception {
+    @RetriedTest(reason = "the last request must be granted within 250 ms")
+    void aStuckLockOfOneSuspectDoesNotDelayTheAnswerForAnother(Vertx vertx) throws Exception {
+        lock = lockOver(vertx, new SlowCluster());
         lock().take(new LocalCommand.TakeLock(1, H2));
         lock().take(new LocalCommand.TakeLock(2, H3));
         assertThat(next()).isInstanceOf(LockAnswered.class);
@@ -158,7 +163,7 @@ class CourtesyLockTest {
         });
         failing.take(new LocalCommand.TakeLock(1, H2));
         assertThat(next()).isEqualTo(new LockAnswered(1, LockAnswer.UNAVAILABLE));
-        assertThat(unlocked.poll(10, TimeUnit.SECONDS)).isEqualTo(H2);
+        assertThat(unlocked.poll(60, TimeUnit.SECONDS)).isEqualTo(H2);
         failing.close();
     }
 
@@ -195,7 +200,7 @@ class CourtesyLockTest {
         nowNs.addAndGet(TimeUnit.SECONDS.toNanos(10));
         lock().take(new LocalCommand.TakeLock(1, H2));
         assertThat(next()).isEqualTo(new LockAnswered(1, LockAnswer.ACQUIRED));
-        assertThat(asked.poll(10, TimeUnit.SECONDS)).isEqualTo(H2);
+        assertThat(asked.poll(60, TimeUnit.SECONDS)).isEqualTo(H2);
         given.add(granted);
         hold(2, H3); // Runs on the same thread, so the renewal has finished.
     }
@@ -216,6 +221,6 @@ class CourtesyLockTest {
     }
 
     private Observation next() throws Exception {
-        return Objects.requireNonNull(inbox.poll(10, TimeUnit.SECONDS), "no answer");
+        return Objects.requireNonNull(inbox.poll(60, TimeUnit.SECONDS), "no answer");
     }
 }

@@ -3,6 +3,7 @@ package io.quorumfence.agent.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.RetriedTest;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -45,7 +46,7 @@ class LockTroubleTest {
         });
     }
 
-    @Test
+    @RetriedTest(reason = "the second host must ask within the lease of 1.5 s")
     void aLeaseEndsByItselfAndItsLateReleaseTakesNothingAway() throws Exception {
         List<CellCluster> hosts = bench.joined(2);
         assertThat(lock(hosts, 0, 0, SHORT_MS)).isTrue();

@@ -2,10 +2,14 @@ package io.quorumfence.agent.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.testkit.RetriedTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +41,7 @@ class ProgramTest {
                 .contains(true);
     }
 
-    @Test
+    @RetriedTest(reason = "the program must take its lock before its 2 s expire")
     void killsDescendantsAtTheDeadline(@TempDir Path dir) throws Exception {
         Path lock = dir.resolve("lock");
 
@@ -47,6 +51,27 @@ class ProgramTest {
         assertThat(lock).exists();
         assertThat(run("flock -w 20 " + lock + " true", "", LONG).orElseThrow().code())
                 .isZero();
+    }
+
+    @Test
+    void anInterruptSparesTheChildrenOnRequest(@TempDir Path dir) throws Exception {
+        String child = "touch began; timeout 30 sh -c 'until [ -e go ]; do sleep 0.05; done'; touch ended";
+        Program program = Program.isolated(List.of("sh", "-c", "cd " + dir + "; (" + child + ") & wait"))
+                .sparingDescendants();
+        Thread caller = Threads.start("caller", new FutureTask<>(() -> program.finish("", LONG)));
+        Await.until("the child runs", () -> Files.exists(dir.resolve("began")));
+
+        caller.interrupt();
+        caller.join();
+        Files.createFile(dir.resolve("go"));
+
+        Await.until("the child finishes", () -> Files.exists(dir.resolve("ended")));
+    }
+
+    @Test
+    void aProgramThatMayOutliveTheAgentPrintsIntoNoPipe() throws Exception {
+        Program.isolated(List.of("sh", "-c", "[ -c /dev/stdout ] && [ -c /dev/stderr ]"))
+                .execute("", LONG);
     }
 
     @Test

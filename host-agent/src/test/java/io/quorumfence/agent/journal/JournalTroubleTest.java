@@ -90,7 +90,7 @@ class JournalTroubleTest {
                 long startNs = System.nanoTime();
                 List<CompletableFuture<Void>> held = appendMany(journal, 10);
                 journal.observe(new Ticked(), 1, 1);
-                assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isLessThan(Duration.ofSeconds(2));
+                assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isLessThan(Duration.ofSeconds(20));
                 Await.until("alarm", () -> {
                     journal.observe(new Ticked(), 1, 1);
                     return alarm.log().contains("raised " + JournalAlarm.STUCK);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
+import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +68,7 @@ class FenceHelperDoubtTest {
         assertThat(answer.vm(vm).get("pid").longValue()).isEqualTo(qemu.pid());
     }
 
-    @Test
+    @RetriedTest(reason = "measures the helper's fixed deadlines")
     void aProcessInUninterruptibleSleepIsStillAlive() throws Exception {
         StuckStorage storage = new StuckStorage(litter, programs);
         storage.withhold();
@@ -131,7 +132,7 @@ class FenceHelperDoubtTest {
         Litter.await("it can die", () -> Litter.ended(stuck.pid()));
     }
 
-    @Test
+    @RetriedTest(reason = "measures the helper's fixed deadlines")
     void aHangingVirshCostsASecondAndIsKilled() throws Exception {
         Path pids = programs.resolve("pids");
         host.fakeVirsh("sleep 1000 & echo $$ $! >> " + pids + "; wait");
@@ -154,7 +155,7 @@ class FenceHelperDoubtTest {
         assertThat(left).isEmpty();
     }
 
-    @Test
+    @RetriedTest(reason = "measures the helper's fixed deadlines")
     void aStartInFlightIsWaitedForAndThenAmbiguous() throws Exception {
         // One thread and libvirt's program: as a fork of the daemon before it becomes qemu.
         Process fork = host.program("libvirtd");
@@ -165,7 +166,7 @@ class FenceHelperDoubtTest {
         assertThat(fork.isAlive()).isTrue();
     }
 
-    @Test
+    @RetriedTest(reason = "another process must act within the 150 ms between two scans")
     void aVmThatAppearsDuringTheRunIsKilledToo() throws Exception {
         Path qemu = programs.resolve("qemu-system-test");
         Path pid = programs.resolve("pid");
@@ -183,7 +184,7 @@ class FenceHelperDoubtTest {
     }
 
     /** Somebody restarts the VM, and the host's own agent ends it, between two looks of the sibling's helper. */
-    @Test
+    @RetriedTest(reason = "another process must act within the 150 ms between two scans")
     void whatAnotherHelperEndsBetweenTwoLooksIsNotSettled() throws Exception {
         Path blows = host.run().resolve("blows");
         host.vm("-uuid", vm);
@@ -198,7 +199,7 @@ class FenceHelperDoubtTest {
         assertThat(answer.reason()).isEqualTo("unsettled");
     }
 
-    @Test
+    @RetriedTest(reason = "measures the helper's fixed deadlines")
     void aWorkerThatHangsIsAnsweredFor() throws Exception {
         Process qemu = host.vm("-uuid", vm);
         host.fakeVirsh("exec sleep 1000");
@@ -215,7 +216,7 @@ class FenceHelperDoubtTest {
         assertThat(qemu.isAlive()).as("nothing is killed after the answer").isTrue();
     }
 
-    @Test
+    @RetriedTest(reason = "must signal the helper in the 1 s in which it waits for virsh")
     void aRunThatWasFrozenKillsNothingWhenItWakes() throws Exception {
         Process qemu = host.vm("-uuid", vm);
         host.fakeVirsh("exec sleep 1000");
@@ -232,7 +233,7 @@ class FenceHelperDoubtTest {
         assertThat(qemu.isAlive()).isTrue();
     }
 
-    @Test
+    @RetriedTest(reason = "must signal the helper in the 1 s in which it waits for virsh")
     void aKilledHelperTakesItsWorkerAlong() throws Exception {
         Process qemu = host.vm("-uuid", vm);
         host.fakeVirsh("exec sleep 1000");
@@ -247,7 +248,7 @@ class FenceHelperDoubtTest {
         assertThat(qemu.isAlive()).isTrue();
     }
 
-    @Test
+    @RetriedTest(reason = "measures the helper's fixed deadlines")
     void waitsForItsLineNoLongerThanASecond() throws Exception {
         long start = System.nanoTime();
         Process helper = litter.start(new ProcessBuilder(host.command()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
+import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ class FenceHelperLateTest {
         Litter.await("it has opened its disk", () -> hasOpen(qemu.pid(), storage.file()));
     }
 
-    @Test
+    @RetriedTest(reason = "measures the helper's fixed deadlines")
     void aVmIsNotGoneBeforeAReadOfItsDiskHasComeBack() throws Exception {
         storage.withholdReads();
         Answer first = host.fence(vm, FUSE_COUNTS);
@@ -67,7 +68,7 @@ class FenceHelperLateTest {
         assertThat(notes()).isEmpty();
     }
 
-    @Test
+    @RetriedTest(reason = "measures the helper's fixed deadlines")
     void aStorageThatAnswersCostsTheFlightTimeOfAWrite() throws Exception {
         Answer answer = host.fence(vm, FUSE_COUNTS);
         assertThat(answer.verdict()).isEqualTo("confirmedDead");
@@ -118,7 +119,7 @@ class FenceHelperLateTest {
     }
 
     /** The kernel drops a large folio as a whole or not at all; one write of this size makes some, where they exist. */
-    @Test
+    @RetriedTest(reason = "a real disk must answer within the helper's 4 s")
     void theCacheDoesNotAnswerForTheStorage(@TempDir(factory = OnADisk.class) Path real) throws Exception {
         Path disk = Files.write(real.resolve("disk"), new byte[StuckStorage.SIZE]);
         String other = FenceHost.newVm();
@@ -172,7 +173,7 @@ class FenceHelperLateTest {
         Litter.await("the read has come back", () -> notes().isEmpty());
     }
 
-    @Test
+    @RetriedTest(reason = "the reader runs with a shortened deadline")
     void theDisksOfAVmThatNobodyStruckAreLetGo() throws Exception {
         String other = FenceHost.newVm();
         Process second = host.vm("-uuid", other, "--disk", storage.file().toString());
@@ -186,7 +187,7 @@ class FenceHelperLateTest {
         assertThat(host.fence(vm, FUSE_COUNTS).verdict()).isEqualTo("confirmedDead");
     }
 
-    @Test
+    @RetriedTest(reason = "the reader runs with a shortened deadline")
     void aNoteStaysWhileItsHelperMayStillStrike() throws Exception {
         host.fakeVirsh("sleep 5");
         storage.withholdReads();

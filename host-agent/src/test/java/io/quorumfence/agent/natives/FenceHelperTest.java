@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
+import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -230,7 +231,7 @@ class FenceHelperTest {
         assertThat(qemu.isAlive()).isTrue();
     }
 
-    @Test
+    @RetriedTest(reason = "the helper must reach its lock within 100 ms")
     void looksAtTheIncarnationAgainBeforeItKills() throws Exception {
         Process qemu = host.vm("-uuid", vm);
         // Holds the helper up at its barrier, between its first look and its listing.
@@ -251,7 +252,7 @@ class FenceHelperTest {
         assertThat(qemu.isAlive()).isTrue();
     }
 
-    @Test
+    @RetriedTest(reason = "the helper must run in the agent's first 4 s")
     void killsNothingWhileTheHostsAgentHasJustBeenStarted() throws Exception {
         Process qemu = host.vm("-uuid", vm);
         Process agent = litter.start("sleep", "60");
@@ -340,7 +341,7 @@ class FenceHelperTest {
         assertThat(host.refused(line + "\n").code()).isEqualTo(64);
     }
 
-    @Test
+    @RetriedTest(reason = "virsh must run within the 1 s that the helper gives it")
     void asksLibvirtForEachVmWithAKnownEnvironment() throws Exception {
         String other = FenceHost.newVm();
         Path said = programs.resolve("said");

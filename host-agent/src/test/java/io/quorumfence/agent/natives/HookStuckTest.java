@@ -2,12 +2,12 @@ package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.RetriedTest;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +21,7 @@ class HookStuckTest {
     @TempDir
     private Path dir;
 
-    @Test
+    @RetriedTest(reason = "the test must find the worker within the hook's 1 s")
     void aWorkerThatNothingEndsDoesNotHoldLibvirtUp() throws Exception {
         String vm = UUID.randomUUID().toString();
         StuckStorage storage = new StuckStorage(litter, dir);

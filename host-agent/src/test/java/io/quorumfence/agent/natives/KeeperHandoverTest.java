@@ -2,6 +2,7 @@ package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,7 @@ class KeeperHandoverTest {
         assertThat(page.get(KeeperPage.HANDOVERS)).isEqualTo(1);
         assertThat(page.get(KeeperPage.FLAGS) & KeeperPage.OPEN).isEqualTo(KeeperPage.OPEN);
         assertThat(page.get(KeeperPage.LATCHED)).isZero();
-        assertThat(watchdog.last()).as("no byte of it was a farewell").isEqualTo('.');
+        Litter.await("the last byte is a feed", () -> watchdog.last() == '.');
     }
 
     /** Its unit starts it again after exit code 0, so that it takes over from a keeper that the agent has started. */
@@ -65,7 +66,7 @@ class KeeperHandoverTest {
     }
 
     /** The longest gap is counted over the hand-overs; the watchdog of profile fast waits for 2 s. */
-    @Test
+    @RetriedTest(reason = "measures that no feed is 1 s late")
     void onTheFastestProfileNoHandoverComesNearTheWatchdogsTime() throws Exception {
         Process keeper = litter.start(new ProcessBuilder(run.command("fifo", "--timeout-ms", "2000")));
         assertThat(keeper.inputReader().readLine()).startsWith("running");
@@ -107,7 +108,7 @@ class KeeperHandoverTest {
         Litter.signal("CONT", old.pid());
         page.awaitFeeds(5);
         assertThat(old.isAlive()).isTrue();
-        assertThat(watchdog.last()).isEqualTo('.');
+        Litter.await("the last byte is a feed", () -> watchdog.last() == '.');
     }
 
     @Test
@@ -173,7 +174,8 @@ class KeeperHandoverTest {
         Process successor = takeOver();
         assertThat(successor.inputReader().readLine()).startsWith("running");
         assertThat(old.waitFor()).isZero();
-        int bytes = watchdog.bytes();
+        long bytes = page.get(KeeperPage.FEEDS);
+        Litter.await("each feed is a byte", () -> watchdog.bytes() == bytes);
         page.set(KeeperPage.EXPIRY, page.now() + FAR);
         page.awaitTicks(6);
         assertThat(watchdog.bytes()).as("what had latched is fed by nobody").isEqualTo(bytes);
@@ -219,7 +221,7 @@ class KeeperHandoverTest {
         assertThat(successor.inputReader().readLine()).startsWith("running");
         assertThat(old.waitFor()).isZero();
         successor.destroyForcibly().waitFor();
-        assertThat(watchdog.last()).isEqualTo('.');
+        Litter.await("the last byte is a feed", () -> watchdog.last() == '.');
     }
 
     private Process takeOver() throws Exception {

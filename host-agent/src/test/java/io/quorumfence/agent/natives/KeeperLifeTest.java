@@ -121,7 +121,7 @@ class KeeperLifeTest {
         page.awaitFeeds(5);
         assertThat(keeper.isAlive()).isTrue();
         assertThat(page.get(FLAGS) & OPEN).isEqualTo(OPEN);
-        assertThat(watchdog.last()).isEqualTo('.');
+        Litter.await("the last byte is a feed", () -> watchdog.last() == '.');
 
         page.set(EXPIRY, NO_EXPIRY);
         assertThat(keeper.waitFor()).isZero();
@@ -139,7 +139,7 @@ class KeeperLifeTest {
         page.set(STOP, 1);
         page.awaitTicks(10);
         assertThat(keeper.isAlive()).isTrue();
-        assertThat(watchdog.last()).isEqualTo('.');
+        Litter.await("the last byte is a feed", () -> watchdog.last() == '.');
     }
 
     @Test
@@ -163,7 +163,7 @@ class KeeperLifeTest {
         Process keeper = run.start("fifo");
         run.page().awaitFeeds(3);
         keeper.destroyForcibly().waitFor();
-        assertThat(watchdog.last()).isEqualTo('.');
+        Litter.await("the last byte is a feed", () -> watchdog.last() == '.');
     }
 
     @Test

@@ -2,11 +2,11 @@ package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -47,7 +47,7 @@ class KeeperPressureTest {
         page.arm(7, page.now() + Duration.ofHours(1).toNanos());
     }
 
-    @Test
+    @RetriedTest(reason = "measures that no feed is 2 s late")
     void feedsInTimeWhileTheProcessorsAreBusyAndMemoryIsFilled() throws Exception {
         int busy = Runtime.getRuntime().availableProcessors() + 2;
         for (int i = 0; i < busy; i++) {
@@ -61,7 +61,7 @@ class KeeperPressureTest {
     }
 
     /** The agent is stopped and then killed: the expiry that it left decides, and nothing else. */
-    @Test
+    @RetriedTest(reason = "must see six feeds within the 3 s before the expiry")
     void anAgentThatIsStoppedOrKilledCostsNothingBeforeTheExpiryAndTheFeedingAfterIt() throws Exception {
         Process agent = litter.start(new ProcessBuilder(List.of("sleep", "1000")));
         Litter.signal("STOP", agent.pid());

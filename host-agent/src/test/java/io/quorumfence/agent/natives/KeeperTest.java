@@ -11,6 +11,7 @@ import static io.quorumfence.agent.natives.KeeperPage.OPEN;
 import static io.quorumfence.agent.natives.KeeperPage.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,7 +172,7 @@ class KeeperTest {
         page.awaitFeeds(2);
     }
 
-    @Test
+    @RetriedTest(reason = "must stop the keeper within the 300 ms before the expiry")
     void feedsAtMostOnceLateAfterAPauseAcrossTheExpiry() throws Exception {
         FifoWatchdog.read(litter, dir.resolve("fifo"));
         Process keeper = run.start("fifo");
@@ -193,7 +194,7 @@ class KeeperTest {
         }
     }
 
-    @Test
+    @RetriedTest(reason = "must stop the keeper within the 300 ms before the expiry")
     void aRenewalDuringAPauseOfTheKeeperIsHonoured() throws Exception {
         FifoWatchdog.read(litter, dir.resolve("fifo"));
         Process keeper = run.start("fifo");

@@ -20,7 +20,7 @@ class AgentLoopTest {
 
     @AfterEach
     void close() throws Exception {
-        vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     /** One that lived on and did nothing would lose its lease, and its keeper would reset a healthy host. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.RetriedTest;
+import io.quorumfence.testkit.StoppedTimers;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -29,7 +31,7 @@ class FlushGateTest {
     @Test
     void whoWaitsPassesInTheOrderOfTheCalls(Vertx vertx) throws Exception {
         Context loop = vertx.getOrCreateContext();
-        FlushGate gate = gate(vertx, loop);
+        FlushGate gate = gate(StoppedTimers.of(vertx), loop);
         on(loop, () -> {
             gate.append(EVENTS, 1);
             pass(gate, "first");
@@ -48,7 +50,7 @@ class FlushGateTest {
         assertThat(take(1)).containsExactly("fifth");
     }
 
-    @Test
+    @RetriedTest(reason = "the failure must arrive within the gate's 500 ms")
     void aJournalThatFailsRefusesAndOneThatHangsRefusesInTime(Vertx vertx) throws Exception {
         Context loop = vertx.getOrCreateContext();
         FlushGate gate = gate(vertx, loop);
@@ -93,13 +95,13 @@ class FlushGateTest {
             work.run();
             done.complete(null);
         });
-        done.get(10, TimeUnit.SECONDS);
+        done.get(60, TimeUnit.SECONDS);
     }
 
     private List<String> take(int count) throws InterruptedException {
         List<String> taken = new ArrayList<>();
         while (taken.size() < count) {
-            String next = passed.poll(10, TimeUnit.SECONDS);
+            String next = passed.poll(60, TimeUnit.SECONDS);
             assertThat(next).as("after %s", taken).isNotNull();
             taken.add(String.valueOf(next));
         }

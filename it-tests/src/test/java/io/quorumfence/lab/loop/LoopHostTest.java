@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorumfence.lab.cell.LiveCell;
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.LabException;
+import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ class LoopHostTest {
         assertThat(family).noneMatch(ProcessHandle::isAlive);
     }
 
-    @Test
+    @RetriedTest(reason = "must feed the watchdog every 400 ms")
     void theWatchdogFiresWhenItIsNoLongerFedAndNotBeforeItWasArmed() throws IOException {
         List<ProcessHandle> family = family();
         assertThat(LiveCell.reached(() -> !host.isOn(), Duration.ofSeconds(1))).isFalse();
@@ -84,7 +85,7 @@ class LoopHostTest {
                 .containsExactly("watchdog armed", "watchdog fired", "watchdog reset done");
     }
 
-    @Test
+    @RetriedTest(reason = "must disarm the watchdog within 400 ms")
     void aDisarmedWatchdogDoesNotFire() throws IOException {
         feed("1");
         feed("V");

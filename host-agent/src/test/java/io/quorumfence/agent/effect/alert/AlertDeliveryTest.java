@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.observation.EffectObservation.AlertDelivered;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.RetriedTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
@@ -40,6 +41,7 @@ class AlertDeliveryTest {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
     private final BlockingQueue<Got> got = new LinkedBlockingQueue<>();
+    private Duration timeout = Duration.ofSeconds(30);
 
     @AfterEach
     void close() throws Exception {
@@ -68,8 +70,7 @@ class AlertDeliveryTest {
     }
 
     private AlertDelivery delivery(Optional<URI> url, Optional<Path> token, List<String> command, Duration retryFor) {
-        AlertSpec spec =
-                new AlertSpec("c1", "h1", url, token, command, Duration.ofMillis(700), retryFor, Duration.ofMillis(20));
+        AlertSpec spec = new AlertSpec("c1", "h1", url, token, command, timeout, retryFor, Duration.ofMillis(20));
         return new AlertDelivery(spec, meters, seen::add, System::nanoTime);
     }
 
@@ -98,8 +99,9 @@ class AlertDeliveryTest {
         assertThat(meters.counter("quorumfence.alerts.delivered").count()).isEqualTo(1);
     }
 
-    @Test
+    @RetriedTest(reason = "the request must arrive before its 700 ms expire")
     void aSilentReceiverIsGivenUpAndNothingSecretIsSaid() throws Exception {
+        timeout = Duration.ofMillis(700);
         int port = server(number -> SILENT);
         URI url = URI.create("http://user:hush@127.0.0.1:" + port + "/hush");
         try (AlertDelivery delivery = delivery(Optional.of(url), Optional.empty(), List.of(), Duration.ZERO)) {
@@ -126,8 +128,9 @@ class AlertDeliveryTest {
         assertThat(new JsonObject(Files.readString(file)).getString("text")).isEqualTo(ALERT.text());
     }
 
-    @Test
+    @RetriedTest(reason = "the program must start its child before its 700 ms expire")
     void aProgramThatHangsIsKilledWithItsChildren() throws IOException, InterruptedException {
+        timeout = Duration.ofMillis(700);
         Path script =
                 Files.writeString(directory.resolve("hang"), "sleep 300 & echo $! > " + directory + "/child; wait\n");
         List<String> command = List.of("/bin/sh", script.toString());

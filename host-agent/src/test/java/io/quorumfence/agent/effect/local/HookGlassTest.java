@@ -37,7 +37,7 @@ class HookGlassTest {
     void enforces() throws IOException, InterruptedException {
         Files.writeString(
                 run.resolve("hook"),
-                "mode=enforce\nsocket=" + run.resolve("none") + "\nrun=" + run + "\ndeadline-ms=1000\n");
+                "mode=enforce\nsocket=" + run.resolve("none") + "\nrun=" + run + "\ndeadline-ms=15000\n");
         assertThat(start()).isEqualTo(1);
         assertThat(hook("", "--let", VM.toString(), "--for", "600", "--why", "h2 burnt down"))
                 .isZero();

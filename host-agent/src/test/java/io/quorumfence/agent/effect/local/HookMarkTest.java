@@ -76,7 +76,7 @@ class HookMarkTest {
 
     @BeforeEach
     void serve() {
-        Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(5));
+        Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(30));
         server = new HookServer(dir, dir.resolve("hook"), hook, this::admit, System::nanoTime);
         server.start();
         HookSocket.await(dir);

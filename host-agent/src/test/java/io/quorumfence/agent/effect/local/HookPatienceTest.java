@@ -8,6 +8,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation.StartAsked;
+import io.quorumfence.testkit.RetriedTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class HookPatienceTest {
     private static final VmId VM = VmId.of("5f000000-0000-4000-8000-00000000abcd");
-    private static final Hook HOOK = new Hook(HookMode.ENFORCE, Duration.ofSeconds(2));
+    private Duration deadline = Duration.ofSeconds(30);
 
     @TempDir
     private Path dir;
@@ -42,7 +43,7 @@ class HookPatienceTest {
         HookServer server = new HookServer(
                 dir,
                 dir.resolve("hook"),
-                HOOK,
+                new Hook(HookMode.ENFORCE, deadline),
                 seen::add,
                 asked -> Optional.empty(),
                 () -> TimeUnit.SECONDS.toNanos(extraS),
@@ -75,8 +76,9 @@ class HookPatienceTest {
         to.write(StandardCharsets.UTF_8.encode(text));
     }
 
-    @Test
+    @RetriedTest(reason = "the agent must extend the deadline within its first 2 s")
     void slowStorageMovesTheDeadline() throws Exception {
+        deadline = Duration.ofSeconds(2);
         try (HookServer server = serve(30)) {
             Process hook = start();
             StartAsked asked = (StartAsked) Await.next(seen);
@@ -91,6 +93,7 @@ class HookPatienceTest {
 
     @Test
     void theMovedDeadlineEndsTheWait() throws Exception {
+        deadline = Duration.ofSeconds(2);
         HookServer server = serve(1);
         try (server) {
             Process hook = start();
@@ -115,7 +118,7 @@ class HookPatienceTest {
 
     @Test
     void anOlderAgentIsAskedAgainInItsOwnWords() throws Exception {
-        new HookFile(dir.resolve("hook"), dir, HOOK).keep();
+        new HookFile(dir.resolve("hook"), dir, new Hook(HookMode.ENFORCE, deadline)).keep();
         try (ServerSocketChannel agent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             agent.bind(UnixDomainSocketAddress.of(dir.resolve(HookServer.SOCKET)));
             Process hook = start("<disk type='file'/>");

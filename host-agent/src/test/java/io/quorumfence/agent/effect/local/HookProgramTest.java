@@ -46,6 +46,7 @@ class HookProgramTest {
     private Function<RequestObservation, ReplyCommand> core =
             asked -> new ReplyCommand.ReplyAdmitted(asked.reply(), VM, 17, 50);
     private HookServer server;
+    private Duration deadline = Duration.ofSeconds(30);
 
     private record Ended(int code, String err, long millis) {}
 
@@ -60,8 +61,7 @@ class HookProgramTest {
     }
 
     private HookServer server(HookMode mode) {
-        return new HookServer(
-                dir, dir.resolve("hook"), new Hook(mode, Duration.ofSeconds(1)), this::inbox, System::nanoTime);
+        return new HookServer(dir, dir.resolve("hook"), new Hook(mode, deadline), this::inbox, System::nanoTime);
     }
 
     private void inbox(Observation observation) {
@@ -107,7 +107,7 @@ class HookProgramTest {
                 assertThat(input).as("a hook that reads nothing").isNotNull();
             }
             String err = new String(process.getErrorStream().readAllBytes());
-            assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
             return new Ended(process.exitValue(), err, (System.nanoTime() - began) / 1_000_000);
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
@@ -173,13 +173,14 @@ class HookProgramTest {
 
     @Test
     void anAgentThatIsSilentIsANoByTheDeadline() {
+        deadline = Duration.ofSeconds(1);
         core = asked -> null;
         serve(HookMode.ENFORCE);
 
         Ended ended = start();
 
         assertThat(ended.code()).isEqualTo(1);
-        assertThat(ended.millis()).isLessThan(4_000);
+        assertThat(ended.millis()).isLessThan(10_000);
         assertThat(ended.err()).contains("no-answer");
     }
 

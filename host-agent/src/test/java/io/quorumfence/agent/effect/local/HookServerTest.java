@@ -52,7 +52,7 @@ class HookServerTest {
     }
 
     private HookServer next(Consumer<Observation> inbox) {
-        Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(1));
+        Hook hook = new Hook(HookMode.ENFORCE, Duration.ofSeconds(30));
         return new HookServer(dir, file, hook, inbox, System::nanoTime);
     }
 

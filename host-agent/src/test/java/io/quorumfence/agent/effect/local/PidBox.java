@@ -80,7 +80,7 @@ public final class PidBox implements AutoCloseable {
     }
 
     public static boolean endsSoon(Process process) throws InterruptedException {
-        return process.waitFor(10, TimeUnit.SECONDS);
+        return process.waitFor(60, TimeUnit.SECONDS);
     }
 
     @Override

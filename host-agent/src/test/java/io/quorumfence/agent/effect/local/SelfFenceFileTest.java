@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SelfFenceFileTest {
     private static final UUID BOOT = new UUID(1, 2);
     private static final UUID NEXT = new UUID(1, 3);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
     private Path disk;

@@ -30,7 +30,7 @@ class SyslogTest {
         assertThat(syslog.say(Syslog.Severity.CRITICAL, "lease\nlost")).isTrue();
         assertThat(listener.inputReader().readLine())
                 .isEqualTo("<26>quorumfence[" + ProcessHandle.current().pid() + "]: lease lost");
-        assertThat(listener.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(listener.waitFor(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

@@ -41,7 +41,7 @@ class VmStopperTest {
             Process vm = box.vm(FakeQemu.program(run, "qemu-system-fake"), VM);
             Incarnation life = storedLife(5);
             try (VmStopper stopper = inBox(box, life)) {
-                stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(8).toNanos(), Set.of()));
+                stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(60).toNanos(), Set.of()));
                 assertThat(Await.<Observation>next(seen))
                         .isEqualTo(new VmsStopped(true, List.of(), Set.of(), Set.of(VmId.of(VM))));
                 assertThat(PidBox.endsSoon(vm)).isTrue();
@@ -56,7 +56,7 @@ class VmStopperTest {
             Process vm = box.vm(FakeQemu.program(run, "qemu-system-fake"), VM);
             Incarnation old = new Incarnation(4, storedLife(5).bootId());
             try (VmStopper stopper = inBox(box, old)) {
-                stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(8).toNanos(), Set.of()));
+                stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(60).toNanos(), Set.of()));
                 assertThat(Await.<Observation>next(seen)).isEqualTo(NOT_VERIFIED);
                 assertThat(vm.isAlive()).isTrue();
             }
@@ -66,7 +66,7 @@ class VmStopperTest {
     @Test
     void aMissingHelperVerifiesNothing() throws IOException {
         try (VmStopper stopper = with(run.resolve("none"))) {
-            stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(8).toNanos(), Set.of()));
+            stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(60).toNanos(), Set.of()));
             assertThat(Await.<Observation>next(seen)).isEqualTo(NOT_VERIFIED);
         }
     }
@@ -75,7 +75,7 @@ class VmStopperTest {
     void aHostWithoutIncarnationVerifiesNothing() {
         VmStopperSpec spec = new VmStopperSpec(run.resolve("none"), run, "", List.of());
         try (VmStopper stopper = new VmStopper(spec, Optional::empty, CLOCK, seen::add)) {
-            stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(8).toNanos(), Set.of()));
+            stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(60).toNanos(), Set.of()));
             assertThat(Await.<Observation>next(seen)).isEqualTo(NOT_VERIFIED);
         }
     }
@@ -96,7 +96,7 @@ class VmStopperTest {
     void aSurvivorIsNamed() throws IOException {
         String vm = "{\"vm\":\"" + VM + "\",\"verdict\":\"stillAlive\",\"pid\":7,\"detail\":\"D\"}";
         try (VmStopper stopper = with(script("read request; echo '" + answer("stillAlive", vm) + "'"))) {
-            stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(8).toNanos(), Set.of()));
+            stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(60).toNanos(), Set.of()));
             assertThat(Await.<Observation>next(seen)).isEqualTo(new VmsStopped(false, List.of(VmId.of(VM))));
         }
     }
@@ -104,7 +104,7 @@ class VmStopperTest {
     @Test
     void aHalfAnswerVerifiesNothing() throws IOException {
         try (VmStopper stopper = with(script("read request; echo '{\"v\":1,\"bootId\":'"))) {
-            stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(8).toNanos(), Set.of()));
+            stopper.stop(new StopVms(CLOCK.nowNs() + Duration.ofSeconds(60).toNanos(), Set.of()));
             assertThat(Await.<Observation>next(seen)).isEqualTo(NOT_VERIFIED);
         }
     }

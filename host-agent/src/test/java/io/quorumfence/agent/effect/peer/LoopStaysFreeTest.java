@@ -56,7 +56,7 @@ class LoopStaysFreeTest {
     static void warmUp() throws Exception {
         Vertx vertx = Vertx.vertx();
         callsOf(vertx);
-        vertx.close().await(10, TimeUnit.SECONDS);
+        vertx.close().await(60, TimeUnit.SECONDS);
     }
 
     /**
@@ -96,15 +96,15 @@ class LoopStaysFreeTest {
                 new ApiSources(JsonObject::new, JsonObject::new, () -> "", Map.of()),
                 asked -> api[0].accept(
                         new ReplyCommand.ReplyOpinion(((RequestObservation) asked).reply(), Opinion.SILENT)));
-        vertx.deployVerticle(api[0]).await(10, TimeUnit.SECONDS);
-        api[0].bound().await(10, TimeUnit.SECONDS);
+        vertx.deployVerticle(api[0]).await(60, TimeUnit.SECONDS);
+        api[0].bound().await(60, TimeUnit.SECONDS);
 
         BlockingQueue<Observation> inbox = new LinkedBlockingQueue<>();
         Map<HostId, List<Door>> doors = Map.of(H2, List.of(new Door(new PlaneId("management"), "127.0.0.2")));
         PeerCalls calls = new PeerCalls(
                 new PeerSettings(doors, port, authority.host("h1"), Duration.ofMillis(250), Duration.ofSeconds(20)),
                 inbox::add);
-        vertx.deployVerticle(calls).await(10, TimeUnit.SECONDS);
+        vertx.deployVerticle(calls).await(60, TimeUnit.SECONDS);
         for (long work = 0; work < CALLS; work++) {
             calls.ask(new PeerCommand.AskOpinion(H2, work, H1, new Incarnation(1, new UUID(0, work))));
         }

@@ -26,6 +26,7 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.testkit.RetriedTest;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
@@ -166,7 +167,7 @@ class PeerCallsTest {
         }
     }
 
-    @Test
+    @RetriedTest(reason = "the second network must be tried before the 3 s expire")
     void silenceOnEveryPlaneEndsAtTheDeadlineAndNamesThem() throws Exception {
         try (ServerSocket silent = silentServer(MANAGEMENT);
                 ServerSocket other = silentServer(STORAGE)) {
@@ -184,7 +185,7 @@ class PeerCallsTest {
     @Test
     void anotherHostAtTheAddressIsNotAsked() throws Exception {
         agent("h3", MANAGEMENT, this::sayingSilent);
-        calls(Duration.ofSeconds(5)).ask(opinion(6));
+        calls(PATIENT).ask(opinion(6));
         assertThat(failure())
                 .startsWith("host h2 gave no opinion")
                 .contains("h2")
@@ -195,7 +196,7 @@ class PeerCallsTest {
     @Test
     void aPooledConnectionToOneHostIsNotUsedForAnotherAtTheSameAddress() throws Exception {
         agent("h2", MANAGEMENT, this::sayingSilent);
-        PeerCalls calls = calls(Duration.ofSeconds(5));
+        PeerCalls calls = calls(PATIENT);
         calls.ask(opinion(6));
         assertThat(next()).isInstanceOf(PeerObservation.OpinionGiven.class);
 
@@ -306,7 +307,7 @@ class PeerCallsTest {
                 List.of(new Door(new PlaneId("management"), MANAGEMENT), new Door(new PlaneId("storage"), STORAGE));
         PeerSettings settings = new PeerSettings(Map.of(H2, doors, H3, doors), port, tls("h1"), hedge, deadline);
         PeerCalls calls = new PeerCalls(settings, inbox::add);
-        vertx().deployVerticle(calls).await(10, TimeUnit.SECONDS);
+        vertx().deployVerticle(calls).await(60, TimeUnit.SECONDS);
         return calls;
     }
 
@@ -328,8 +329,8 @@ class PeerCallsTest {
             atH2.add(asked);
             api[0].accept(core.reply(asked));
         });
-        vertx().deployVerticle(api[0]).await(10, TimeUnit.SECONDS);
-        api[0].bound().await(10, TimeUnit.SECONDS);
+        vertx().deployVerticle(api[0]).await(60, TimeUnit.SECONDS);
+        api[0].bound().await(60, TimeUnit.SECONDS);
     }
 
     /** An agent with h2's certificate that answers as the test says. */
@@ -345,7 +346,7 @@ class PeerCallsTest {
                     }
                 })
                 .listen(port, MANAGEMENT)
-                .await(10, TimeUnit.SECONDS);
+                .await(60, TimeUnit.SECONDS);
     }
 
     private ServerSocket silentServer(String address) throws Exception {
@@ -380,7 +381,7 @@ class PeerCallsTest {
     }
 
     private static <T> T taken(BlockingQueue<T> queue) throws Exception {
-        return Objects.requireNonNull(queue.poll(15, TimeUnit.SECONDS), "nothing came");
+        return Objects.requireNonNull(queue.poll(60, TimeUnit.SECONDS), "nothing came");
     }
 
     private TlsFiles tls(String host) throws Exception {

@@ -54,7 +54,7 @@ class FenceIpmilanTest {
                 Path.of("/usr/sbin"),
                 directory,
                 Map.of(HOST, List.of(List.of(device))),
-                Duration.ofSeconds(5),
+                Duration.ofSeconds(60),
                 Duration.ofHours(1));
     }
 
@@ -68,10 +68,10 @@ class FenceIpmilanTest {
     @Test
     void switchesOffAndSeesIt() throws Exception {
         try (PowerFencer fencer = new PowerFencer(spec(bmc.device()), clock, seen::add)) {
-            assertThat(ask(fencer, PowerAction.STATUS, 8_000).answer()).isEqualTo(PowerAnswer.ON);
-            assertThat(ask(fencer, PowerAction.OFF, 8_000).answer()).isEqualTo(PowerAnswer.ACCEPTED);
+            assertThat(ask(fencer, PowerAction.STATUS, 60_000).answer()).isEqualTo(PowerAnswer.ON);
+            assertThat(ask(fencer, PowerAction.OFF, 60_000).answer()).isEqualTo(PowerAnswer.ACCEPTED);
             assertThat(bmc.isOn()).isFalse();
-            PowerAnswered off = ask(fencer, PowerAction.STATUS, 8_000);
+            PowerAnswered off = ask(fencer, PowerAction.STATUS, 60_000);
             assertThat(off.answer()).isEqualTo(PowerAnswer.OFF);
             assertThat(off.evidence()).isEqualTo("status h3; level 1 fence_ipmilan: off");
         }
@@ -81,7 +81,7 @@ class FenceIpmilanTest {
     void anOffOfWhatIsOffIsAccepted() throws Exception {
         bmc.power(false);
         try (PowerFencer fencer = new PowerFencer(spec(bmc.device()), clock, seen::add)) {
-            assertThat(ask(fencer, PowerAction.OFF, 8_000).answer()).isEqualTo(PowerAnswer.ACCEPTED);
+            assertThat(ask(fencer, PowerAction.OFF, 60_000).answer()).isEqualTo(PowerAnswer.ACCEPTED);
         }
         assertThat(bmc.said()).isEmpty();
     }

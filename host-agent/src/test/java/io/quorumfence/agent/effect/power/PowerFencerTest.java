@@ -15,6 +15,7 @@ import io.quorumfence.model.command.LocalCommand.RunPower;
 import io.quorumfence.model.observation.EffectObservation.PowerAnswered;
 import io.quorumfence.model.observation.EffectObservation.PowerEnded;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ class PowerFencerTest {
                         directory,
                         directory,
                         Map.of(HOST, levels),
-                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(60),
                         Duration.ofHours(1)),
                 clock,
                 seen::add);
@@ -113,7 +114,7 @@ class PowerFencerTest {
                         .toList())
                 .toList();
         try (PowerFencer fencer = fencer(devices)) {
-            fencer.run(command(PowerAction.STATUS, 0, in(10_000)));
+            fencer.run(command(PowerAction.STATUS, 0, in(60_000)));
 
             assertThat(next().answer()).isEqualTo(answer);
         }
@@ -128,7 +129,7 @@ class PowerFencerTest {
                         .toList())
                 .toList();
         try (PowerFencer fencer = fencer(devices)) {
-            fencer.run(command(PowerAction.OFF, in(9_000), in(10_000)));
+            fencer.run(command(PowerAction.OFF, in(59_000), in(60_000)));
 
             assertThat(next().answer()).isEqualTo(answer);
         }
@@ -137,14 +138,14 @@ class PowerFencerTest {
     @Test
     void nothingIsAskedTooLate() throws IOException {
         try (PowerFencer fencer = fencer(List.of(List.of(device("0", "0"))))) {
-            fencer.run(command(PowerAction.OFF, clock.nowNs() - 1, in(10_000)));
+            fencer.run(command(PowerAction.OFF, clock.nowNs() - 1, in(60_000)));
 
             assertThat(next().answer()).isEqualTo(PowerAnswer.NOT_STARTED);
         }
         assertThat(Files.readString(directory.resolve("said"))).isEmpty();
     }
 
-    @Test
+    @RetriedTest(reason = "the fence agent must start its child before its 1 s expires")
     void whatHangsIsKilledWithAllItsChildrenBeforeTheAnswer() throws IOException {
         try (PowerFencer fencer = fencer(List.of(List.of(device("hang", "0"))))) {
             fencer.run(command(PowerAction.OFF, in(900), in(1_000)));
@@ -174,13 +175,13 @@ class PowerFencerTest {
             Observation second = Await.next(seen);
             assertThat(List.of(first, second)).anyMatch(PowerEnded.class::isInstance);
             assertThat(isChildAlive()).isFalse();
-            fencer.run(command(PowerAction.OFF, in(9_000), in(10_000)));
+            fencer.run(command(PowerAction.OFF, in(59_000), in(60_000)));
             assertThat(next().answer()).isEqualTo(PowerAnswer.NOT_STARTED);
         }
         assertThat(Files.readString(directory.resolve("said"))).isEqualTo("off\n");
     }
 
-    @Test
+    @RetriedTest(reason = "the fence agent must start its child before its 1.5 s expire")
     void theNextAgentProcessWaitsForTheLastOnesCall() throws Exception {
         Process last = new ProcessBuilder(
                         Natives.program("qf-power").toString(),
@@ -215,7 +216,7 @@ class PowerFencerTest {
         PowerDevice device = new PowerDevice(
                 "fence_test", Map.of(), "password", Optional.empty(), List.of("/bin/echo", "planted-word"));
         try (PowerFencer fencer = fencer(List.of(List.of(device)))) {
-            fencer.run(command(PowerAction.STATUS, 0, in(10_000)));
+            fencer.run(command(PowerAction.STATUS, 0, in(60_000)));
 
             assertThat(next().toString()).doesNotContain("planted").contains("OFF");
         }
@@ -225,7 +226,7 @@ class PowerFencerTest {
     }
 
     /** With the spans of the core: not-after is at most one suspicion time away, the call has eight seconds. */
-    @Test
+    @RetriedTest(reason = "the second device must be asked within 3 s")
     void theSecondLevelIsAskedWhenTheFirstHangs() throws IOException {
         Path pdu = directory.resolve("fence_pdu");
         Files.writeString(pdu, "#!/bin/sh\ncat >/dev/null; echo pdu >> " + directory + "/said\nexit 0\n");
@@ -343,7 +344,7 @@ class PowerFencerTest {
                 directory.resolve("fence_test"),
                 "#!/bin/sh\ngrep -q metadata && exec " + real + " -o metadata\nexit 2\n");
         try (PowerFencer fencer = fencer(List.of(List.of(device("0", "2"))))) {
-            fencer.run(command(PowerAction.STATUS, 0, in(10_000)));
+            fencer.run(command(PowerAction.STATUS, 0, in(60_000)));
 
             assertThat(next().answer()).isEqualTo(answer);
         }

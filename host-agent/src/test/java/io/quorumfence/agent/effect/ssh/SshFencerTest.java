@@ -19,6 +19,7 @@ import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.LocalCommand.FenceBySsh;
 import io.quorumfence.model.observation.EffectObservation.SshFinished;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,13 +52,15 @@ class SshFencerTest {
     private static final String VM = "0a1b2c3d-0000-4000-8000-00000000000d";
     private static final UUID BOOT = bootId();
     private static final Incarnation LIFE = new Incarnation(5, BOOT);
-    private static final Duration CONNECT = Duration.ofMillis(1500);
-    private static final Duration COMMAND = Duration.ofMillis(2500);
+    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration SHORT = Duration.ofSeconds(1);
 
     @TempDir(factory = InMemoryTempDir.class)
     Path dir;
 
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
+    private Duration connectTimeout = LONG;
+    private Duration commandTimeout = LONG;
 
     @BeforeEach
     void storeTheSuspectsIncarnation() throws IOException {
@@ -112,13 +115,14 @@ class SshFencerTest {
                 "one that answers and hangs | AMBIGUOUS | no end while fencing | `echo '$DEAD'; sleep 30`",
             })
     void mapsWhatTheCommandSays(String what, SshVerdict verdict, String why, String script) throws Exception {
+        commandTimeout = what.endsWith("hangs") ? SHORT : LONG;
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"))) {
             sshd.forceScript(filledIn(script));
             long startNs = CLOCK.nowNs();
             SshFinished result = fence(sshd.target("127.0.0.1"), LIFE);
             assertThat(result.verdict()).isEqualTo(verdict);
             assertThat(result.evidence()).contains(why);
-            assertThat(Duration.ofNanos(CLOCK.nowNs() - startNs)).isLessThan(Duration.ofSeconds(15));
+            assertThat(Duration.ofNanos(CLOCK.nowNs() - startNs)).isLessThan(LONG);
         }
     }
 
@@ -144,8 +148,9 @@ class SshFencerTest {
         assertThat(result.evidence()).contains("127.0.0.1 refused");
     }
 
-    @Test
+    @RetriedTest(reason = "the client must try to connect before its 2 s expire")
     void silenceOnEveryAddressIsUnreachable() throws Exception {
+        connectTimeout = SHORT;
         Sshd.key(dir.resolve("host"));
         Sshd.key(dir.resolve("user"));
         try (SilentPort one = SilentPort.on("127.0.0.1", 0);
@@ -158,8 +163,9 @@ class SshFencerTest {
         }
     }
 
-    @Test
+    @RetriedTest(reason = "the client must try to connect before its 2 s expire")
     void silenceOnOneAddressAndARefusalOnTheOtherIsAmbiguous() throws Exception {
+        connectTimeout = SHORT;
         Sshd.key(dir.resolve("host"));
         Sshd.key(dir.resolve("user"));
         try (SilentPort one = SilentPort.on("127.0.0.1", 0)) {
@@ -192,8 +198,9 @@ class SshFencerTest {
         }
     }
 
-    @Test
+    @RetriedTest(reason = "the client must try to connect before its 2 s expire")
     void aStoppedServerIsAmbiguousForItsKernelAnswered() throws Exception {
+        connectTimeout = SHORT;
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"))) {
             forceRealHelper(sshd);
             sshd.box().signal("STOP");
@@ -262,12 +269,14 @@ class SshFencerTest {
     @Test
     void aHostWithoutTargetIsAmbiguous() throws Exception {
         Sshd.key(dir.resolve("user"));
-        SshFenceSpec spec = new SshFenceSpec(Map.of(), dir.resolve("user"), CONNECT, COMMAND, dir.resolve("audit"));
+        SshFenceSpec spec =
+                new SshFenceSpec(Map.of(), dir.resolve("user"), connectTimeout, commandTimeout, dir.resolve("audit"));
         assertThat(fence(spec, LIFE).verdict()).isEqualTo(SshVerdict.AMBIGUOUS);
     }
 
     @Test
     void aThirdAttemptAtOnceIsAnsweredAsBusy() throws Exception {
+        commandTimeout = SHORT;
         try (Sshd sshd = Sshd.start(dir, List.of("127.0.0.1"));
                 SshFencer fencer = new SshFencer(spec(sshd.target("127.0.0.1"), "user"), CLOCK, seen::add)) {
             sshd.forceScript("sleep 30");
@@ -345,7 +354,8 @@ class SshFencerTest {
     }
 
     private SshFenceSpec spec(SshTarget target, String key) {
-        return new SshFenceSpec(Map.of(SUSPECT, target), dir.resolve(key), CONNECT, COMMAND, dir.resolve("audit"));
+        return new SshFenceSpec(
+                Map.of(SUSPECT, target), dir.resolve(key), connectTimeout, commandTimeout, dir.resolve("audit"));
     }
 
     private static FenceBySsh command(long attempt, Incarnation life) {

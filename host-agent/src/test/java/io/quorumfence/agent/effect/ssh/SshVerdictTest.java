@@ -18,6 +18,7 @@ import io.quorumfence.model.command.LocalCommand.FenceBySsh;
 import io.quorumfence.model.observation.EffectObservation.HostKeyCompared;
 import io.quorumfence.model.observation.EffectObservation.SshFinished;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,13 +51,14 @@ class SshVerdictTest {
     private static final String VM = "0a1b2c3d-0000-4000-8000-00000000000d";
     private static final UUID BOOT = bootId();
     private static final Incarnation LIFE = new Incarnation(5, BOOT);
-    private static final Duration CONNECT = Duration.ofMillis(1000);
-    private static final Duration COMMAND = Duration.ofMillis(5000);
+    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration SHORT = Duration.ofSeconds(1);
 
     @TempDir(factory = InMemoryTempDir.class)
     static Path dir;
 
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
+    private Duration connectTimeout = LONG;
     private Sshd sshd;
 
     @BeforeAll
@@ -135,20 +137,20 @@ class SshVerdictTest {
     }
 
     /** Killed, and started again by somebody, again and again: never confirmed while it does. */
-    @Test
+    @RetriedTest(reason = "the shell must restart the VM within the 150 ms between two scans")
     void aVmThatSomebodyRestartsIsNotConfirmed() throws Exception {
         forceHelper("/bin/false");
         Path qemu = FakeQemu.program(dir, "qemu-system-fake");
         Process somebody = inBox(
                 "sh", "-c", "echo up; while :; do " + qemu + " -c 'sleep 60; :' -uuid " + VM + " </dev/null; done");
         SshFinished result = fence(CLOCK, sshd.target("127.0.0.1"));
-        assertThat(result.verdict()).as(result.evidence()).isIn(SshVerdict.STILL_ALIVE, SshVerdict.AMBIGUOUS);
         somebody.destroyForcibly();
         assertThat(PidBox.endsSoon(somebody)).isTrue();
         Await.until("the last one is ended", () -> isDead(fence(CLOCK, target())));
+        assertThat(result.verdict()).as(result.evidence()).isIn(SshVerdict.STILL_ALIVE, SshVerdict.AMBIGUOUS);
     }
 
-    @Test
+    @RetriedTest(reason = "the helper must be killed in the 1 s in which it waits for virsh")
     void aHelperThatIsKilledHalfWayConfirmsNothing() throws Exception {
         Path virsh = sshd.script("virsh-that-hangs", "exec sleep 60");
         sshd.forceScript("exec timeout -s KILL 0.4 " + helper(virsh.toString()));
@@ -160,18 +162,21 @@ class SshVerdictTest {
         assertThat(PidBox.endsSoon(vm)).isTrue();
     }
 
-    @Test
+    @RetriedTest(reason = "measures that the attempt ends within 4 s")
     void aSlowServerIsWaitedForAndOneThatIsTooSlowIsAmbiguous() throws Exception {
         forceHelper("/bin/false");
         try (SlowRelay slow = SlowRelay.to(sshd.port(), 30)) {
             assertThat(fence(CLOCK, at(slow.port())).verdict()).isEqualTo(SshVerdict.CONFIRMED_DEAD);
         }
         try (SlowRelay slow = SlowRelay.to(sshd.port(), 1_200)) {
+            connectTimeout = SHORT;
             long startNs = CLOCK.nowNs();
             SshFinished result = fence(CLOCK, at(slow.port()));
             assertThat(result.verdict()).isEqualTo(SshVerdict.AMBIGUOUS);
             assertThat(result.evidence()).contains("no end while");
-            assertThat(Duration.ofNanos(CLOCK.nowNs() - startNs)).isLessThan(CONNECT.multipliedBy(4));
+            assertThat(Duration.ofNanos(CLOCK.nowNs() - startNs)).isLessThan(SHORT.multipliedBy(4));
+        } finally {
+            connectTimeout = LONG;
         }
     }
 
@@ -235,8 +240,8 @@ class SshVerdictTest {
 
     /** What came before the result stays in the queue. */
     private SshFinished fence(NanoClock clock, SshTarget target) {
-        SshFenceSpec spec =
-                new SshFenceSpec(Map.of(SUSPECT, target), dir.resolve("user"), CONNECT, COMMAND, dir.resolve("audit"));
+        SshFenceSpec spec = new SshFenceSpec(
+                Map.of(SUSPECT, target), dir.resolve("user"), connectTimeout, LONG, dir.resolve("audit"));
         BlockingQueue<SshFinished> result = new LinkedBlockingQueue<>();
         seen.clear();
         try (SshFencer fencer = new SshFencer(spec, clock, observation -> {

@@ -55,6 +55,7 @@ final class EtcdCluster implements AutoCloseable {
                     "--initial-advertise-peer-urls=" + peer(i),
                     "--listen-client-urls=" + secure().get(i) + "," + plain(i),
                     "--advertise-client-urls=" + plain(i),
+                    "--unsafe-no-fsync", // a slow disk would cause elections
                     "--client-cert-auth",
                     "--trusted-ca-file=" + server.ca(),
                     "--cert-file=" + server.certificate(),

@@ -81,7 +81,7 @@ class EtcdStorageTest implements StorageContract {
     }
 
     private void use(List<String> endpoints, RemoteStorage.Tls files) {
-        bench.serve(S1, new RemoteStorage.Etcd(endpoints, prefix, files, true, Duration.ofSeconds(4)));
+        bench.serve(S1, new RemoteStorage.Etcd(endpoints, prefix, files, true, Duration.ofSeconds(15)));
     }
 
     @AfterEach

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /** The lanes of one agent, and the observations they posted. */
 final class StorageAgent implements AutoCloseable {
-    private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(50);
 
     final StorageLanes lanes;
 

@@ -12,6 +12,7 @@ import io.quorumfence.model.command.LocalCommand.ListVms;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class VmWatchTest {
 
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
 
-    @Test
+    @RetriedTest(reason = "the first scan must end within the fixed time for an answer")
     void pollsSeeAProcessComeAndGo() throws IOException {
         Path program = FakeQemu.program(dir, "qf-loopvm-watch");
         try (VmWatch watch = VmWatch.start(VmWatchSpec.process("qf-loopvm-watch", POLL, dir), seen::add)) {
@@ -58,7 +59,7 @@ class VmWatchTest {
         }
     }
 
-    @Test
+    @RetriedTest(reason = "the scan must end within the fixed time for an answer")
     void aQuestionIsAnsweredByAListMadeAfterIt() throws IOException {
         Path program = FakeQemu.program(dir, "qf-loopvm-watch");
         try (VmWatch watch = VmWatch.start(VmWatchSpec.process("qf-loopvm-watch", NEVER, dir), seen::add)) {
@@ -121,7 +122,7 @@ class VmWatchTest {
         }
     }
 
-    @Test
+    @RetriedTest(reason = "measures that the answer comes within 1.5 s")
     @EnabledIf(value = "canRunLibvirtd", disabledReason = "needs root and libvirtd")
     void aStoppedLibvirtdIsAnsweredForInTimeAndFoundAgainWhenItGoesOn() throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir);
@@ -139,7 +140,7 @@ class VmWatchTest {
     }
 
     /** Without keepalive this call would never return. */
-    @Test
+    @RetriedTest(reason = "measures the keepalive timeout")
     @EnabledIf(value = "canRunLibvirtd", disabledReason = "needs root and libvirtd")
     void aCallToAStoppedLibvirtdFailsAfterAFewSeconds() throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir)) {

@@ -135,7 +135,7 @@ class PeerDatagramsTest {
     private PeerDatagrams started(String host, BlockingQueue<Observation> inbox) throws Exception {
         PeerDatagrams datagrams =
                 new PeerDatagrams(cell(host, null), port, CODEC, inbox::add, meters, System::nanoTime);
-        Objects.requireNonNull(vertx).deployVerticle(datagrams).await(10, TimeUnit.SECONDS);
+        Objects.requireNonNull(vertx).deployVerticle(datagrams).await(60, TimeUnit.SECONDS);
         return datagrams;
     }
 
@@ -153,7 +153,7 @@ class PeerDatagramsTest {
     }
 
     private static Observation next(BlockingQueue<Observation> inbox) throws InterruptedException {
-        Observation seen = inbox.poll(10, TimeUnit.SECONDS);
+        Observation seen = inbox.poll(60, TimeUnit.SECONDS);
         if (seen == null) {
             throw new AssertionError("nothing arrived");
         }
