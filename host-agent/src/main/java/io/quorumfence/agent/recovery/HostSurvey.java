@@ -6,20 +6,20 @@ import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,9 +35,10 @@ final class HostSurvey {
     /**
      * What the cell's VMs need of a host. Scans are far more frequent than changes of the catalog.
      *
-     * @param hidden the needs that only libvirt can locate
+     * @param hidden the needs that only libvirt can locate, by kind
      */
-    private record Demand(List<VmEntry> vms, Set<String> needs, Set<String> hidden, boolean hasFixedPorts) {
+    private record Demand(
+            List<VmEntry> vms, Set<String> needs, Map<String, Set<String>> hidden, boolean hasFixedPorts) {
         static Demand of(List<VmEntry> vms) {
             Set<String> needs = new HashSet<>(2 * vms.size());
             for (VmEntry vm : vms) {
@@ -48,22 +49,25 @@ final class HostSurvey {
             return new Demand(
                     vms,
                     needs,
-                    needs.stream().filter(HostResources::needsLocating).collect(Collectors.toSet()),
+                    needs.stream()
+                            .filter(HostResources::needsLocating)
+                            .collect(Collectors.groupingBy(need -> need.split(" ", 2)[0] + " ", Collectors.toSet())),
                     needs.stream().anyMatch(Port::isFixed));
         }
     }
 
     private final Host host;
     private final Optional<GuestAccess> guests;
-    private final AtomicBoolean isLocating = new AtomicBoolean();
+    private final Set<String> locating = ConcurrentHashMap.newKeySet();
+    private final Set<String> located = ConcurrentHashMap.newKeySet();
+    private final Map<String, Place> places = new ConcurrentHashMap<>();
     private volatile HostResources.Memory memory = new HostResources.Memory(0, 0);
-    private volatile Set<String> located = Set.of();
     private volatile List<RecoveryCalls.Obstacle> obstacles = List.of();
-    private Map<String, Hypervisor.Place> places = Map.of();
+    private Map<String, List<String>> networks = Map.of();
     private Set<String> probed = Set.of();
-    private Demand demand = Demand.of(List.of());
+    private volatile Demand demand = Demand.of(List.of());
     private long probedNs;
-    private long cpusNs;
+    private volatile long cpusNs;
 
     HostSurvey(Host host) {
         this.host = host;
@@ -76,15 +80,17 @@ final class HostSurvey {
         List<VmEntry> vms = host.replica().call(core -> core.catalog().entries().wanted());
         if (!vms.equals(demand.vms)) {
             demand = Demand.of(vms);
+            publish(Set.of(), Map.of());
         }
         obstacles = Obstacles.find(vms, scan, demand.hasFixedPorts ? Listeners.read() : List.of(), host.bootId());
         Set<String> needs = demand.needs;
         long nowNs = System.nanoTime();
         boolean isDue = nowNs - probedNs > PROBE_NS + needs.size() * PROBE_PER_NEED_NS;
-        Set<String> hidden = demand.hidden;
-        if ((isDue || !located.containsAll(hidden)) && !isLocating.getAndSet(true)) {
-            host.threads().execute(() -> locate(hidden));
-        }
+        demand.hidden.forEach((kind, hidden) -> {
+            if ((isDue || !located.containsAll(hidden)) && locating.add(kind)) {
+                host.threads().execute(() -> locate(kind, hidden));
+            }
+        });
         if (isDue || !probed.containsAll(needs) || !host.resources().covers(needs)) {
             host.resources()
                     .probe(
@@ -98,17 +104,20 @@ final class HostSurvey {
         }
     }
 
+    /** After an error the last answer stands, so that a missing bridge stays known. */
     private Map<String, List<String>> networkDevices(Set<String> needs) {
         Set<String> names = needs.stream()
                 .filter(need -> need.startsWith(Vitals.NETWORK))
                 .map(need -> need.substring(Vitals.NETWORK.length()))
                 .collect(Collectors.toSet());
         try {
-            return names.isEmpty() || guests.isEmpty() ? Map.of() : guests.get().devices(names);
+            networks = names.isEmpty() || guests.isEmpty()
+                    ? Map.of()
+                    : guests.get().devices(names);
         } catch (IOException e) {
             LOG.debug("cannot ask libvirt for the bridges of its networks: {}", e.getMessage());
-            return Map.of();
         }
+        return networks;
     }
 
     /** Does not block. */
@@ -136,28 +145,37 @@ final class HostSurvey {
         });
     }
 
-    /** On a connection of its own, because libvirt does not answer for a pool while that is being refreshed. */
-    private void locate(Set<String> needs) {
-        boolean areCpusDue = System.nanoTime() - cpusNs > CPU_NS;
+    /** Each kind on a connection of its own, because one driver may hang, as for a pool that is being refreshed. */
+    private void locate(String kind, Set<String> needs) {
+        boolean areCpus = kind.equals(Part.CPU);
+        boolean areAllDue = !areCpus || System.nanoTime() - cpusNs > CPU_NS;
         Set<String> asked = needs.stream()
-                .filter(need -> areCpusDue || !need.startsWith(Part.CPU) || !places.containsKey(need))
+                .filter(need ->
+                        areAllDue || places.getOrDefault(need, Place.UNKNOWN).equals(Place.UNKNOWN))
                 .collect(Collectors.toSet());
         try {
-            Map<String, Hypervisor.Place> found = new HashMap<>(places);
-            found.keySet().removeIf(need -> asked.contains(need) || !needs.contains(need));
             if (!asked.isEmpty()) {
                 try (Hypervisor.Session session = host.hypervisor().connect()) {
-                    found.putAll(session.locate(asked, false));
+                    publish(asked, session.locate(asked, false));
                 }
             }
-            places = found;
-            located = needs;
-            cpusNs = areCpusDue ? System.nanoTime() : cpusNs;
-            host.resources().located(needs, found);
+            if (areCpus && areAllDue) {
+                cpusNs = System.nanoTime();
+            }
         } catch (IOException | RuntimeException e) {
             LOG.debug("cannot ask libvirt for volumes and CPU models: {}", e.getMessage());
         } finally {
-            isLocating.set(false);
+            locating.remove(kind);
         }
+    }
+
+    /** Also forgets what no VM needs any more. */
+    private synchronized void publish(Set<String> asked, Map<String, Place> found) {
+        located.addAll(asked);
+        located.retainAll(demand.needs);
+        places.keySet().removeAll(asked);
+        places.putAll(found);
+        places.keySet().retainAll(located);
+        host.resources().located(located, places);
     }
 }

@@ -23,7 +23,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +40,9 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     private record Device(VmId vm, String alias) {}
 
-    private record Known(DomainDisks disks, Map<String, String> volumes, long readNs) {}
+    private record Known(DomainDisks disks, Map<String, Optional<String>> volumes, long readNs) {}
 
-    private final String uri;
+    private final DiskConnection connection;
     private final LongSupplier nowNs;
     private final DiskTrouble trouble;
     private final Consumer<DiskInput> sink;
@@ -52,11 +51,10 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private final Map<Device, Boolean> errors = new ConcurrentHashMap<>();
 
     private final Map<VmId, Known> known = new ConcurrentHashMap<>();
-    private volatile @Nullable DiskConnection connection;
     private String lastTrouble = "";
 
     LibvirtGuests(String uri, LongSupplier nowNs, DiskTrouble trouble, Consumer<DiskInput> sink) {
-        this.uri = uri;
+        connection = new DiskConnection(uri, this);
         this.nowNs = nowNs;
         this.trouble = trouble;
         this.sink = sink;
@@ -75,22 +73,21 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     @Override
     public void run() {
-        try {
+        try (connection) {
             while (true) {
                 look();
                 Thread.sleep(PAUSE_MS);
                 awaitReason();
             }
-        } catch (InterruptedException e) {
-            disconnect();
+        } catch (InterruptedException | IOException e) {
+            LOG.debug("The disk watch no longer lists the VMs.");
         }
     }
 
     /** Waits for an event, a VM in trouble or a lost connection. */
     private void awaitReason() throws InterruptedException {
         for (int second = 0; second < IDLE_S && !events.tryAcquire(1, TimeUnit.SECONDS); second++) {
-            DiskConnection open = connection;
-            if (open == null || !open.isAlive() || trouble.affectsHost()) {
+            if (!lastTrouble.isEmpty() || !connection.isAlive() || trouble.affectsHost()) {
                 break;
             }
         }
@@ -99,39 +96,21 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     private void look() {
         try {
-            DiskConnection open = connection;
-            if (open == null) {
-                open = DiskConnection.open(uri, this);
-                connection = open;
-            }
-            list(open);
+            list();
             lastTrouble = "";
         } catch (IOException | RuntimeException e) {
             if (!Causes.of(e).equals(lastTrouble)) {
                 lastTrouble = Causes.of(e);
                 LOG.warn("The disk watch cannot list the VMs, and tries again. cause={}", e.getMessage());
             }
-            disconnect();
         }
     }
 
-    private void disconnect() {
-        DiskConnection open = connection;
-        connection = null;
-        try {
-            if (open != null) {
-                open.close();
-            }
-        } catch (IOException e) {
-            LOG.debug("Cannot close a libvirt connection. cause={}", e.getMessage());
-        }
-    }
-
-    private void list(DiskConnection open) throws IOException {
+    private void list() throws IOException {
         long begunNs = nowNs.getAsLong();
         Set<Device> unknown = new HashSet<>(errors.keySet());
         unknown.removeIf(device -> targetOf(device).isPresent());
-        Map<VmId, DiskConnection.Active> active = open.list();
+        Map<VmId, DiskConnection.Active> active = connection.list();
         known.keySet().retainAll(active.keySet());
         Set<VmId> stale = stale(unknown, begunNs);
         SharedIds ids = SharedIds.read();
@@ -142,7 +121,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
             Optional<Known> found = Optional.ofNullable(known.get(vm))
                     .filter(old -> old.disks().vm().run() == state.id());
             if (found.isEmpty() || stale.contains(vm)) {
-                found = describe(open, ids, vm, state, found);
+                found = describe(ids, vm, state, found);
             }
             found.ifPresent(now -> {
                 known.put(vm, now);
@@ -156,18 +135,18 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     }
 
     /** What was found out about an image stays, because a host that has lost it can no longer tell. */
-    private Optional<Known> describe(
-            DiskConnection open, SharedIds ids, VmId vm, DiskConnection.Active state, Optional<Known> old)
+    private Optional<Known> describe(SharedIds ids, VmId vm, DiskConnection.Active state, Optional<Known> old)
             throws IOException {
-        Optional<String> xml = open.xml(vm);
+        Optional<String> xml = connection.xml(vm);
         if (xml.isEmpty()) {
             return old;
         }
-        Map<String, String> volumes = new HashMap<>(old.map(Known::volumes).orElse(Map.of()));
+        Map<String, Optional<String>> volumes =
+                new HashMap<>(old.map(Known::volumes).orElse(Map.of()));
+        volumes.values().removeIf(Optional::isEmpty);
         DomainDisks.Host host = new DomainDisks.Host(
-                (pool, volume) -> Optional.ofNullable(volumes.computeIfAbsent(
-                        pool + "/" + volume,
-                        key -> open.volumePath(pool, volume).orElse(null))),
+                (pool, volume) ->
+                        volumes.computeIfAbsent(pool + "/" + volume, key -> connection.volumePath(pool, volume)),
                 (path, isWritten) -> old.flatMap(before -> before.disks().shared(path, isWritten))
                         .orElseGet(() -> DiskChecks.describe(ids, path, isWritten)));
         // libvirt adds the backing images while it starts the VM, which it lists as paused meanwhile.
@@ -183,7 +162,8 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
                 .forEach(entry -> stale.add(entry.getKey()));
         unknown.forEach(device -> stale.add(device.vm()));
         known.forEach((vm, old) -> {
-            if (begunNs - old.readNs() > TROUBLED_NS && trouble.affects(vm)) {
+            boolean lacksPath = old.volumes().containsValue(Optional.empty());
+            if (begunNs - old.readNs() > TROUBLED_NS && (lacksPath || trouble.affects(vm))) {
                 stale.add(vm);
             }
         });
@@ -212,14 +192,13 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     /** Blocks while qemu hangs. Any thread. */
     boolean resume(VmId vm, long run) {
-        DiskConnection open = connection;
-        return open != null && open.resume(vm, run);
+        return connection.resume(vm, run);
     }
 
     /** The Ceph key in a secret; the empty text if there is none. Blocks. Any thread. */
     String cephKey(String secret) {
-        return Optional.ofNullable(connection)
-                .flatMap(open -> open.secret(secret))
+        return connection
+                .secret(secret)
                 .map(Base64.getEncoder()::encodeToString)
                 .orElseGet(() -> privateKey(secret));
     }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.probe.libvirt;
 
+import io.quorumfence.agent.host.Threads;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,9 +23,7 @@ final class FreshLane<T> implements AutoCloseable {
     FreshLane(String name, Supplier<T> work, Listener<T> listener) {
         this.work = work;
         this.listener = listener;
-        Thread thread = new Thread(this::run, name);
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start(name, this::run);
     }
 
     /**

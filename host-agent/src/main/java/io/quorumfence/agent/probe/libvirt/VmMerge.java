@@ -67,12 +67,8 @@ final class VmMerge {
 
     private static VmSeen seen(QemuProcess process, @Nullable DomainSeen domain) {
         String name = domain == null || domain.name().isEmpty() ? process.name() : domain.name();
-        String state = domain == null ? DomainStates.PROCESS_ONLY : domain.state();
+        String state = domain == null ? "process" : domain.state();
         return new VmSeen(
-                process.vm(),
-                name,
-                process.pid(),
-                process.startTicks(),
-                process.exiting() ? DomainStates.EXITING : state);
+                process.vm(), name, process.pid(), process.startTicks(), process.exiting() ? "exiting" : state);
     }
 }

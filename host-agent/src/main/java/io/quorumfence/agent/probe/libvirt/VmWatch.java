@@ -1,5 +1,6 @@
 package io.quorumfence.agent.probe.libvirt;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmTraits;
 import io.quorumfence.model.command.LocalCommand.ListVms;
@@ -44,7 +45,7 @@ public final class VmWatch implements AutoCloseable {
 
     private VmWatch(VmWatchSpec spec, Consumer<Observation> sink) {
         this.sink = sink;
-        this.clockwork = new ScheduledThreadPoolExecutor(1, VmWatch::thread);
+        this.clockwork = Threads.timer("vm-watch");
         ProcessTable table = new ProcessTable(spec.proc(), spec.names());
         LateWrites late = new LateWrites(spec.late());
         processes = new FreshLane<>(
@@ -183,12 +184,6 @@ public final class VmWatch implements AutoCloseable {
                 LOG.error("VM watch", e);
             }
         };
-    }
-
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "vm-watch");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** One list in the making; lives on the watch's thread. */

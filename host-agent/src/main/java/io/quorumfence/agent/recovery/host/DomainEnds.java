@@ -7,10 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.libvirt.event.StoppedDetail;
 
 /** The three places where libvirt says why a domain ended: its event, its state and its log. */
 final class DomainEnds {
@@ -23,8 +21,9 @@ final class DomainEnds {
 
     private DomainEnds() {}
 
-    static Optional<End> ofEvent(StoppedDetail detail) {
-        return ofWord(detail.name().toLowerCase(Locale.ROOT));
+    /** virDomainEventStoppedDetailType has the same order, without the first and the last. */
+    static Optional<End> ofEvent(int detail) {
+        return detail < SHUTOFF_REASONS.size() - 2 ? ofShutoffReason(detail + 1) : Optional.empty();
     }
 
     static Optional<End> ofShutoffReason(int reason) {

@@ -1,48 +1,25 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.recovery.host.Hypervisor.Launch;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.libvirt.Connect;
 import org.libvirt.Domain;
-import org.libvirt.Error.ErrorNumber;
 import org.libvirt.LibvirtException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts a domain from the catalog, and removes definitions, without deleting anything that the VM needs. */
-record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
+record DomainStart(LibvirtClient connection, Backups backups, FirmwareHome firmware) {
     private static final Logger LOG = LoggerFactory.getLogger(DomainStart.class);
     private static final int START_PAUSED = 1;
     private static final int SNAPSHOTS_METADATA = 1 << 1;
     private static final int KEEP_NVRAM = 1 << 3;
     private static final int CHECKPOINTS_METADATA = 1 << 4;
-
-    /** Something that is done with a domain. */
-    interface Use<T> {
-        T of(Domain domain) throws LibvirtException, IOException;
-    }
-
-    /** Empty if libvirt has no such domain. */
-    static <T> Optional<T> with(Connect connection, VmId vm, Use<T> use) throws LibvirtException, IOException {
-        Domain domain;
-        try {
-            domain = connection.domainLookupByUUIDString(vm.toString());
-        } catch (LibvirtException e) {
-            if (e.getError().getCode() == ErrorNumber.VIR_ERR_NO_DOMAIN) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-        try {
-            return Optional.of(use.of(domain));
-        } finally {
-            domain.free();
-        }
-    }
 
     /** The definition is stored first, so that the VM does not vanish from libvirt when its owner next stops it. */
     long start(Launch launch) throws LibvirtException, IOException {
@@ -51,7 +28,8 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
             throw new Hypervisor.NotReady("the VM was just started or edited on this host");
         }
         if (launch.keepsStored()
-                && with(connection, launch.vm(), domain -> domain.hasManagedSaveImage() == 1)
+                && connection
+                        .with(launch.vm(), domain -> domain.hasManagedSaveImage() == 1)
                         .orElse(false)) {
             if (launch.resumes()) {
                 return resume(launch.vm());
@@ -75,13 +53,13 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
     }
 
     private long resume(VmId vm) throws LibvirtException, IOException {
-        with(connection, vm, Domain::create);
-        return with(connection, vm, Domain::getID).orElseThrow(() -> new IOException("the VM was just undefined"));
+        connection.with(vm, Domain::create);
+        return connection.with(vm, Domain::getID).orElseThrow(() -> new IOException("the VM was just undefined"));
     }
 
     /** libvirt would keep it through this run, and the next {@code virsh start} would restore it over newer disks. */
     private void setSavedImageAside(VmId vm) throws LibvirtException, IOException {
-        with(connection, vm, domain -> {
+        connection.with(vm, domain -> {
             Path backup = backups.keep(vm, DomainReader.storedXml(domain), Definition.Extras.NONE);
             Backups.takeSavedImage(domain.getName(), backup);
             LOG.info("the saved image of VM {} is now in {}", vm, backup);
@@ -90,7 +68,7 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
     }
 
     /** Returns libvirt's reasons for what it refused. */
-    static List<String> restore(Domain domain, Definition.Extras extras) throws LibvirtException {
+    static List<String> restore(Domain domain, Definition.Extras extras) throws LibvirtException, IOException {
         if (extras.autostart() && domain.isPersistent() == 1) {
             domain.setAutostart(true);
         }
@@ -99,11 +77,7 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
 
     long create(String xml, boolean paused) throws LibvirtException, IOException {
         Domain domain = connection.domainCreateXML(DomainXml.keepingTpmState(xml), paused ? START_PAUSED : 0);
-        try {
-            return domain.getID();
-        } finally {
-            domain.free();
-        }
+        return Libvirt.using(domain, Domain::free, Domain::getID);
     }
 
     /**
@@ -116,7 +90,7 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
         if (!isAsExpected(vm, digest)) {
             return Optional.empty();
         }
-        return with(connection, vm, domain -> {
+        return connection.with(vm, domain -> {
             String xml = DomainReader.storedXml(domain);
             Definition.Extras history = Snapshots.read(domain, Snapshots.names(domain));
             Definition.Extras extras = new Definition.Extras(
@@ -153,8 +127,8 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
      * @param isReplaced the VM brings a stored definition. Otherwise this one is renamed
      */
     void clearOtherName(VmId vm, String name, boolean isReplaced) throws LibvirtException, IOException {
-        String xml = with(
-                        connection,
+        String xml = connection
+                .with(
                         vm,
                         domain -> domain.getName().equals(name) || domain.hasManagedSaveImage() == 1
                                 ? ""
@@ -169,7 +143,7 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
                 undo(vm, new FirmwareInstall(), false, old);
                 throw e;
             }
-            with(connection, vm, domain -> restore(domain, old.get().extrasOrNone()));
+            connection.with(vm, domain -> restore(domain, old.get().extrasOrNone()));
         }
     }
 
@@ -187,8 +161,8 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
     }
 
     private boolean isAsExpected(VmId vm, String digest) throws LibvirtException, IOException {
-        return with(
-                        connection,
+        return connection
+                .with(
                         vm,
                         domain -> domain.isActive() == 0
                                 && DomainReader.digest(DomainReader.storedXml(domain))
@@ -199,19 +173,19 @@ record DomainStart(Connect connection, Backups backups, FirmwareHome firmware) {
     /** Only if libvirt says that the VM is not active: after a lost connection it may be starting. */
     private void undo(VmId vm, FirmwareInstall installed, boolean wasDefined, Optional<Definition> replaced) {
         try {
-            if (with(connection, vm, domain -> domain.isActive() == 1).orElse(false)) {
+            if (connection.with(vm, domain -> domain.isActive() == 1).orElse(false)) {
                 return;
             }
             installed.undo();
             if (wasDefined) {
-                with(connection, vm, domain -> {
+                connection.with(vm, domain -> {
                     undefine(domain);
                     return domain;
                 });
             }
             if (replaced.isPresent()) {
                 connection.domainDefineXML(replaced.get().persistent()).free();
-                with(connection, vm, domain -> restore(domain, replaced.get().extrasOrNone()));
+                connection.with(vm, domain -> restore(domain, replaced.get().extrasOrNone()));
             }
         } catch (LibvirtException | IOException e) {
             LOG.warn("cannot clean up after the failed start of VM {}: {}", vm, e.getMessage());

@@ -96,7 +96,10 @@ public interface Hypervisor {
      *
      * @param path empty unless it is a file or device
      */
-    record Place(String path, List<String> ids) {}
+    record Place(String path, List<String> ids) {
+        /** The hypervisor could not tell whether it has it. */
+        public static final Place UNKNOWN = new Place("", List.of("unknown"));
+    }
 
     /** The host was not ready for a start, which says nothing about the VM. */
     final class NotReady extends IOException {
@@ -186,8 +189,13 @@ public interface Hypervisor {
     /** Why a VM that was missing from the latest list ended, if that is known yet. */
     Optional<End> endOf(VmId vm, String name);
 
-    /** The networks, pools and secrets of this host, named as in {@link VmProfile#needs}. */
+    /** The networks, pools and secrets of this host, named as in {@link VmProfile#needs}, or {@link #unknown}. */
     Set<String> resources();
+
+    /** Stands for all resources of this need's kind while the hypervisor cannot list them. */
+    static String unknown(String need) {
+        return "unknown " + need.split(" ", 2)[0];
+    }
 
     /** Whether an enforcing hook checks the starts of other software. */
     default boolean gatesEveryStart() {

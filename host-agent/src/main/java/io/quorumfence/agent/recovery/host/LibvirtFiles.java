@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
@@ -58,9 +59,7 @@ final class LibvirtFiles {
     private WatchService service() throws IOException {
         if (service == null) {
             WatchService opened = FileSystems.getDefault().newWatchService();
-            Thread thread = new Thread(() -> listen(opened), "libvirt-files");
-            thread.setDaemon(true);
-            thread.start();
+            Threads.start("libvirt-files", () -> listen(opened));
             service = opened;
         }
         return service;

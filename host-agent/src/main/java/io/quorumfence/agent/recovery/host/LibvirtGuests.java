@@ -1,8 +1,10 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.DomainDefinition;
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection.DomainState;
+import io.quorumfence.agent.host.DomainHandle;
+import io.quorumfence.agent.host.DomainStatus;
+import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.GuestStates.Answer;
 import io.quorumfence.model.recovery.GuestStates.Panics;
@@ -12,30 +14,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.libvirt.Domain;
 import org.libvirt.DomainBlockStats;
 import org.libvirt.DomainInfo;
 import org.libvirt.Error.ErrorNumber;
 import org.libvirt.LibvirtException;
 import org.libvirt.Network;
-import org.libvirt.event.DomainEvent;
-import org.libvirt.event.DomainEventType;
-import org.libvirt.event.LifecycleListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.w3c.dom.Element;
 
-/**
- * Reaches guests through libvirt. Each call that may wait has a connection to itself, because libvirt serves only five
- * calls of one connection at a time.
- */
+/** Reaches guests through libvirt. */
 public final class LibvirtGuests implements GuestAccess {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtGuests.class);
     private static final int AGENT_TIMEOUT_S = 5;
@@ -46,46 +40,27 @@ public final class LibvirtGuests implements GuestAccess {
     /** Each paused domain costs a call, and a panicked one is paused only if its reset was interrupted. */
     private static final int PAUSED_EVERY = 30;
 
-    private static final int PAUSED = 3;
-    private static final int PAUSED_AFTER_CRASH = 10;
-    private static final int CRASHED = 6;
-
-    private final String uri;
-    private final Queue<LibvirtConnection> idle = new ConcurrentLinkedQueue<>();
+    private final Libvirt listening;
+    private final Libvirt guests;
+    private final Libvirt networkDriver;
     private final Map<VmId, String> events = new ConcurrentHashMap<>();
-    private final LifecycleListener listener = this::onEvent;
-    private @Nullable LibvirtConnection listening;
     private Map<VmId, String> kept = Map.of();
     private long looks;
 
-    private interface Call<T> {
-        T on(LibvirtConnection connection) throws LibvirtException, IOException;
-    }
-
     /** Connects at the first call. */
     public LibvirtGuests(String uri) {
-        this.uri = uri;
+        listening = new Libvirt(uri, client -> client.onLifecycle(this::onEvent));
+        guests = new Libvirt(uri);
+        networkDriver = new Libvirt(uri);
     }
 
     @Override
     public Panics panics() throws IOException {
-        try {
-            if (listening == null) {
-                listening = LibvirtConnection.open(uri);
-                listening.addLifecycleListener(listener);
-            }
-            Map<VmId, String> found = new HashMap<>();
-            for (DomainState state : listening.halted(looks++ % PAUSED_EVERY == 0 || !kept.isEmpty())) {
-                if (hasPanicked(state)) {
-                    DomainStart.with(listening, state.vm(), Domain::getName)
-                            .ifPresent(name -> found.put(state.vm(), name));
-                }
-            }
-            kept = Map.copyOf(found);
-        } catch (LibvirtException | IOException | LinkageError e) {
-            disconnect();
-            throw new IOException(e.getMessage(), e);
-        }
+        int which = LibvirtClient.HALTED | (looks++ % PAUSED_EVERY == 0 || !kept.isEmpty() ? LibvirtClient.PAUSED : 0);
+        kept = listening.call(client -> client.withDomains(
+                which,
+                domains -> domains.filter(domain -> domain.status().hasPanicked())
+                        .collect(Collectors.toUnmodifiableMap(domain -> domain.vm, domain -> domain.name))));
         Map<VmId, String> news = Map.copyOf(events);
         news.forEach(events::remove);
         return new Panics(kept, news);
@@ -94,7 +69,7 @@ public final class LibvirtGuests implements GuestAccess {
     @Override
     public Answer ask(VmId vm, long id) {
         try {
-            return borrow(connection -> DomainStart.with(connection, vm, domain -> ask(connection, vm, id, domain)))
+            return guests.call(connection -> connection.with(vm, domain -> ask(connection, vm, id, domain)))
                     .orElse(Answer.of(Reply.BUSY));
         } catch (IOException e) {
             LOG.debug("cannot ask the guest of VM {}: {}", vm, e.getMessage());
@@ -104,8 +79,11 @@ public final class LibvirtGuests implements GuestAccess {
 
     @Override
     public void reset(VmId vm, long id, boolean hasPanicked) throws IOException {
-        boolean isDone = borrow(connection -> DomainStart.with(connection, vm, domain -> {
-                    if (domain.getID() != id || !(hasPanicked ? hasPanicked(connection, vm) : runs(domain))) {
+        boolean isDone = guests.call(connection -> connection.with(vm, domain -> {
+                    if (!connection.isRun(
+                            vm,
+                            id,
+                            now -> hasPanicked ? now.hasPanicked() : now.state() == DomainStatus.State.RUNNING)) {
                         return false;
                     }
                     if (!survivesReset(Xml.parse(domain.getXMLDesc(0)))) {
@@ -125,16 +103,13 @@ public final class LibvirtGuests implements GuestAccess {
 
     @Override
     public Map<String, List<String>> devices(Set<String> networks) throws IOException {
-        return borrow(connection -> {
+        return networkDriver.ask(connection -> {
             Map<String, List<String>> devices = new HashMap<>();
             for (String name : connection.listNetworks()) {
                 if (networks.contains(name)) {
                     Network network = connection.networkLookupByName(name);
-                    try {
-                        devices.put(name, devices(Xml.parse(network.getXMLDesc(0))));
-                    } finally {
-                        network.free();
-                    }
+                    devices.put(
+                            name, devices(Xml.parse(Libvirt.using(network, Network::free, one -> one.getXMLDesc(0)))));
                 }
             }
             return devices;
@@ -157,7 +132,7 @@ public final class LibvirtGuests implements GuestAccess {
                         .toList();
     }
 
-    private static Answer ask(LibvirtConnection connection, VmId vm, long id, Domain domain)
+    private static Answer ask(LibvirtClient connection, VmId vm, long id, Domain domain)
             throws LibvirtException, IOException {
         if (domain.getID() != id) {
             return Answer.of(Reply.BUSY);
@@ -168,7 +143,8 @@ public final class LibvirtGuests implements GuestAccess {
             return Answer.of(reply);
         }
         if (!runs(domain)) {
-            return Answer.of(hasPanicked(connection, vm) && !hasJob(domain) ? Reply.PANICKED : Reply.BUSY);
+            boolean hasPanicked = connection.isRun(vm, id, DomainStatus::hasPanicked);
+            return Answer.of(hasPanicked && !hasJob(domain) ? Reply.PANICKED : Reply.BUSY);
         }
         if (reply != Reply.SILENT) {
             return Answer.of(reply);
@@ -232,48 +208,9 @@ public final class LibvirtGuests implements GuestAccess {
         return domain.getJobInfo().getType() != 0;
     }
 
-    private static boolean hasPanicked(LibvirtConnection connection, VmId vm) throws LibvirtException, IOException {
-        return connection.halted(true).stream().anyMatch(state -> state.vm().equals(vm) && hasPanicked(state));
-    }
-
-    private static boolean hasPanicked(DomainState state) {
-        return state.state() == CRASHED || (state.state() == PAUSED && state.reason() == PAUSED_AFTER_CRASH);
-    }
-
-    private <T> T borrow(Call<T> call) throws IOException {
-        LibvirtConnection connection = idle.poll();
-        try {
-            connection = connection == null ? LibvirtConnection.open(uri) : connection;
-            T result = call.on(connection);
-            idle.add(connection);
-            return result;
-        } catch (LibvirtException | IOException | LinkageError e) {
-            Optional.ofNullable(connection).ifPresent(LibvirtSession::close);
-            throw new IOException(e.getMessage(), e);
+    private void onEvent(DomainHandle domain, int event, int detail) {
+        if (event == LibvirtClient.Lifecycle.CRASHED) {
+            events.put(domain.vm, domain.name);
         }
-    }
-
-    private int onEvent(Domain domain, DomainEvent event) {
-        try {
-            if (event.getType() == DomainEventType.CRASHED) {
-                events.put(VmId.of(domain.getUUIDString()), domain.getName());
-            }
-        } catch (LibvirtException e) {
-            LOG.debug("a libvirt event names no domain: {}", e.getMessage());
-        }
-        return 0;
-    }
-
-    private void disconnect() {
-        if (listening == null) {
-            return;
-        }
-        try {
-            listening.removeLifecycleListener(listener);
-        } catch (LibvirtException e) {
-            LOG.debug("cannot deregister from libvirt: {}", e.getMessage());
-        }
-        LibvirtSession.close(listening);
-        listening = null;
     }
 }

@@ -1,16 +1,18 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.effect.local.HookPlace;
+import io.quorumfence.agent.host.DomainHandle;
+import io.quorumfence.agent.host.DomainStatus;
+import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.host.Mounts;
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection.DomainState;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.Vitals;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,19 +22,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import net.schmizz.sshj.connection.channel.direct.Session;
 import org.jspecify.annotations.Nullable;
-import org.libvirt.Connect;
 import org.libvirt.Domain;
 import org.libvirt.Error.ErrorNumber;
 import org.libvirt.LibvirtException;
-import org.libvirt.event.DomainEvent;
-import org.libvirt.event.DomainEventType;
-import org.libvirt.event.LifecycleListener;
-import org.libvirt.event.StoppedDetail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,13 +38,6 @@ public final class LibvirtHypervisor implements Hypervisor {
     private static final long POLL_NS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long INACTIVE_POLL_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final int RUNNING = 1;
-    private static final int PAUSED = 3;
-    /** The same number for a running and a paused domain. */
-    private static final int BY_MIGRATION = 2;
-
-    private static final int PAUSED_BY_USER = 1;
-    private static final int SHUT_OFF = 5;
 
     private final String uri;
     private final BooleanSupplier hookEnforces;
@@ -64,17 +51,17 @@ public final class LibvirtHypervisor implements Hypervisor {
     private final LibvirtFiles files =
             new LibvirtFiles(name -> Optional.ofNullable(vmOfName.get(name)).ifPresent(this::invalidate));
     private final Runnable changed;
-    private final LifecycleListener listener = this::onEvent;
+    private final Libvirt libvirt;
+    private final List<DriverListing> drivers;
     private final Map<VmId, End> ends = new ConcurrentHashMap<>();
-    private Map<VmId, DomainState> states = Map.of();
+    private Map<VmId, DomainStatus> states = Map.of();
     private Identities identities = new Identities(new Mounts(List.of()), BlockDevices.OF_HOST);
-    private @Nullable LibvirtConnection connection;
 
     private static final class Known {
         final DomainReader reader;
 
         @Nullable
-        DomainState state;
+        DomainStatus state;
 
         long readNs;
         boolean isDescribed;
@@ -104,16 +91,17 @@ public final class LibvirtHypervisor implements Hypervisor {
         firmware = new FirmwareHome(seal, new ConcurrentHashMap<>());
         this.hookEnforces = hookEnforces;
         this.changed = changed;
+        libvirt = new Libvirt(uri, this::prepare);
+        drivers = List.of(
+                new DriverListing(uri, Vitals.NETWORK, client -> List.of(client.listNetworks())),
+                new DriverListing(uri, DiskXml.POOL, client -> List.of(client.listStoragePools())),
+                new DriverListing(uri, Part.SECRET, LibvirtSecrets::withValue));
     }
 
     @Override
     public Map<VmId, Active> list() throws IOException {
-        try {
-            states = connected().states().stream().collect(Collectors.toMap(DomainState::vm, state -> state));
-        } catch (LibvirtException | IOException | LinkageError e) {
-            disconnect();
-            throw new IOException(e.getMessage(), e);
-        }
+        states = libvirt.call(client -> client.statuses(LibvirtClient.ALL)).stream()
+                .collect(Collectors.toMap(DomainStatus::vm, state -> state));
         identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
         files.renew();
         domains.keySet().retainAll(states.keySet());
@@ -123,21 +111,13 @@ public final class LibvirtHypervisor implements Hypervisor {
         return states.values().stream()
                 .filter(state -> state.id() >= 0)
                 .collect(Collectors.toMap(
-                        DomainState::vm,
-                        state -> new Active(
-                                state.id(),
-                                state.state() != 0 && state.state() != SHUT_OFF && !state.isInFlight(),
-                                isMigrated(state))));
-    }
-
-    private static boolean isMigrated(DomainState state) {
-        return (state.state() == RUNNING || state.state() == PAUSED) && state.reason() == BY_MIGRATION;
+                        DomainStatus::vm, state -> new Active(state.id(), state.isSettled(), state.isMigrated())));
     }
 
     @Override
     public Map<VmId, Stored> stored() throws IOException {
         Map<VmId, Stored> all = new HashMap<>();
-        for (DomainState state : states.values()) {
+        for (DomainStatus state : states.values()) {
             Known domain = domains.computeIfAbsent(state.vm(), vm -> new Known(seal));
             long ageNs = System.nanoTime() - domain.readNs;
             if (stale.remove(state.vm())
@@ -158,7 +138,7 @@ public final class LibvirtHypervisor implements Hypervisor {
 
     @Override
     public Optional<Description> describe(VmId vm) {
-        DomainState state = Objects.requireNonNull(states.get(vm), "only listed VMs are described");
+        DomainStatus state = Objects.requireNonNull(states.get(vm), "only listed VMs are described");
         Known domain = domains.computeIfAbsent(vm, id -> new Known(seal));
         boolean isActive = state.id() >= 0;
         try {
@@ -173,7 +153,7 @@ public final class LibvirtHypervisor implements Hypervisor {
         }
         boolean startsAtBoot = domain.reader.autostart() && !hookEnforces.getAsBoolean();
         return domain.reader
-                .describe(isActive, state.state() == PAUSED && state.reason() == PAUSED_BY_USER, identities)
+                .describe(isActive, state.isPaused(DomainStatus.BY_USER), identities)
                 .filter(found -> domain.isDescribed)
                 .map(found -> !startsAtBoot
                         ? found
@@ -202,9 +182,10 @@ public final class LibvirtHypervisor implements Hypervisor {
     }
 
     /** False if the domain has gone, started or ended since it was listed. */
-    private boolean read(DomainState state, Reading reading) throws IOException {
+    private boolean read(DomainStatus state, Reading reading) throws IOException {
         try {
-            return DomainStart.with(connected(), state.vm(), domain -> {
+            return libvirt.current()
+                    .with(state.vm(), domain -> {
                         vmOfName.put(domain.getName(), state.vm());
                         reading.from(domain);
                         return domain.getID() == state.id() && (domain.isActive() == 1) == (state.id() >= 0);
@@ -222,20 +203,15 @@ public final class LibvirtHypervisor implements Hypervisor {
     public Optional<End> endOf(VmId vm, String name) {
         return Optional.ofNullable(ends.remove(vm))
                 .or(() -> Optional.ofNullable(states.get(vm))
-                        .filter(state -> state.state() == SHUT_OFF)
+                        .filter(state -> state.state() == DomainStatus.State.SHUT_OFF)
                         .flatMap(state -> DomainEnds.ofShutoffReason(state.reason())))
                 .or(() -> DomainEnds.ofLog(LOGS.resolve(name + ".log")));
     }
 
     @Override
     public Set<String> resources() {
-        return Stream.of(
-                        names("network ", Connect::listNetworks),
-                        names("pool ", Connect::listStoragePools),
-                        names(
-                                Part.SECRET,
-                                libvirt -> LibvirtSecrets.withValue(libvirt).toArray(String[]::new)))
-                .flatMap(Function.identity())
+        return drivers.stream()
+                .flatMap(driver -> driver.needs(System.nanoTime()))
                 .collect(Collectors.toSet());
     }
 
@@ -264,55 +240,19 @@ public final class LibvirtHypervisor implements Hypervisor {
         }
     }
 
-    private interface Listing {
-        String[] of(LibvirtConnection connection) throws LibvirtException;
+    private void onEvent(DomainHandle domain, int event, int detail) {
+        if (event == LibvirtClient.Lifecycle.STARTED) {
+            ends.remove(domain.vm);
+        } else if (event == LibvirtClient.Lifecycle.STOPPED) {
+            DomainEnds.ofEvent(detail).ifPresent(end -> ends.put(domain.vm, end));
+        }
+        invalidate(domain.vm);
     }
 
-    private Stream<String> names(String kind, Listing listing) {
-        try {
-            return Arrays.stream(listing.of(connected())).map(name -> kind + name);
-        } catch (LibvirtException e) {
-            return Stream.empty(); // That driver of libvirt is not installed.
-        }
-    }
-
-    private int onEvent(Domain domain, DomainEvent event) {
-        try {
-            VmId vm = VmId.of(domain.getUUIDString());
-            stale.add(vm);
-            if (event.getType() == DomainEventType.STARTED) {
-                ends.remove(vm);
-            } else if (event.getType() == DomainEventType.STOPPED) {
-                DomainEnds.ofEvent(event.<StoppedDetail>getDetail()).ifPresent(end -> ends.put(vm, end));
-            }
-        } catch (LibvirtException e) {
-            LOG.debug("a libvirt event names no domain: {}", e.getMessage());
-        }
-        changed.run();
-        return 0;
-    }
-
-    private LibvirtConnection connected() throws LibvirtException {
-        if (connection == null) {
-            connection = LibvirtConnection.open(uri);
-            connection.addLifecycleListener(listener);
-            // libvirt probes qemu at the first use, which takes seconds; not during a failover.
-            connection.getCapabilities();
-        }
-        return connection;
-    }
-
-    private void disconnect() {
-        if (connection == null) {
-            return;
-        }
-        try {
-            connection.removeLifecycleListener(listener);
-        } catch (LibvirtException e) {
-            LOG.debug("cannot deregister from libvirt: {}", e.getMessage());
-        }
-        LibvirtSession.close(connection);
-        connection = null;
-        ends.clear(); // A domain may start and end again while no event arrives.
+    private void prepare(LibvirtClient client) throws LibvirtException, IOException {
+        ends.clear(); // A domain may have started and ended again while no event arrived.
+        client.onLifecycle(this::onEvent);
+        // libvirt probes qemu at the first use, which takes seconds; not during a failover.
+        client.getCapabilities();
     }
 }

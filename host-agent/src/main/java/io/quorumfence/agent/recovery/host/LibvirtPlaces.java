@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
+import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
@@ -13,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.libvirt.LibvirtException;
 import org.libvirt.Secret;
-import org.libvirt.StoragePool;
-import org.libvirt.StorageVol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.w3c.dom.Element;
@@ -27,13 +26,13 @@ final class LibvirtPlaces {
     /** Pools whose volumes lie in the target directory under their own names, also before a refresh. */
     private static final Set<String> BY_NAME = Set.of("dir", "fs", "netfs", "logical", "vstorage");
 
-    private final LibvirtConnection connection;
+    private final LibvirtClient connection;
     private final boolean refreshes;
     private final Map<String, Long> rescannedNs;
     private final Map<String, Element> pools = new HashMap<>();
     private @Nullable List<String> secrets;
 
-    private LibvirtPlaces(LibvirtConnection connection, boolean refreshes, Map<String, Long> rescannedNs) {
+    private LibvirtPlaces(LibvirtClient connection, boolean refreshes, Map<String, Long> rescannedNs) {
         this.rescannedNs = rescannedNs;
         this.connection = connection;
         this.refreshes = refreshes;
@@ -41,14 +40,17 @@ final class LibvirtPlaces {
 
     /** @param rescannedNs when each pool of devices was last refreshed without being asked to */
     static Map<String, Place> locate(
-            LibvirtConnection connection, Set<String> needs, boolean refresh, Map<String, Long> rescannedNs) {
+            LibvirtClient connection, Set<String> needs, boolean refresh, Map<String, Long> rescannedNs) {
         LibvirtPlaces places = new LibvirtPlaces(connection, refresh, rescannedNs);
         Map<String, Place> found = new HashMap<>();
         for (String need : needs) {
             try {
                 places.find(need).ifPresent(place -> found.put(need, place));
             } catch (LibvirtException | IOException e) {
-                LOG.debug("libvirt does not have {}: {}", need, e.getMessage());
+                LOG.debug("libvirt did not find {}: {}", need, e.getMessage());
+                if (!Libvirt.isAbsence(e)) {
+                    found.put(need, Place.UNKNOWN);
+                }
             }
         }
         return found;
@@ -72,18 +74,14 @@ final class LibvirtPlaces {
         return isHere ? Optional.of(HERE) : Optional.empty();
     }
 
-    private boolean hasSecretFor(String usage) throws LibvirtException {
+    private boolean hasSecretFor(String usage) throws LibvirtException, IOException {
         if (secrets == null) {
             secrets = LibvirtSecrets.withValue(connection);
         }
         for (String uuid : secrets) {
-            Secret secret = connection.secretLookupByUUIDString(uuid);
-            try {
-                if (usage.equals(secret.getUsageID())) {
-                    return true;
-                }
-            } finally {
-                secret.free();
+            if (usage.equals(
+                    Libvirt.using(connection.secretLookupByUUIDString(uuid), Secret::free, Secret::getUsageID))) {
+                return true;
             }
         }
         return false;
@@ -109,12 +107,7 @@ final class LibvirtPlaces {
     private Element poolXml(String name) throws LibvirtException, IOException {
         Element xml = pools.get(name);
         if (xml == null) {
-            StoragePool pool = connection.storagePoolLookupByName(name);
-            try {
-                xml = Xml.parse(pool.getXMLDesc(0));
-            } finally {
-                pool.free();
-            }
+            xml = Xml.parse(connection.withPool(name, pool -> pool.getXMLDesc(0)));
             pools.put(name, xml);
         }
         return xml;
@@ -129,22 +122,11 @@ final class LibvirtPlaces {
 
     /** libvirt starts a VM only from a volume in its own list, which lacks those that other hosts have made. */
     private String listedPath(String poolName, String name) throws LibvirtException, IOException {
-        StoragePool pool = connection.storagePoolLookupByName(poolName);
-        try {
+        return connection.withPool(poolName, pool -> {
             if (!List.of(pool.listVolumes()).contains(name) && (refreshes || isRescanDue(poolName))) {
                 pool.refresh(0);
             }
-            StorageVol volume = pool.storageVolLookupByName(name);
-            if (volume == null) {
-                throw new IOException("pool " + poolName + " has no such volume");
-            }
-            try {
-                return volume.getPath();
-            } finally {
-                volume.free();
-            }
-        } finally {
-            pool.free();
-        }
+            return connection.volumePath(poolName, name);
+        });
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
+import io.quorumfence.agent.host.LibvirtClient;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ final class LibvirtSecrets {
     private LibvirtSecrets() {}
 
     /** Their UUIDs. A private secret without files counts as having a value. */
-    static List<String> withValue(LibvirtConnection connection) throws LibvirtException {
+    static List<String> withValue(LibvirtClient connection) throws LibvirtException, IOException {
         Map<String, List<String>> files = Stream.ofNullable(FILES.toFile().list())
                 .flatMap(Stream::of)
                 .collect(Collectors.groupingBy(name -> name.split("\\.", 2)[0]));

@@ -2,8 +2,10 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
+import io.quorumfence.agent.host.DomainStatus;
+import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.host.Mounts;
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
@@ -15,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.libvirt.Connect;
 import org.libvirt.Domain;
 import org.libvirt.LibvirtException;
 import org.slf4j.Logger;
@@ -34,10 +35,8 @@ final class LibvirtSession implements Hypervisor.Session {
     private static final long UNSAFE = 1 << 9;
     private static final long ABORT_ON_IO_ERROR = 1 << 12;
     private static final long AUTO_CONVERGE = 1 << 13;
-    private static final int PAUSED = 3;
-    private static final int PAUSED_FOR_MIGRATION = 2;
 
-    private final LibvirtConnection connection;
+    private final LibvirtClient connection;
     private final Backups backups;
     private final DomainStart starts;
     private final Map<String, Long> rescannedNs;
@@ -47,7 +46,7 @@ final class LibvirtSession implements Hypervisor.Session {
     }
 
     private LibvirtSession(
-            LibvirtConnection connection, Backups backups, FirmwareHome firmware, Map<String, Long> rescannedNs) {
+            LibvirtClient connection, Backups backups, FirmwareHome firmware, Map<String, Long> rescannedNs) {
         this.rescannedNs = rescannedNs;
         this.connection = connection;
         this.backups = backups;
@@ -56,7 +55,7 @@ final class LibvirtSession implements Hypervisor.Session {
 
     static LibvirtSession open(String uri, Backups backups, FirmwareHome firmware, Map<String, Long> rescannedNs)
             throws IOException {
-        return call(() -> new LibvirtSession(LibvirtConnection.open(uri), backups, firmware, rescannedNs));
+        return call(() -> new LibvirtSession(LibvirtClient.connect(uri), backups, firmware, rescannedNs));
     }
 
     @Override
@@ -109,8 +108,9 @@ final class LibvirtSession implements Hypervisor.Session {
 
     @Override
     public void abortArrival(VmId vm, long id) throws IOException {
-        if (call(connection::states)
-                .contains(new LibvirtConnection.DomainState(vm, (int) id, PAUSED, PAUSED_FOR_MIGRATION))) {
+        if (connection
+                .statuses(LibvirtClient.PAUSED)
+                .contains(new DomainStatus(vm, (int) id, DomainStatus.State.PAUSED, DomainStatus.BY_MIGRATION))) {
             LOG.info("ending the half-received migration of VM {}, whose source is gone", vm);
             with(vm, domain -> {
                 domain.destroy();
@@ -203,13 +203,13 @@ final class LibvirtSession implements Hypervisor.Session {
                 .filter(need -> need.startsWith(DiskXml.VOLUME))
                 .collect(Collectors.toSet());
         try {
-            LibvirtConnection destination = LibvirtConnection.open(uri);
+            LibvirtClient destination = LibvirtClient.connect(uri);
             try {
                 LibvirtPlaces.locate(destination, volumes, true, new HashMap<>());
                 new DomainStart(destination, backups, starts.firmware())
                         .clearOtherName(vm, domain.name(), isPersistent);
             } finally {
-                close(destination);
+                destination.disconnect();
             }
         } catch (LibvirtException e) {
             LOG.warn("cannot prepare {} for the migration of VM {}: {}", uri, vm, e.getMessage());
@@ -218,20 +218,11 @@ final class LibvirtSession implements Hypervisor.Session {
 
     @Override
     public void close() {
-        close(connection);
+        connection.disconnect();
     }
 
-    static void close(Connect connection) {
-        try {
-            connection.close();
-        } catch (LibvirtException e) {
-            LOG.debug("cannot close a libvirt connection: {}", e.getMessage());
-        }
-    }
-
-    private <T> T with(VmId vm, DomainStart.Use<T> use) throws IOException {
-        return call(() -> DomainStart.with(connection, vm, use))
-                .orElseThrow(() -> new IOException("libvirt has no VM " + vm));
+    private <T> T with(VmId vm, Libvirt.Call<Domain, T> use) throws IOException {
+        return call(() -> connection.with(vm, use)).orElseThrow(() -> new IOException("libvirt has no VM " + vm));
     }
 
     private static <T> T call(Call<T> call) throws IOException {

@@ -1,13 +1,12 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.DomainDefinition;
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
+import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.libvirt.Domain;
-import org.libvirt.LibvirtException;
 import org.xml.sax.SAXParseException;
 
 /** Stores a definition that an operator has chosen in this host's libvirt. Calls block. */
@@ -45,19 +44,13 @@ public final class ManualDefinition {
     public static String define(String uri, String xml, Definition.Extras extras, Consumer<String> warnings)
             throws IOException {
         try {
-            LibvirtConnection connection = LibvirtConnection.open(uri);
-            try {
-                Domain domain = connection.domainDefineXML(xml);
-                try {
-                    DomainStart.restore(domain, extras).forEach(warnings);
-                    return DomainReader.digest(DomainReader.storedXml(domain));
-                } finally {
-                    domain.free();
-                }
-            } finally {
-                LibvirtSession.close(connection);
-            }
-        } catch (LibvirtException e) {
+            return Libvirt.once(
+                    uri,
+                    client -> Libvirt.using(client.domainDefineXML(xml), Domain::free, domain -> {
+                        DomainStart.restore(domain, extras).forEach(warnings);
+                        return DomainReader.digest(DomainReader.storedXml(domain));
+                    }));
+        } catch (IOException e) {
             throw new IOException("libvirt: " + e.getMessage(), e);
         }
     }

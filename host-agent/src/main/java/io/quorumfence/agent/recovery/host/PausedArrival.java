@@ -1,7 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.DomainDefinition;
-import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
+import io.quorumfence.agent.host.LibvirtClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -30,7 +30,7 @@ final class PausedArrival {
     private PausedArrival() {}
 
     /** Only a disk that qemu has open for writing shows that the VM has run, so network disks leave it in doubt. */
-    static boolean mayBe(LibvirtConnection connection, Domain domain, DomainDefinition live)
+    static boolean mayBe(LibvirtClient connection, Domain domain, DomainDefinition live)
             throws LibvirtException, IOException {
         Set<String> needs = Set.copyOf(DiskXml.written(live));
         if (DiskXml.parts(live).isEmpty() || domain.getInfo().state != DomainInfo.DomainState.VIR_DOMAIN_PAUSED) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.recovery.host.Definition.Snapshot;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,18 +24,11 @@ final class Snapshots {
     /** What tells cheaply whether the metadata has changed. */
     record Names(List<String> snapshots, String current, List<String> checkpoints) {}
 
-    static Names names(Domain domain) throws LibvirtException {
+    static Names names(Domain domain) throws LibvirtException, IOException {
         List<String> snapshots = List.of(domain.snapshotListNames(SNAPSHOTS_PARENTS_FIRST));
         String current = "";
         if (!snapshots.isEmpty() && domain.hasCurrentSnapshot() == 1) {
-            DomainSnapshot snapshot = domain.snapshotCurrent();
-            try {
-                current = Xml.text(Xml.parse(snapshot.getXMLDesc(0)), "name");
-            } catch (IOException e) {
-                current = "";
-            } finally {
-                snapshot.free();
-            }
+            current = Xml.text(Xml.parse(xmlOf(domain.snapshotCurrent())), "name");
         }
         List<String> checkpoints = new ArrayList<>();
         for (DomainCheckpoint checkpoint : domain.listAllCheckpoints(CHECKPOINTS_PARENTS_FIRST)) {
@@ -44,43 +38,35 @@ final class Snapshots {
         return new Names(snapshots, current, checkpoints);
     }
 
-    static Definition.Extras read(Domain domain, Names names) throws LibvirtException {
+    static Definition.Extras read(Domain domain, Names names) throws LibvirtException, IOException {
         List<Snapshot> snapshots = new ArrayList<>();
         for (String name : names.snapshots()) {
-            DomainSnapshot snapshot = domain.snapshotLookupByName(name);
-            try {
-                snapshots.add(new Snapshot(name, snapshot.getXMLDesc(SECURE), name.equals(names.current())));
-            } finally {
-                snapshot.free();
-            }
+            snapshots.add(new Snapshot(name, xmlOf(domain.snapshotLookupByName(name)), name.equals(names.current())));
         }
         List<Snapshot> checkpoints = new ArrayList<>();
         for (String name : names.checkpoints()) {
             DomainCheckpoint checkpoint = domain.checkpointLookupByName(name);
-            try {
-                checkpoints.add(new Snapshot(name, checkpoint.getXMLDesc(SECURE), false));
-            } finally {
-                checkpoint.free();
-            }
+            String xml = Libvirt.using(checkpoint, DomainCheckpoint::free, found -> found.getXMLDesc(SECURE));
+            checkpoints.add(new Snapshot(name, xml, false));
         }
         return new Definition.Extras(false, List.of(), snapshots, checkpoints, false);
     }
 
     /** libvirt does not migrate a domain that has snapshots. */
-    static void forget(Domain domain, Names names) throws LibvirtException {
+    static void forget(Domain domain, Names names) throws LibvirtException, IOException {
         for (int i = names.snapshots().size() - 1; i >= 0; i--) {
             DomainSnapshot snapshot =
                     domain.snapshotLookupByName(names.snapshots().get(i));
-            try {
-                snapshot.delete(METADATA_ONLY);
-            } finally {
-                snapshot.free();
-            }
+            Libvirt.using(snapshot, DomainSnapshot::free, found -> found.delete(METADATA_ONLY));
         }
     }
 
+    private static String xmlOf(DomainSnapshot snapshot) throws LibvirtException, IOException {
+        return Libvirt.using(snapshot, DomainSnapshot::free, found -> found.getXMLDesc(SECURE));
+    }
+
     /** Defines those that the domain lacks, and returns libvirt's reasons for those that it refused. */
-    static List<String> define(Domain domain, Definition.Extras extras) throws LibvirtException {
+    static List<String> define(Domain domain, Definition.Extras extras) throws LibvirtException, IOException {
         Names present = names(domain);
         List<String> refused = new ArrayList<>();
         for (Snapshot snapshot : extras.snapshots()) {

@@ -98,7 +98,7 @@ public record StartImages(String name, List<Part> images) {
             }
         };
         return within(locate, resources)
-                .filter(found -> found.keySet().containsAll(needs))
+                .filter(found -> found.keySet().containsAll(needs) && !found.containsValue(Hypervisor.Place.UNKNOWN))
                 .orElseThrow(
                         () -> new IOException("libvirt did not say where it keeps " + String.join(" and ", needs)));
     }

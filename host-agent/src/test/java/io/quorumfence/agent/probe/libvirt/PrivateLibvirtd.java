@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A real libvirtd in a mount and a network namespace of its own, reached by a socket in the test's directory. */
-final class PrivateLibvirtd implements AutoCloseable {
+public final class PrivateLibvirtd implements AutoCloseable {
     private static final Path DAEMON = Path.of("/usr/sbin/libvirtd");
 
     private final Process process;
@@ -19,7 +19,7 @@ final class PrivateLibvirtd implements AutoCloseable {
         this.socket = socket;
     }
 
-    static boolean isPossible() {
+    public static boolean isPossible() {
         try {
             return Files.isExecutable(DAEMON)
                     && new ProcessBuilder("unshare", "-m", "-n", "mount", "-t", "tmpfs", "none", "/run")
@@ -35,7 +35,7 @@ final class PrivateLibvirtd implements AutoCloseable {
         }
     }
 
-    static PrivateLibvirtd start(Path directory) throws IOException {
+    public static PrivateLibvirtd start(Path directory) throws IOException {
         Path conf = directory.resolve("libvirtd.conf");
         Files.writeString(conf, """
                 auth_unix_rw = "none"
@@ -67,11 +67,16 @@ final class PrivateLibvirtd implements AutoCloseable {
     }
 
     /** libvirt's test driver behind this daemon: a real connection, and no qemu. */
-    String testUri() {
+    public String testUri() {
         return "test+unix:///default?socket=" + socket;
     }
 
-    void signal(String name) throws IOException, InterruptedException {
+    /** One of the daemon's own drivers, such as {@code secret}. */
+    public String uriOf(String driver) {
+        return driver + "+unix:///system?socket=" + socket;
+    }
+
+    public void signal(String name) throws IOException, InterruptedException {
         new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
                 .start()
                 .waitFor();

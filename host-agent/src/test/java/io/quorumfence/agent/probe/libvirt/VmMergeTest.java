@@ -2,11 +2,13 @@ package io.quorumfence.agent.probe.libvirt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.host.DomainStatus;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.observation.LocalObservation.VmsListed;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class VmMergeTest {
@@ -82,11 +84,11 @@ class VmMergeTest {
     @Test
     void reasonsOfAPauseTellAStartFromAnOperatorsWord() {
         int paused = 3;
-        assertThat(DomainStates.isInFlight(paused, 1)).isFalse();
-        assertThat(DomainStates.isInFlight(paused, 2)).isTrue();
-        assertThat(DomainStates.isInFlight(paused, 11)).isTrue();
-        assertThat(DomainStates.isInFlight(1, 1)).isFalse();
-        assertThat(DomainStates.isInFlight(1, 10)).isTrue();
+        assertThat(isInFlight(paused, 1)).isFalse();
+        assertThat(isInFlight(paused, 2)).isTrue();
+        assertThat(isInFlight(paused, 11)).isTrue();
+        assertThat(isInFlight(1, 1)).isFalse();
+        assertThat(isInFlight(1, 10)).isTrue();
     }
 
     private VmsListed merge(ProcessScan scan, DomainList domains) {
@@ -107,5 +109,9 @@ class VmMergeTest {
 
     private static DomainList domains(DomainSeen... domains) {
         return new DomainList(List.of(domains), true, "");
+    }
+
+    private static boolean isInFlight(int state, int reason) {
+        return new DomainStatus(new VmId(new UUID(1, 1)), 1, DomainStatus.State.of(state), reason).isInFlight();
     }
 }

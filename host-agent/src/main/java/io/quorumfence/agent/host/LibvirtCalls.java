@@ -1,7 +1,7 @@
-package io.quorumfence.agent.probe.libvirt;
+package io.quorumfence.agent.host;
 
+import com.sun.jna.Callback;
 import com.sun.jna.Library;
-import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.IntByReference;
 import com.sun.jna.ptr.NativeLongByReference;
@@ -9,19 +9,46 @@ import com.sun.jna.ptr.PointerByReference;
 import org.jspecify.annotations.Nullable;
 import org.libvirt.jna.ConnectionPointer;
 
-/**
- * The calls of libvirt's C library that its Java binding lacks: the state with its reason, and the list of domains by
- * pointers that can be handed to it. Names are the C library's.
- */
-interface DomainCalls extends Library {
-    int LIST_ACTIVE = 1;
-    int LIST_PAUSED = 32;
-    int LIST_OTHER = 128;
-    int UUID_TEXT_ROOM = 37;
-
-    static DomainCalls load() {
-        return Native.load("virt", DomainCalls.class);
+/** The calls of libvirt's C library that its Java binding lacks, under the library's names. */
+interface LibvirtCalls extends Library {
+    interface OnLifecycle extends Callback {
+        int invoke(Pointer connection, Pointer domain, int event, int detail, Pointer key);
     }
+
+    interface OnIoError extends Callback {
+        void invoke(
+                Pointer connection,
+                Pointer domain,
+                Pointer path,
+                @Nullable String alias,
+                int action,
+                @Nullable String reason,
+                Pointer key);
+    }
+
+    interface OnClose extends Callback {
+        void invoke(Pointer connection, int reason, Pointer key);
+    }
+
+    interface OnFree extends Callback {
+        void invoke(Pointer key);
+    }
+
+    int virConnectDomainEventRegisterAny(
+            ConnectionPointer connection,
+            @Nullable Pointer domain,
+            int event,
+            Callback callback,
+            Pointer key,
+            OnFree free);
+
+    int virConnectDomainEventDeregisterAny(ConnectionPointer connection, int registration);
+
+    int virConnectRegisterCloseCallback(ConnectionPointer connection, OnClose callback, Pointer key, OnFree free);
+
+    int virConnectUnregisterCloseCallback(ConnectionPointer connection, OnClose callback);
+
+    String virGetLastErrorMessage();
 
     /** Fills in an array that the caller frees, each domain by virDomainFree. */
     int virConnectListAllDomains(ConnectionPointer connection, PointerByReference domains, int flags);
@@ -60,14 +87,16 @@ interface DomainCalls extends Library {
             String cpu,
             int flags);
 
+    @Nullable
+    Pointer virDomainLookupByUUIDString(ConnectionPointer connection, String uuid);
+
     int virDomainFree(Pointer domain);
 
     @Nullable
     Pointer virSecretLookupByUUIDString(ConnectionPointer connection, String uuid);
 
-    /** For the caller to free. */
     @Nullable
-    Pointer virSecretGetXMLDesc(Pointer secret, int flags);
+    Pointer virSecretLookupByUsage(ConnectionPointer connection, int type, String usage);
 
     /** For the caller to free; null if the secret has no value or is private. */
     @Nullable

@@ -1,8 +1,11 @@
-package io.quorumfence.agent.probe.libvirt;
+package io.quorumfence.agent.host;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
+import com.sun.jna.Callback;
+import com.sun.jna.Native;
+import com.sun.jna.Pointer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.libvirt.Connect;
 import org.libvirt.Library;
 import org.libvirt.LibvirtException;
@@ -22,22 +25,17 @@ final class LibvirtRuntime {
     /** Held for ever: the C library keeps a pointer to it. */
     private final VirErrorCallback silence = (data, error) -> {};
 
-    /**
-     * Connections with a registered listener. JNA frees a callback when its connection is collected, and libvirt's next
-     * event would then crash the process.
-     */
-    private final Set<Connect> listening =
-            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+    /** JNA frees a callback that is collected, and libvirt's next event would then crash the process. */
+    private final Map<Pointer, Callback> registered = new ConcurrentHashMap<>();
 
-    private final DomainCalls calls;
+    private final AtomicLong keys = new AtomicLong();
+    final LibvirtCalls.OnFree release = registered::remove;
+    final LibvirtCalls calls = Native.load("virt", LibvirtCalls.class);
 
     private LibvirtRuntime() throws LibvirtException {
         Library.initEventLoop();
         Connect.setErrorCallback(silence);
-        calls = DomainCalls.load();
-        Thread loop = new Thread(LibvirtRuntime::runEvents, "libvirt-events");
-        loop.setDaemon(true);
-        loop.start();
+        Threads.start("libvirt-events", LibvirtRuntime::runEvents);
     }
 
     /**
@@ -57,16 +55,11 @@ final class LibvirtRuntime {
         }
     }
 
-    DomainCalls calls() {
-        return calls;
-    }
-
-    void retain(Connect connection) {
-        listening.add(connection);
-    }
-
-    void release(Connect connection) {
-        listening.remove(connection);
+    /** Keeps the callback until {@link #release} gets the returned key. */
+    Pointer retain(Callback callback) {
+        Pointer key = new Pointer(keys.incrementAndGet());
+        registered.put(key, callback);
+        return key;
     }
 
     private static void runEvents() {

@@ -1,0 +1,229 @@
+package io.quorumfence.agent.host;
+
+import com.sun.jna.Callback;
+import com.sun.jna.Native;
+import com.sun.jna.Pointer;
+import com.sun.jna.ptr.NativeLongByReference;
+import com.sun.jna.ptr.PointerByReference;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.libvirt.Connect;
+import org.libvirt.Domain;
+import org.libvirt.Error.ErrorNumber;
+import org.libvirt.LibvirtException;
+import org.libvirt.Secret;
+import org.libvirt.StoragePool;
+import org.libvirt.StorageVol;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One open connection, with what libvirt-java lacks. Calls block. Listeners run on the event thread and must not. */
+public class LibvirtClient extends Connect {
+    public static final int ALL = 0;
+    public static final int ACTIVE = 1;
+    public static final int PAUSED = ACTIVE | (1 << 5);
+    /** Crashed, suspended or shutting down. */
+    public static final int HALTED = ACTIVE | (1 << 7);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LibvirtClient.class);
+    private static final int EVENT_LIFECYCLE = 0;
+    private static final int EVENT_IO_ERROR_REASON = 6;
+    private static final int SECRET_USAGE_CEPH = 2;
+
+    /** Hears of changes of a domain, with libvirt's numbers for the event and its detail. */
+    public interface Lifecycle {
+        int STARTED = 2;
+        int STOPPED = 5;
+        int CRASHED = 8;
+
+        void changed(DomainHandle domain, int event, int detail);
+    }
+
+    /** Hears of each failed request of the device with this alias. */
+    public interface IoErrors {
+        void failed(VmId vm, String alias, boolean isFull);
+    }
+
+    private final LibvirtRuntime runtime;
+    private final LibvirtCalls calls;
+    private final List<Runnable> deregistrations = new ArrayList<>();
+
+    protected LibvirtClient(String uri) throws LibvirtException {
+        this(uri, LibvirtRuntime.get());
+    }
+
+    private LibvirtClient(String uri, LibvirtRuntime runtime) throws LibvirtException {
+        super(uri);
+        this.runtime = runtime;
+        calls = runtime.calls;
+    }
+
+    /** Without keepalive, and for a job that must not go on over another connection. Others use {@link Libvirt}. */
+    public static LibvirtClient connect(String uri) throws LibvirtException {
+        return new LibvirtClient(uri);
+    }
+
+    /** Also removes the listeners, which would keep the connection open. */
+    public void disconnect() {
+        deregistrations.forEach(Runnable::run);
+        deregistrations.clear();
+        try {
+            close();
+        } catch (LibvirtException e) {
+            LOG.debug("cannot close a libvirt connection: {}", e.getMessage());
+        }
+    }
+
+    public void onLifecycle(Lifecycle listener) throws IOException {
+        listen(EVENT_LIFECYCLE, (LibvirtCalls.OnLifecycle) (from, domain, event, detail, key) -> {
+            listener.changed(new DomainHandle(calls, domain), event, detail);
+            return 0;
+        });
+    }
+
+    public void onIoError(IoErrors listener) throws IOException {
+        listen(EVENT_IO_ERROR_REASON, (LibvirtCalls.OnIoError) (from, domain, path, alias, action, reason, key) ->
+                listener.failed(new DomainHandle(calls, domain).vm, String.valueOf(alias), "enospc".equals(reason)));
+    }
+
+    /** The listener hears that the daemon or the keepalive has ended the connection. */
+    public void onEnd(Runnable listener) throws IOException {
+        LibvirtCalls.OnClose callback = (from, reason, key) -> listener.run();
+        register(callback, key -> calls.virConnectRegisterCloseCallback(vcp, callback, key, runtime.release));
+        deregistrations.add(() -> calls.virConnectUnregisterCloseCallback(vcp, callback));
+    }
+
+    private void listen(int event, Callback callback) throws IOException {
+        int id = register(
+                callback,
+                key -> calls.virConnectDomainEventRegisterAny(vcp, null, event, callback, key, runtime.release));
+        deregistrations.add(() -> calls.virConnectDomainEventDeregisterAny(vcp, id));
+    }
+
+    private int register(Callback callback, ToIntFunction<Pointer> registration) throws IOException {
+        Pointer key = runtime.retain(callback);
+        int id = registration.applyAsInt(key);
+        if (id < 0) {
+            runtime.release.invoke(key);
+            throw new IOException("libvirt does not report events: " + calls.virGetLastErrorMessage());
+        }
+        return id;
+    }
+
+    /** @param which {@link #ALL}, {@link #ACTIVE}, or one or both of {@link #PAUSED} and {@link #HALTED} */
+    public <T> T withDomains(int which, Function<Stream<DomainHandle>, T> use) throws IOException {
+        PointerByReference array = new PointerByReference();
+        int count = calls.virConnectListAllDomains(vcp, array, which);
+        if (count < 0) {
+            throw new IOException("libvirt did not list its domains: " + calls.virGetLastErrorMessage());
+        }
+        List<Pointer> domains =
+                count == 0 ? List.of() : List.of(array.getValue().getPointerArray(0, count));
+        try {
+            return use.apply(domains.stream().map(domain -> new DomainHandle(calls, domain)));
+        } finally {
+            domains.forEach(calls::virDomainFree);
+            Native.free(Pointer.nativeValue(array.getValue()));
+        }
+    }
+
+    /** Costs one call to the daemon for each domain. */
+    public List<DomainStatus> statuses(int which) throws IOException {
+        return withDomains(which, domains -> domains.map(DomainHandle::status).toList());
+    }
+
+    /** Whether this run of the VM is known to be in that state. Unlike a list, it waits for no other domain. */
+    public boolean isRun(VmId vm, long id, Predicate<DomainStatus> state) {
+        Pointer domain = calls.virDomainLookupByUUIDString(vcp, vm.toString());
+        if (domain == null) {
+            return false;
+        }
+        DomainStatus status = new DomainHandle(calls, domain).status();
+        calls.virDomainFree(domain);
+        return status.id() == id && state.test(status);
+    }
+
+    /** Empty if libvirt has no such domain. */
+    public <T> Optional<T> with(VmId vm, Libvirt.Call<Domain, T> use) throws LibvirtException, IOException {
+        Domain domain;
+        try {
+            domain = domainLookupByUUIDString(vm.toString());
+        } catch (LibvirtException e) {
+            if (e.getError().getCode() == ErrorNumber.VIR_ERR_NO_DOMAIN) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+        return Optional.of(Libvirt.using(domain, Domain::free, use));
+    }
+
+    public <T> T withPool(String name, Libvirt.Call<StoragePool, T> use) throws LibvirtException, IOException {
+        return Libvirt.using(storagePoolLookupByName(name), StoragePool::free, use);
+    }
+
+    public String volumePath(String pool, String volume) throws LibvirtException, IOException {
+        return withPool(
+                pool,
+                found -> Libvirt.using(found.storageVolLookupByName(volume), StorageVol::free, StorageVol::getPath));
+    }
+
+    /**
+     * Whether this host can run such a machine.
+     *
+     * @param type kvm or qemu
+     * @param emulator empty for the default one
+     * @param cpu the XML of its CPU; empty if any will do
+     */
+    public boolean canRun(String type, String arch, String machine, String emulator, String cpu)
+            throws LibvirtException {
+        String binary = emulator.isEmpty() ? null : emulator;
+        Pointer capabilities = calls.virConnectGetDomainCapabilities(vcp, binary, arch, machine, type, 0);
+        if (capabilities == null) {
+            getLibVersion(); // Throws if the connection was the cause.
+            return false;
+        }
+        Native.free(Pointer.nativeValue(capabilities));
+        return cpu.isEmpty() || calls.virConnectCompareHypervisorCPU(vcp, binary, arch, machine, type, cpu, 0) != 0;
+    }
+
+    /** True for any private secret, of which libvirt does not tell. The value never reaches the Java heap. */
+    public boolean secretMayHaveValue(String uuid) throws LibvirtException, IOException {
+        String xml = Libvirt.using(secretLookupByUUIDString(uuid), Secret::free, Secret::getXMLDesc);
+        return xml.contains("private='yes'")
+                || readSecret(calls.virSecretLookupByUUIDString(vcp, uuid), (value, size) -> true)
+                        .isPresent();
+    }
+
+    /** The value of the Ceph secret with this UUID or usage; empty if there is none, or it is private. */
+    public Optional<byte[]> cephSecret(String name) {
+        Pointer secret = calls.virSecretLookupByUsage(vcp, SECRET_USAGE_CEPH, name);
+        return readSecret(
+                secret == null ? calls.virSecretLookupByUUIDString(vcp, name) : secret,
+                (value, size) -> value.getByteArray(0, size));
+    }
+
+    private <T> Optional<T> readSecret(@Nullable Pointer secret, BiFunction<Pointer, Integer, T> read) {
+        if (secret == null) {
+            return Optional.empty();
+        }
+        NativeLongByReference size = new NativeLongByReference();
+        Pointer value = calls.virSecretGetValue(secret, size, 0);
+        calls.virSecretFree(secret);
+        if (value == null) {
+            return Optional.empty();
+        }
+        T result = read.apply(value, size.getValue().intValue());
+        value.clear(size.getValue().longValue());
+        Native.free(Pointer.nativeValue(value));
+        return Optional.of(result);
+    }
+}

@@ -1,0 +1,148 @@
+package io.quorumfence.agent.recovery.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.host.LibvirtClient;
+import io.quorumfence.agent.probe.libvirt.PrivateLibvirtd;
+import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.libvirt.Domain;
+import org.libvirt.Secret;
+
+/** An error of libvirt is never an empty answer, and costs nothing that does not depend on it. */
+@Timeout(60)
+class LibvirtErrorsTest {
+    private static final String DAEMON = "io.quorumfence.agent.probe.libvirt.PrivateLibvirtd#isPossible";
+    private static final String BUILT_IN = "test:///default";
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void reconnectsAfterAnErrorButNotAfterAnUnsupportedCall() throws IOException {
+        List<LibvirtClient> opened = new ArrayList<>();
+        Libvirt libvirt = new Libvirt(BUILT_IN, opened::add);
+        assertThatThrownBy(() -> libvirt.call(LibvirtClient::listSecrets)).hasMessageContaining("not supported");
+        assertThatThrownBy(() -> libvirt.call(client -> client.networkCreateXML("<")))
+                .isInstanceOf(IOException.class);
+        assertThat(opened).hasSize(1);
+        assertThat(libvirt.call(LibvirtClient::listNetworks)).contains("default");
+        assertThat(opened).hasSize(2);
+        libvirt.disconnect();
+    }
+
+    @Test
+    @EnabledIf(value = DAEMON, disabledReason = "needs root and libvirtd")
+    void listsResourcesAcrossARestartAndCallsThemUnknownWithoutADaemon() throws IOException {
+        Hypervisor hypervisor;
+        try (PrivateLibvirtd first = PrivateLibvirtd.start(dir)) {
+            hypervisor = new LibvirtHypervisor(first.testUri(), false, () -> {});
+            Await.until(
+                    "all drivers answer",
+                    () -> hypervisor.resources().equals(Set.of("network default", "pool default-pool")));
+        }
+        Set<String> needs = Set.of("volume none/a", "filter f");
+        try (PrivateLibvirtd second = PrivateLibvirtd.start(dir);
+                Hypervisor.Session session = hypervisor.connect()) {
+            assertThat(hypervisor.resources()).contains("network default");
+            assertThat(session.locate(needs, false)).isEmpty();
+            stop(second);
+            assertThat(session.locate(needs, false).values()).containsExactly(Place.UNKNOWN, Place.UNKNOWN);
+        }
+        Await.until(
+                "nothing is known",
+                () -> hypervisor.resources().equals(Set.of("unknown network", "unknown pool", "unknown secret")));
+    }
+
+    private static void stop(PrivateLibvirtd libvirtd) throws IOException {
+        libvirtd.close();
+    }
+
+    @Test
+    @EnabledIf(value = DAEMON, disabledReason = "needs root and libvirtd")
+    void aHungDriverHoldsNoCallerAndItsLastAnswerExpires() throws Exception {
+        try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir)) {
+            DriverListing networks =
+                    new DriverListing(libvirtd.testUri(), "network ", client -> List.of(client.listNetworks()));
+            Await.until("it answers", () -> networks.needs(0).anyMatch("network default"::equals));
+            libvirtd.signal("STOP");
+            assertThat(networks.needs(0)).containsExactly("network default");
+            long laterNs = TimeUnit.SECONDS.toNanos(11);
+            assertThat(networks.needs(laterNs)).containsExactly("unknown network");
+            libvirtd.signal("CONT");
+            Await.until("it answers again", () -> networks.needs(laterNs).anyMatch("network default"::equals));
+        }
+    }
+
+    @Test
+    @EnabledIf(value = DAEMON, disabledReason = "needs root and libvirtd")
+    void readsSecretsFromTheRealDriver() throws Exception {
+        try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir)) {
+            LibvirtClient client = LibvirtClient.connect(libvirtd.uriOf("secret"));
+            Secret secret = client.secretDefineXML(
+                    "<secret ephemeral='yes'><usage type='ceph'><name>c</name></usage></secret>");
+            assertThat(LibvirtSecrets.withValue(client)).isEmpty();
+            secret.setValue(new byte[] {1, 0, 2});
+            assertThat(LibvirtSecrets.withValue(client)).containsExactly(secret.getUUIDString());
+            assertThat(client.cephSecret("c").orElseThrow()).containsExactly(1, 0, 2);
+            assertThat(client.cephSecret(secret.getUUIDString())).isPresent();
+            assertThat(client.cephSecret("other")).isEmpty();
+            secret.free();
+            client.disconnect();
+        }
+    }
+
+    @Test
+    @EnabledIf(value = DAEMON, disabledReason = "needs root and libvirtd")
+    void aConnectionWithListenersIsClosedAfterAnError() throws Exception {
+        try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir)) {
+            Libvirt libvirt = new Libvirt(libvirtd.testUri(), client -> {
+                client.onEnd(() -> {});
+                client.onLifecycle((domain, event, detail) -> {});
+            });
+            Path open = Path.of(
+                    "/proc", Files.readString(dir.resolve("libvirtd.pid")).strip(), "fd");
+            for (int errors = 0; errors < 100; errors++) {
+                assertThatThrownBy(() -> libvirt.call(client -> client.networkCreateXML("<")))
+                        .isInstanceOf(IOException.class);
+            }
+            assertThat(open.toFile().list()).hasSizeLessThan(100);
+        }
+    }
+
+    @Test
+    void learnsFromTheEventWhyATransientVmEnded() throws Exception {
+        Hypervisor hypervisor = new LibvirtHypervisor(BUILT_IN, false, () -> {});
+        hypervisor.list();
+        System.gc();
+        for (Hypervisor.End end : List.of(Hypervisor.End.STOPPED, Hypervisor.End.MOVED, Hypervisor.End.CRASHED)) {
+            VmId vm = Libvirt.once(BUILT_IN, client -> {
+                Domain domain = client.domainCreateXML(
+                        "<domain type='test'><name>brief</name><memory>8192</memory><os><type>hvm</type></os></domain>",
+                        0);
+                switch (end) {
+                    case STOPPED -> domain.destroy();
+                    case MOVED -> domain.save(dir.resolve("saved").toString());
+                    case CRASHED -> domain.coreDump(dir.resolve("core").toString(), 1);
+                }
+                return VmId.of(domain.getUUIDString());
+            });
+            Await.until("it is " + end, () -> hypervisor.endOf(vm, "brief").equals(Optional.of(end)));
+        }
+    }
+}
