@@ -248,6 +248,12 @@ public final class HostResources {
         if (part.need().startsWith(DiskXml.DEVICE) || Port.isPort(part)) {
             return Sight.present(part.ids());
         }
+        if (place.map(Place.UNKNOWN::equals).orElse(others.contains(Hypervisor.unknown(part.need())))) {
+            // A VM starts without an optional medium whose storage does not answer.
+            boolean isStorage =
+                    part.need().startsWith(DiskXml.VOLUME) || part.need().startsWith(DiskXml.POOL);
+            return Sight.of(isStorage ? Flaw.HUNG : Flaw.UNCHECKED);
+        }
         return place.map(found -> Sight.present(found.ids()))
                 .orElse(others.contains(part.need()) ? Sight.present(List.of()) : Sight.of(Flaw.MISSING));
     }

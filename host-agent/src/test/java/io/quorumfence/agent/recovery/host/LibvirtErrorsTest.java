@@ -9,11 +9,13 @@ import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.probe.libvirt.PrivateLibvirtd;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.libvirt.Domain;
 import org.libvirt.Secret;
 
@@ -123,6 +127,27 @@ class LibvirtErrorsTest {
             }
             assertThat(open.toFile().list()).hasSizeLessThan(100);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "secret s, PRESENT, ''",
+        "network n, PRESENT, has not checked network n yet",
+        "volume p/v, DISK, gets no answer from the storage of volume p/v",
+        "volume p/v, OPTIONAL, ''",
+        "pool p, OPTIONAL, ''"
+    })
+    void aFailedDriverKeepsOffOnlyVmsThatNeedIt(String need, Part.Use use, String objection) throws IOException {
+        HostResources resources = new HostResources(Runnable::run);
+        resources.located(Set.of("volume p/v"), Map.of("volume p/v", Place.UNKNOWN));
+        resources.probe(Set.of(), Set.of("unknown network", "unknown pool", "secret s"));
+        Part part = Part.of(need, use);
+        assertThat(resources
+                        .sight(part)
+                        .flaw()
+                        .flatMap(flaw -> part.objection(flaw, false))
+                        .orElse(""))
+                .isEqualTo(objection);
     }
 
     @Test
