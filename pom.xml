@@ -299,7 +299,8 @@
           <version>3.6.1</version>
           <configuration>
             <!-- Huge pages save CPU time on a virtual machine; .mvn/jvm.config gives them to Maven too. -->
-            <argLine>${argLine.jvm} -XX:+UseTransparentHugePages ${hazelcast.jvm.args} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true ${argLine.extra}</argLine>
+            <!-- Vert.x encrypts each TLS key in memory. With the default of 10,000 rounds, that is half of an API test. -->
+            <argLine>${argLine.jvm} -XX:+UseTransparentHugePages ${hazelcast.jvm.args} -Dhazelcast.phone.home.enabled=false -Djava.net.preferIPv4Stack=true -Dkeystore.pkcs12.keyPbeIterationCount=1 ${argLine.extra}</argLine>
             <forkCount>${test.jvms}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <properties>

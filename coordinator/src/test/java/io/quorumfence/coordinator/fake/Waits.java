@@ -30,11 +30,12 @@ public final class Waits {
     /** Until the condition holds. */
     public static void until(String what, BooleanSupplier condition) {
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_S);
-        while (!condition.getAsBoolean()) {
+        // Many conditions run a whole command, so asking without a pause would take a core from the coordinator.
+        for (long pauseMs = 2; !condition.getAsBoolean(); pauseMs = Math.min(2 * pauseMs, 200)) {
             if (System.nanoTime() > endNs) {
                 throw new AssertionError("not within " + LIMIT_S + " s: " + what);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
         }
     }
 }
