@@ -18,6 +18,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 
 /** The gate's calls: what their bodies mean, and how the core's replies read. Pure; any thread. */
 final class GateCalls {
@@ -231,9 +232,10 @@ final class GateCalls {
     }
 
     private static VmId vmInPath(String text) throws MalformedJson {
-        return Fields.canonicalUuid(text)
-                .map(VmId::new)
-                .orElseThrow(() -> new MalformedJson("the VM in the path must be a UUID"));
+        if (text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+            return new VmId(UUID.fromString(text));
+        }
+        throw new MalformedJson("the VM in the path must be a UUID");
     }
 
     private static long permitInPath(String text) throws MalformedJson {

@@ -1,57 +1,55 @@
 package io.quorumfence.agent.api;
 
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.ReplyId;
-import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
+import io.vertx.core.json.JsonObject;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The peers' calls: what they mean, and how the core's replies read. Pure; any thread. */
 final class PeerQuestions {
     private PeerQuestions() {}
 
-    static RequestObservation ask(ReplyId reply, HostId asker, PeerJson.OpinionQuestion question) {
-        return new RequestObservation.OpinionAsked(reply, asker, question.suspect(), question.life());
+    /** What to ask the core, and how to answer the peer. */
+    record Exchange(Waiting.Question question, Waiting.Rendering rendering) {}
+
+    interface BodyReader {
+        Exchange read(HostId asker, JsonObject body) throws MalformedJson;
     }
 
-    static RequestObservation ask(ReplyId reply, HostId asker, PeerJson.PromiseQuestion question) {
-        return new RequestObservation.PromiseAsked(
-                reply, asker, question.claim(), question.recordVersion(), question.record());
+    static Exchange opinion(HostId asker, JsonObject body) throws MalformedJson {
+        var asked = PeerJson.opinionQuestion(body);
+        return new Exchange(
+                id -> new RequestObservation.OpinionAsked(id, asker, asked.suspect(), asked.life()),
+                answer(ReplyCommand.ReplyOpinion.class, reply -> PeerJson.encode(asked, reply.opinion())));
     }
 
-    static RequestObservation ask(ReplyId reply, HostId asker, PeerJson.ShellQuestion question) {
-        return new RequestObservation.ShellAsked(
-                reply,
-                asker,
-                question.attempt(),
-                question.claim(),
-                question.recordVersion(),
-                question.echo(),
-                question.waitNs());
+    static Exchange promise(HostId asker, JsonObject body) throws MalformedJson {
+        var asked = PeerJson.promiseQuestion(body);
+        return new Exchange(
+                id -> new RequestObservation.PromiseAsked(
+                        id, asker, asked.claim(), asked.recordVersion(), asked.record()),
+                answer(ReplyCommand.ReplyPromise.class, reply -> PeerJson.encode(asked, reply.answer())));
     }
 
-    static Optional<Answer> answer(StorageId asked, ReplyCommand reply) {
-        return reply instanceof ReplyCommand.ReplyStorage said
-                ? Optional.of(Answer.ok(PeerJson.encode(asked, said.usable())))
-                : Optional.empty();
+    static Exchange shell(HostId asker, JsonObject body) throws MalformedJson {
+        var asked = PeerJson.shellQuestion(body);
+        return new Exchange(
+                id -> new RequestObservation.ShellAsked(
+                        id, asker, asked.attempt(), asked.claim(), asked.recordVersion(), asked.echo(), asked.waitNs()),
+                answer(ReplyCommand.ReplyShell.class, reply -> PeerJson.encode(asked, reply.answer())));
     }
 
-    static Optional<Answer> answer(PeerJson.ShellQuestion question, ReplyCommand reply) {
-        return reply instanceof ReplyCommand.ReplyShell given
-                ? Optional.of(Answer.ok(PeerJson.encode(question, given.answer())))
-                : Optional.empty();
+    static Exchange storage(HostId asker, JsonObject body) throws MalformedJson {
+        var asked = PeerJson.storageQuestion(body);
+        return new Exchange(
+                id -> new RequestObservation.StorageAsked(id, asker, asked),
+                answer(ReplyCommand.ReplyStorage.class, reply -> PeerJson.encode(asked, reply.usable())));
     }
 
-    static Optional<Answer> answer(PeerJson.OpinionQuestion question, ReplyCommand reply) {
-        return reply instanceof ReplyCommand.ReplyOpinion given
-                ? Optional.of(Answer.ok(PeerJson.encode(question, given.opinion())))
-                : Optional.empty();
-    }
-
-    static Optional<Answer> answer(PeerJson.PromiseQuestion question, ReplyCommand reply) {
-        return reply instanceof ReplyCommand.ReplyPromise given
-                ? Optional.of(Answer.ok(PeerJson.encode(question, given.answer())))
-                : Optional.empty();
+    private static <R> Waiting.Rendering answer(Class<R> type, Function<R, JsonObject> body) {
+        return reply ->
+                type.isInstance(reply) ? Optional.of(Answer.ok(body.apply(type.cast(reply)))) : Optional.empty();
     }
 }

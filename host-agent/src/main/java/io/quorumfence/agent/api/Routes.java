@@ -1,9 +1,8 @@
 package io.quorumfence.agent.api;
 
 import io.quorumfence.agent.api.Caller.Right;
-import io.quorumfence.model.HostId;
-import io.quorumfence.model.StorageId;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.wire.api.PeerMessages;
 import io.quorumfence.wire.api.ShortStatus;
 import io.quorumfence.wire.api.StatusParts;
 import io.vertx.core.Handler;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +54,10 @@ final class Routes {
         Router router = Router.router(vertx);
         reads(router);
         gateCalls(router);
-        peerCalls(router);
+        question(router, PeerJson.OPINION_PATH, PeerQuestions::opinion);
+        question(router, PeerJson.SHELL_PATH, PeerQuestions::shell);
+        question(router, PeerJson.STORAGE_PATH, PeerQuestions::storage);
+        question(router, PeerJson.PROMISE_PATH, PeerQuestions::promise);
         for (String path : List.of(StorageCalls.CLOSE_PATH, StorageCalls.RECORD_PATH)) {
             peer(
                     router,
@@ -124,23 +125,18 @@ final class Routes {
     }
 
     /** Many permits in one call, so that they reach the record in one version. */
-    private void grantMany(RoutingContext request, JsonObject body) {
-        try {
-            waiting.askAll(
-                    request,
-                    gateDeadline.get(),
-                    GateCalls.grants(body),
-                    GateRoute.GRANT::rendering,
-                    (place, answer) -> GateTrace.log(
-                            settings.self(),
-                            GateRoute.GRANT,
-                            Optional.empty(),
-                            body.getJsonArray("permits").getJsonObject(place),
-                            answer));
-        } catch (MalformedJson e) {
-            Replies.send(
-                    request, Problem.badRequest(String.valueOf(e.getMessage())).answer());
-        }
+    private void grantMany(RoutingContext request, JsonObject body) throws MalformedJson {
+        waiting.askAll(
+                request,
+                gateDeadline.get(),
+                GateCalls.grants(body),
+                GateRoute.GRANT::rendering,
+                (place, answer) -> GateTrace.log(
+                        settings.self(),
+                        GateRoute.GRANT,
+                        Optional.empty(),
+                        body.getJsonArray("permits").getJsonObject(place),
+                        answer));
     }
 
     private void gate(Router router, String path, GateRoute route) {
@@ -157,65 +153,27 @@ final class Routes {
                                 settings.self(), route, Optional.ofNullable(request.pathParam("vm")), body, answer)));
     }
 
-    private void peerCalls(Router router) {
-        peer(router, PeerJson.OPINION_PATH, (request, body) -> {
-            PeerJson.OpinionQuestion asked = PeerJson.opinionQuestion(body);
-            HostId asker = caller(request).host();
-            waiting.ask(
-                    request,
-                    settings.peerDeadline(),
-                    id -> PeerQuestions.ask(id, asker, asked),
-                    reply -> PeerQuestions.answer(asked, reply));
-        });
-        peer(router, PeerJson.SHELL_PATH, (request, body) -> {
-            PeerJson.ShellQuestion asked = PeerJson.shellQuestion(body);
-            HostId asker = caller(request).host();
-            waiting.ask(
-                    request,
-                    settings.peerDeadline(),
-                    id -> PeerQuestions.ask(id, asker, asked),
-                    reply -> PeerQuestions.answer(asked, reply));
-        });
-        peer(router, PeerJson.STORAGE_PATH, (request, body) -> {
-            StorageId asked = PeerJson.storageQuestion(body);
-            HostId asker = caller(request).host();
-            waiting.ask(
-                    request,
-                    settings.peerDeadline(),
-                    id -> new RequestObservation.StorageAsked(id, asker, asked),
-                    reply -> PeerQuestions.answer(asked, reply));
-        });
-        peer(router, PeerJson.PROMISE_PATH, (request, body) -> {
-            PeerJson.PromiseQuestion asked = PeerJson.promiseQuestion(body);
-            HostId asker = caller(request).host();
-            waiting.ask(
-                    request,
-                    settings.peerDeadline(),
-                    id -> PeerQuestions.ask(id, asker, asked),
-                    reply -> PeerQuestions.answer(asked, reply));
+    private void question(Router router, String path, PeerQuestions.BodyReader reader) {
+        peer(router, path, (request, body) -> {
+            PeerQuestions.Exchange asked = reader.read(caller(request).host(), body);
+            waiting.ask(request, settings.peerDeadline(), asked.question(), asked.rendering());
         });
     }
 
     /** The version comes before everything else: the fields of another one may mean something else. */
-    private void peer(Router router, String path, PeerHandler handler) {
+    private void peer(Router router, String path, PostHandler handler) {
         post(router, path, Right.PEER, (request, body) -> {
-            try {
-                long version = PeerJson.version(body);
-                if (version == PeerJson.VERSION) {
-                    handler.handle(request, body);
-                } else {
-                    Replies.send(request, Problem.versionMismatch(version).answer());
-                }
-            } catch (MalformedJson e) {
-                Replies.send(
-                        request,
-                        Problem.badRequest(String.valueOf(e.getMessage())).answer());
+            long version = PeerJson.version(body);
+            if (version == PeerJson.VERSION) {
+                handler.handle(request, body);
+            } else {
+                Replies.send(request, Problem.versionMismatch(version).answer());
             }
         });
     }
 
     @FunctionalInterface
-    private interface PeerHandler {
+    private interface PostHandler {
         void handle(RoutingContext request, JsonObject body) throws MalformedJson;
     }
 
@@ -224,21 +182,26 @@ final class Routes {
         router.get(path).handler(request -> authorise(request, right)).handler(handler);
     }
 
-    private void post(Router router, String path, Right right, BiConsumer<RoutingContext, JsonObject> handler) {
+    private void post(Router router, String path, Right right, PostHandler handler) {
         boolean hasRecord = path.equals(PeerJson.PROMISE_PATH) || path.equals(StorageCalls.RECORD_PATH);
-        long limit = BODY_MAX + (hasRecord ? PeerJson.RECORD_MAX : 0);
+        long limit = BODY_MAX + (hasRecord ? PeerMessages.RECORD_MAX : 0);
         router.route(HttpMethod.POST, path)
                 .consumes("application/json")
                 // Before the body is read, and of the kind that the router lets stand there.
                 .handler((PlatformHandler) request -> authorise(request, right))
                 .handler(BodyHandler.create(false).setBodyLimit(limit))
-                .handler(request -> body(request)
-                        .ifPresentOrElse(
-                                body -> handler.accept(request, body),
-                                () -> Replies.send(
-                                        request,
-                                        Problem.badRequest("the body is not a JSON object")
-                                                .answer())));
+                .handler(request -> {
+                    try {
+                        handler.handle(
+                                request,
+                                body(request).orElseThrow(() -> new MalformedJson("the body is not a JSON object")));
+                    } catch (MalformedJson e) {
+                        Replies.send(
+                                request,
+                                Problem.badRequest(String.valueOf(e.getMessage()))
+                                        .answer());
+                    }
+                });
     }
 
     private void authorise(RoutingContext request, Right right) {

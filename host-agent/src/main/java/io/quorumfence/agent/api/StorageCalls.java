@@ -6,6 +6,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.wire.RecordImage;
+import io.quorumfence.wire.api.PeerMessages;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.UUID;
@@ -18,19 +19,16 @@ public final class StorageCalls {
     public static final String RECORD_PATH = "/v1/storages/record";
 
     private static final UUID NO_BOOT = new UUID(0, 0);
-    private static final int IDS_MAX = 64 * CellRules.STORAGES_MAX;
 
     private StorageCalls() {}
 
     public static JsonObject close(List<StorageId> next, StorageId places) {
-        return new JsonObject()
-                .put("v", PeerJson.VERSION)
-                .put("storages", next.stream().map(StorageId::value).collect(Collectors.joining(",")))
-                .put("places", places.value());
+        String ids = next.stream().map(StorageId::value).collect(Collectors.joining(","));
+        return PeerJson.write(new PeerMessages.CloseStorages(PeerJson.VERSION, ids, places));
     }
 
     public static JsonObject record(CellRecord record) {
-        return new JsonObject().put("v", PeerJson.VERSION).put("record", RecordImage.write(record, NO_BOOT));
+        return PeerJson.write(new PeerMessages.ShowRecord(PeerJson.VERSION, RecordImage.write(record, NO_BOOT)));
     }
 
     static Waiting.Question question(String path, JsonObject body) throws MalformedJson {
@@ -38,23 +36,22 @@ public final class StorageCalls {
     }
 
     private static Waiting.Question closing(JsonObject body) throws MalformedJson {
-        Fields fields = Fields.of(body).only("v", "storages", "places");
+        var asked = GateCalls.read(body, PeerMessages.CloseStorages.class);
         try {
-            List<StorageId> next = Stream.of(fields.text("storages", IDS_MAX).split(",", -1))
+            List<StorageId> next = Stream.of(asked.storages().split(",", -1))
                     .map(StorageId::new)
                     .toList();
             if (next.size() > CellRules.STORAGES_MAX) {
                 throw new MalformedJson("a cell has at most " + CellRules.STORAGES_MAX + " storages");
             }
-            StorageId places = new StorageId(fields.text("places", IDS_MAX));
-            return id -> new RequestObservation.StoragesAsked(id, next, places);
+            return id -> new RequestObservation.StoragesAsked(id, next, asked.places());
         } catch (IllegalArgumentException e) {
             throw new MalformedJson(Causes.of(e));
         }
     }
 
     private static Waiting.Question showing(JsonObject body) throws MalformedJson {
-        String image = Fields.of(body).only("v", "record").text("record", PeerJson.RECORD_MAX);
+        String image = GateCalls.read(body, PeerMessages.ShowRecord.class).record();
         CellRecord record = RecordImage.read(image, NO_BOOT)
                 .orElseThrow(() -> new MalformedJson("field 'record' must be a cell record"));
         return id -> new RequestObservation.RecordShown(id, record);

@@ -79,6 +79,46 @@ class PeerJsonTest {
         assertThat(PeerJson.promiseQuestion(sent(PeerJson.encode(question)))).isEqualTo(question);
     }
 
+    /** Released agents refuse a renamed or added field, which a round trip within one release would not show. */
+    @Test
+    void writesWhatReleasedAgentsWrite() {
+        assertWire(PeerJson.encode(OPINION, Opinion.SILENT), """
+                {"v":1, "suspect":"h3", "life":{"counter":9, "bootId":"00000000-0000-0003-0000-000000000004"},
+                "opinion":"SILENT"}
+                """);
+        assertWire(PeerJson.encode(PROMISE), """
+                {"v":1, "claim":{"token":41, "suspect":"h3", "life":{"counter":9,
+                "bootId":"00000000-0000-0003-0000-000000000004"}, "claimer":"h1", "claimerLife":{"counter":2,
+                "bootId":"00000000-0000-0005-0000-000000000006"}, "stage":"CLAIMED"}, "recordVersion":17}
+                """);
+        var promise = new PromiseAnswer(PromiseAnswer.Kind.PROMISED, 12, Optional.of(new ShownTerms(77, TERMS)), 5);
+        assertWire(PeerJson.encode(PROMISE, promise), """
+                {"v":1, "token":41, "recordVersion":17, "answer":"PROMISED", "ageNs":12, "epoch":5,
+                "terms":{"action":"REBOOT", "selfNs":6000, "actNs":0, "watchdogNs":2000, "watchdog":"DEVICE",
+                "armed":true, "suspectNs":2000, "marginNs":3000}, "shown":77}
+                """);
+        Claim proven = CLAIM.proven(new Proof(Rung.SIBLING_SSH, ProofLevel.VMS_GONE, "e"));
+        assertWire(PeerJson.encode(new PeerJson.ShellQuestion(proven, 17, 4, 99, 5)), """
+                {"v":1, "claim":{"token":41, "suspect":"h3", "life":{"counter":9,
+                "bootId":"00000000-0000-0003-0000-000000000004"}, "claimer":"h1", "claimerLife":{"counter":2,
+                "bootId":"00000000-0000-0005-0000-000000000006"}, "stage":"PROVEN", "proof":{"rung":"SIBLING_SSH",
+                "level":"VMS_GONE", "evidence":"e"}}, "recordVersion":17, "attempt":4, "echo":99, "waitNs":5}
+                """);
+        var shell =
+                new ShellAnswer(ShellAnswer.Kind.ENDED, SshVerdict.STILL_ALIVE, "d", Set.of(new VmId(new UUID(1, 2))));
+        assertWire(PeerJson.encode(SHELL, shell), """
+                {"v":1, "token":41, "attempt":4, "echo":99, "answer":"ENDED", "verdict":"STILL_ALIVE", "detail":"d",
+                "ended":["00000000-0000-0001-0000-000000000002"]}
+                """);
+        assertWire(PeerJson.encode(new StorageId("s1"), true), """
+                {"v":1, "storage":"s1", "usable":true}
+                """);
+    }
+
+    private static void assertWire(JsonObject json, String expected) {
+        assertThat(json.encode()).isEqualToIgnoringWhitespace(expected);
+    }
+
     @Test
     void aRecordGoesWithTheQuestionAndIsTheClaimers() throws Exception {
         CellRecord record = CellRecord.first(

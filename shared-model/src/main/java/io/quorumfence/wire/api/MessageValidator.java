@@ -33,7 +33,8 @@ enum MessageValidator {
             boolean optional,
             List<ValueRule> rules,
             Class<?> type,
-            @Nullable ValueRule item) {}
+            @Nullable ValueRule item,
+            String itemsName) {}
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
@@ -74,24 +75,28 @@ enum MessageValidator {
             }
         }
         if (field.item != null) {
-            elements(value, field.type, field.item, path + field.name);
+            elements(value, field, field.item, path + field.name);
         } else if (value.isObject() && field.type != Object.class) {
             object(value, field.type, path + field.name + ".");
         }
     }
 
-    private void elements(JsonNode all, Class<?> type, ValueRule rule, String path) throws InvalidMessage {
+    private void elements(JsonNode all, Field field, ValueRule rule, String path) throws InvalidMessage {
         int index = 0;
         for (JsonNode element : all) {
             // A map's value may be null, a list's element may not.
             if (!rule.holds().test(element) && !(all.isObject() && element.isNull())) {
+                if (all.isArray() && !field.itemsName.isEmpty()) {
+                    throw new InvalidMessage("field '" + path + "' must hold " + field.itemsName + ", not "
+                            + quoted(element.toString()));
+                }
                 throw fault(
                         path,
                         this == REQUEST || all.isObject() ? rule.expected() : "a list of " + rule.plural(),
                         element);
             }
             if (element.isObject()) {
-                object(element, type, path + "[" + index + "].");
+                object(element, field.type, path + "[" + index + "].");
             }
             index++;
         }
@@ -144,24 +149,31 @@ enum MessageValidator {
             Type[] arguments = container.getActualTypeArguments();
             Type element = arguments[arguments.length - 1];
             type = (Class<?>) (element instanceof ParameterizedType generic ? generic.getRawType() : element);
-            item = type == Object.class ? null : ValueRule.of(type);
+            item = type == Object.class ? null : scalar(component, type);
         }
+        Size size = component.getAnnotation(Size.class);
         JsonProperty renamed = component.getAccessor().getAnnotation(JsonProperty.class);
         return new Field(
                 renamed == null ? component.getName() : renamed.value(),
                 component.getAnnotatedType().isAnnotationPresent(Nullable.class),
                 rules(component, item),
                 type,
-                item);
+                item,
+                size == null ? "" : size.of());
+    }
+
+    private static ValueRule scalar(RecordComponent component, Class<?> type) {
+        Range range = component.getAnnotation(Range.class);
+        return range == null ? ValueRule.of(type) : ValueRule.of(range);
     }
 
     private static List<ValueRule> rules(RecordComponent component, @Nullable ValueRule item) {
         Size size = component.getAnnotation(Size.class);
-        Range range = component.getAnnotation(Range.class);
+        Class<?> type = component.getType();
         Format format = component.getAnnotation(Format.class);
-        ValueRule rule = range == null ? ValueRule.of(component.getType()) : ValueRule.of(range);
+        ValueRule rule = item == null ? scalar(component, type) : ValueRule.of(type);
         if (size != null) {
-            rule = item == null ? ValueRule.text(size) : ValueRule.list(size, item);
+            rule = item == null ? ValueRule.text(size) : ValueRule.container(type, size, item);
         }
         return format == null ? List.of(rule) : List.of(rule, ValueRule.of(format));
     }

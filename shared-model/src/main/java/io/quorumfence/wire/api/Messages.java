@@ -5,9 +5,11 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -24,6 +26,7 @@ public final class Messages {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .addMixIn(HostId.class, AsItsValue.class)
+            .addMixIn(StorageId.class, AsItsValue.class)
             .addMixIn(VmId.class, AsItsValue.class)
             .addMixIn(RecoveryCalls.Start.class, WithoutNulls.class)
             .addMixIn(RecoveryCalls.Edit.class, WithoutNulls.class)
@@ -46,18 +49,23 @@ public final class Messages {
 
     /** Inspects the message types ahead of their first use. That is too slow for an event loop. */
     public static void prepare() {
-        for (Class<?> group : List.of(
-                AgentRequests.class,
-                AgentResponses.class,
-                StatusMessage.class,
-                RecordMessage.class,
-                StatusParts.class)) {
-            Arrays.stream(group.getNestMembers()).filter(Class::isRecord).forEach(type -> {
-                MAPPER.readerFor(type);
-                MAPPER.writerFor(type);
-                MessageValidator.prepare(type);
-            });
-        }
+        List.of(
+                        PeerMessages.class,
+                        AgentRequests.class,
+                        AgentResponses.class,
+                        StatusMessage.class,
+                        RecordMessage.class,
+                        StatusParts.class)
+                .forEach(Messages::prepareGroup);
+    }
+
+    /** The same for one class and the records in it. */
+    public static void prepareGroup(Class<?> group) {
+        Arrays.stream(group.getNestMembers()).filter(Class::isRecord).forEach(type -> {
+            MAPPER.readerFor(type);
+            MAPPER.writerFor(type);
+            MessageValidator.prepare(type);
+        });
     }
 
     /** The message as nested maps, lists, strings, numbers and booleans, in wire order. */
@@ -99,7 +107,13 @@ public final class Messages {
         try {
             return MAPPER.treeToValue(json, type);
         } catch (JsonProcessingException e) {
-            throw new InvalidMessage("the body cannot be read: " + e.getOriginalMessage());
+            if (e.getCause() instanceof IllegalArgumentException refused) {
+                throw new InvalidMessage(String.valueOf(refused.getMessage())); // from the record's constructor
+            }
+            String what = e instanceof JsonMappingException at && !at.getPath().isEmpty()
+                    ? "field '" + at.getPath().get(0).getFieldName() + "'"
+                    : "the body";
+            throw new InvalidMessage(what + " cannot be read: " + e.getOriginalMessage());
         }
     }
 }

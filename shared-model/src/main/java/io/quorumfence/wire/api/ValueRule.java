@@ -2,9 +2,12 @@ package io.quorumfence.wire.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,11 +38,13 @@ record ValueRule(String expected, Predicate<JsonNode> holds) {
                     "a UUID", json -> json.asText().length() == UUID_LENGTH && parses(json, UUID::fromString));
         } else if (type == HostId.class) {
             return new ValueRule("a host id", json -> parses(json, HostId::new));
+        } else if (type == StorageId.class) {
+            return new ValueRule("a storage id", json -> parses(json, StorageId::new));
         } else if (type.isEnum()) {
             List<String> names = Arrays.stream(type.getEnumConstants())
                     .map(value -> ((Enum<?>) value).name())
                     .toList();
-            return new ValueRule("one of " + String.join(", ", names), json -> names.contains(json.asText()));
+            return new ValueRule("one of " + names, json -> names.contains(json.asText()));
         }
         return type == List.class
                 ? new ValueRule("a list", JsonNode::isArray)
@@ -67,10 +72,16 @@ record ValueRule(String expected, Predicate<JsonNode> holds) {
                         && json.asText().chars().noneMatch(Character::isISOControl));
     }
 
-    static ValueRule list(Size size, ValueRule item) {
-        return new ValueRule(
-                "a list of " + size.min() + " to " + size.max() + " " + item.plural(),
-                json -> json.isArray() && fits(json.size(), size));
+    static ValueRule container(Class<?> type, Size size, ValueRule item) {
+        String items = size.max() + " " + (size.of().isEmpty() ? item.plural() : size.of());
+        String count = (size.min() == 0 ? "up" : size.min()) + " to " + items;
+        if (type == Map.class) {
+            return new ValueRule("an object with " + count, json -> json.isObject() && fits(json.size(), size));
+        }
+        ValueRule list = new ValueRule("a list of " + count, json -> json.isArray() && fits(json.size(), size));
+        Predicate<JsonNode> distinct =
+                json -> json.valueStream().filter(item.holds).distinct().count() == json.size();
+        return type == Set.class ? new ValueRule(list.expected + ", each once", list.holds.and(distinct)) : list;
     }
 
     String plural() {
