@@ -1,5 +1,6 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.host.PeerClient;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.nio.file.Path;
@@ -10,8 +11,7 @@ import java.util.Set;
  * nothing secret is in this value or in its text.
  */
 public record TlsFiles(Path ca, Path certificate, Path key) {
-    /** Both ends are ours, and Java 17 has it: nothing older is spoken. */
-    public static final Set<String> PROTOCOLS = Set.of("TLSv1.3");
+    public static final Set<String> PROTOCOLS = PeerClient.PROTOCOLS;
 
     /** Who is trusted: certificates of the cell's own authority, and no other. */
     public PemTrustOptions trust() {

@@ -3,10 +3,14 @@ package io.quorumfence.agent.doctor;
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -14,12 +18,10 @@ import io.vertx.core.http.HttpResponseExpectation;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TrustOptions;
 import io.vertx.ext.web.client.HttpResponse;
-import io.vertx.ext.web.client.WebClient;
-import io.vertx.ext.web.client.WebClientOptions;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,12 +29,12 @@ import java.util.stream.IntStream;
 
 /** Reads the HTTP pages of a cell's agents with this host's certificate. */
 public final class AgentPages implements AutoCloseable {
-    private static final int LIMIT_MS = 10_000;
-    private static final int CHANGE_LIMIT_MS = 120_000;
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration CHANGE_LIMIT = Duration.ofMinutes(2);
 
     private final Vertx vertx;
     private final AgentConfig config;
-    private final WebClient client;
+    private final PeerClient client;
 
     public AgentPages(AgentConfig config) {
         this(config, new PemTrustOptions().addCertPath(config.security().tlsCa().toString()));
@@ -51,13 +53,7 @@ public final class AgentPages implements AutoCloseable {
         this.config = config;
         AgentConfig.Security security = config.security();
         TlsFiles tls = new TlsFiles(security.tlsCa(), security.tlsCertificate(), security.tlsKey());
-        client = WebClient.create(
-                vertx,
-                new WebClientOptions()
-                        .setSsl(true)
-                        .setTrustOptions(trust)
-                        .setKeyCertOptions(tls.identity())
-                        .setConnectTimeout(LIMIT_MS));
+        client = new PeerClient(vertx, trust, tls.identity(), config.ports().http(), this::addresses, LIMIT);
     }
 
     /** The status of this host's agent, if it answers on any plane. */
@@ -68,17 +64,27 @@ public final class AgentPages implements AutoCloseable {
     /** The status of a member's agent, if it answers on any plane. */
     public Optional<JsonObject> status(HostId host) {
         for (String address : addresses(host)) {
-            Optional<JsonObject> status = get(host, address, "/v1/status")
-                    .map(Optional::of)
-                    .otherwise(Optional.empty())
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join();
+            Optional<JsonObject> status =
+                    await(get(host, address, "/v1/status").map(Optional::of).otherwise(Optional.empty()));
             if (status.isPresent()) {
                 return status;
             }
         }
         return Optional.empty();
+    }
+
+    /** This host's {@link #status()} as a message. */
+    public Optional<StatusMessage> statusMessage() {
+        return status().map(AgentPages::message);
+    }
+
+    /** Throws a {@link StartException} that names the field if the page is no status. */
+    public static StatusMessage message(JsonObject page) {
+        try {
+            return Messages.readResponse(Messages.tree(page.getMap()), StatusMessage.class);
+        } catch (InvalidMessage e) {
+            throw StartException.unavailable("the agent's status cannot be read: " + e.getMessage());
+        }
     }
 
     /** Asks this host's agent for a change, and throws a {@link StartException} with its reason if it refuses. */
@@ -92,19 +98,12 @@ public final class AgentPages implements AutoCloseable {
     /** The same, but a refusal is returned, as an answer with {@code code} and {@code detail}. */
     public JsonObject ask(String path, JsonObject body) {
         HostId host = config.cell().host();
-        int port = config.ports().http();
-        SocketAddress address =
-                SocketAddress.inetSocketAddress(port, addresses(host).get(0));
-        return client.request(HttpMethod.POST, address, port, host.value(), path)
-                .timeout(CHANGE_LIMIT_MS)
+        return await(client.request(HttpMethod.POST, host, addresses(host).get(0), path, CHANGE_LIMIT)
                 .sendJsonObject(body)
                 .map(HttpResponse::bodyAsJsonObject)
                 .otherwise(e -> new JsonObject()
                         .put("code", HostRefusal.NO_ANSWER_IN_TIME.code())
-                        .put("detail", "the agent does not answer: " + e.getMessage()))
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join();
+                        .put("detail", "the agent does not answer: " + e.getMessage())));
     }
 
     private List<String> addresses(HostId host) {
@@ -118,18 +117,13 @@ public final class AgentPages implements AutoCloseable {
 
     /** Why a host does not answer at this address with its own certificate; empty if it does. */
     Optional<String> trouble(HostId host, String address) {
-        return get(host, address, "/health")
+        return await(get(host, address, "/health")
                 .map(Optional.<String>empty())
-                .otherwise(e -> Optional.of(String.valueOf(e.getMessage())))
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join();
+                .otherwise(e -> Optional.of(String.valueOf(e.getMessage()))));
     }
 
     private Future<JsonObject> get(HostId host, String address, String path) {
-        int port = config.ports().http();
-        return client.request(HttpMethod.GET, SocketAddress.inetSocketAddress(port, address), port, host.value(), path)
-                .timeout(LIMIT_MS)
+        return client.request(HttpMethod.GET, host, address, path, LIMIT)
                 .send()
                 .expecting(HttpResponseExpectation.SC_OK)
                 .map(HttpResponse::bodyAsJsonObject);
@@ -143,6 +137,10 @@ public final class AgentPages implements AutoCloseable {
 
     @Override
     public void close() {
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        await(vertx.close());
+    }
+
+    private static <T> T await(Future<T> call) {
+        return call.toCompletionStage().toCompletableFuture().join();
     }
 }

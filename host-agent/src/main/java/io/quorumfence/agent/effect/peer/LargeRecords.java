@@ -16,9 +16,10 @@ final class LargeRecords {
     private final Set<HostId> failed = new HashSet<>();
 
     Question toSend(Question question) {
-        if (question instanceof Question.OfPromise promise && hasRecord(question) && failed.remove(question.peer())) {
-            PeerCommand.AskPromise asked = promise.command();
-            return new Question.OfPromise(new PeerCommand.AskPromise(
+        if (question.command() instanceof PeerCommand.AskPromise asked
+                && hasRecord(question)
+                && failed.remove(question.peer())) {
+            return Question.of(new PeerCommand.AskPromise(
                     asked.peer(), asked.work(), asked.claim(), asked.recordVersion(), Optional.empty()));
         }
         return question;
@@ -31,7 +32,7 @@ final class LargeRecords {
     }
 
     private static boolean hasRecord(Question question) {
-        return question instanceof Question.OfPromise promise
-                && promise.command().record().isPresent();
+        return question.command() instanceof PeerCommand.AskPromise asked
+                && asked.record().isPresent();
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.effect.peer;
 
-import io.quorumfence.agent.api.TlsFiles;
+import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.observation.Observation;
@@ -10,11 +10,6 @@ import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.PoolOptions;
-import io.vertx.core.net.JdkSSLEngineOptions;
-import io.vertx.core.net.SocketAddress;
-import io.vertx.ext.web.client.WebClient;
-import io.vertx.ext.web.client.WebClientOptions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -22,10 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks peers for opinions, promises and their shells over mutual TLS, by every plane. The peer's certificate must
- * carry the wanted host's id as a DNS name, although the connection is made to an address: two hosts that swapped
- * addresses must not answer for each other. (An id with an underscore is not a DNS name; Java refuses it, and so the
- * call fails.)
+ * Asks peers for opinions, promises and their shells over mutual TLS, by every plane.
  *
  * <p>Each question ends in one observation, an answer or {@link PeerObservation.PeerCallFailed}, except when another
  * question of the same peer, work and kind replaces it: at most one of these is in flight, the same question asked
@@ -36,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * Nobody retries here.
  */
 public final class PeerCalls implements Deployable {
-    private static final int CONNECTIONS_PER_DOOR = 8;
-    private static final int KEPT_SECONDS = 20;
     /**
      * A first handshake costs more than a question may take on a busy host: connections are kept open
      * ahead of need.
@@ -56,7 +46,7 @@ public final class PeerCalls implements Deployable {
 
     private final LargeRecords large = new LargeRecords();
     private volatile @Nullable Context context;
-    private @Nullable WebClient client;
+    private @Nullable PeerClient client;
     private long warming;
 
     /** @param inbox takes observations on any thread; must not block */
@@ -67,7 +57,7 @@ public final class PeerCalls implements Deployable {
 
     @Override
     public Future<?> deploy(Context own) {
-        client = WebClient.create(own.owner(), options(), new PoolOptions().setHttp1MaxSize(CONNECTIONS_PER_DOOR));
+        client = settings.client(own.owner(), settings.deadline());
         context = own;
         warming = own.owner().setPeriodic(WARM_FIRST_MS, WARM_EVERY_MS, ignored -> warm());
         return Future.succeededFuture();
@@ -75,17 +65,12 @@ public final class PeerCalls implements Deployable {
 
     /** Asks every peer by every plane for its health; the answers, good or bad, say nothing and are dropped. */
     private void warm() {
-        WebClient own = Objects.requireNonNull(client);
+        PeerClient own = Objects.requireNonNull(client);
         settings.doors()
-                .forEach((peer, doors) -> doors.forEach(door -> own.request(
-                                HttpMethod.GET,
-                                SocketAddress.inetSocketAddress(settings.port(), door.address()),
-                                settings.port(),
-                                peer.value(),
-                                "/health")
-                        .timeout(settings.deadline().toMillis())
-                        .send()
-                        .onComplete(ignored -> {})));
+                .forEach((peer, doors) -> doors.forEach(
+                        door -> own.request(HttpMethod.GET, peer, door.address(), "/health", settings.deadline())
+                                .send()
+                                .onComplete(ignored -> {})));
     }
 
     @Override
@@ -96,19 +81,19 @@ public final class PeerCalls implements Deployable {
     }
 
     public void ask(PeerCommand.AskOpinion command) {
-        onLoop(new Question.OfOpinion(command));
+        onLoop(Question.of(command));
     }
 
     public void ask(PeerCommand.AskPromise command) {
-        onLoop(new Question.OfPromise(command));
+        onLoop(Question.of(command));
     }
 
     public void ask(PeerCommand.AskShell command) {
-        onLoop(new Question.OfShell(command));
+        onLoop(Question.of(command));
     }
 
     public void ask(PeerCommand.AskStorage command) {
-        onLoop(new Question.OfStorage(command));
+        onLoop(Question.of(command));
     }
 
     private void onLoop(Question question) {
@@ -126,7 +111,7 @@ public final class PeerCalls implements Deployable {
         if (known == null) {
             run(vertx, turn, question);
         } else {
-            boolean same = question.equals(known.asked);
+            boolean same = question.command().equals(known.asked.command());
             running.put(turn, new InFlight(known.asked, same ? null : question));
         }
     }
@@ -148,21 +133,5 @@ public final class PeerCalls implements Deployable {
         } else {
             run(vertx, turn, flight.instead);
         }
-    }
-
-    private WebClientOptions options() {
-        int deadlineMs = Math.toIntExact(settings.deadline().toMillis());
-        return new WebClientOptions()
-                .setSsl(true)
-                .setVerifyHost(true)
-                .setTrustOptions(settings.tls().trust())
-                .setKeyCertOptions(settings.tls().identity())
-                .setEnabledSecureTransportProtocols(TlsFiles.PROTOCOLS)
-                .setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true))
-                .setFollowRedirects(false)
-                .setUserAgentEnabled(false)
-                .setConnectTimeout(deadlineMs)
-                // Shorter than the server keeps them, so that it is not the server who hangs up on a question.
-                .setKeepAliveTimeout(KEPT_SECONDS);
     }
 }

@@ -1,10 +1,12 @@
 package io.quorumfence.agent.effect.peer;
 
 import io.quorumfence.agent.api.TlsFiles;
+import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Member;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PlaneId;
+import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,15 @@ public record PeerSettings(Map<HostId, List<Door>> doors, int port, TlsFiles tls
                 .filter(member -> !member.removed() && !member.host().equals(cell.host()))
                 .collect(Collectors.toMap(Member::host, member -> doors(cell, member)));
         return new PeerSettings(doors, port, tls, HEDGE, DEADLINE);
+    }
+
+    /** A client with its own connections to these peers. */
+    public PeerClient client(Vertx vertx, Duration connectLimit) {
+        return new PeerClient(vertx, tls.trust(), tls.identity(), port, this::addresses, connectLimit);
+    }
+
+    private List<String> addresses(HostId peer) {
+        return doors.getOrDefault(peer, List.of()).stream().map(Door::address).toList();
     }
 
     private static List<Door> doors(CellConfig cell, Member member) {

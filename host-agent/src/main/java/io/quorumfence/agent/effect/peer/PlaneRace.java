@@ -1,14 +1,13 @@
 package io.quorumfence.agent.effect.peer;
 
 import io.quorumfence.agent.effect.peer.PeerSettings.Door;
+import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.model.observation.PeerObservation;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.client.HttpResponse;
-import io.vertx.ext.web.client.WebClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.function.Consumer;
  */
 final class PlaneRace {
     private final Vertx vertx;
-    private final WebClient client;
+    private final PeerClient client;
     private final PeerSettings settings;
     private final Question question;
     private final Consumer<PeerObservation> done;
@@ -33,7 +32,8 @@ final class PlaneRace {
     private int failures;
     private boolean ended;
 
-    PlaneRace(Vertx vertx, WebClient client, PeerSettings settings, Question question, Consumer<PeerObservation> done) {
+    PlaneRace(
+            Vertx vertx, PeerClient client, PeerSettings settings, Question question, Consumer<PeerObservation> done) {
         this.vertx = vertx;
         this.client = client;
         this.settings = settings;
@@ -66,19 +66,9 @@ final class PlaneRace {
                 .onFailure(e -> failed(door, e));
     }
 
-    /**
-     * The address says where to; the host says whose certificate it must be, and by which name a pooled connection may
-     * be used again.
-     */
     private Future<HttpResponse<Buffer>> send(Door door) {
-        return client.request(
-                        HttpMethod.POST,
-                        SocketAddress.inetSocketAddress(settings.port(), door.address()),
-                        settings.port(),
-                        question.peer().value(),
-                        question.path())
-                .timeout(settings.deadline().toMillis())
-                .sendJsonObject(question.body());
+        return client.request(HttpMethod.POST, question.peer(), door.address(), question.path(), settings.deadline())
+                .sendJsonObject(question.body().get());
     }
 
     /** Only the newest attempt's patience counts: a failed one was followed at once. */

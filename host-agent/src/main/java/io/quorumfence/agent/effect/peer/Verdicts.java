@@ -45,7 +45,7 @@ final class Verdicts {
                                 + " of the peer protocol, and this agent uses version " + PeerJson.VERSION
                                 + "; upgrade both to the same release");
             }
-            return question.read(json.get());
+            return question.answer().read(json.get());
         } catch (MalformedJson e) {
             return failed(
                     question, "the " + question.kind() + " of host " + peer + " is not understood: " + e.getMessage());

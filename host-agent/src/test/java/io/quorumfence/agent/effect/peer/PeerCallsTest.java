@@ -9,6 +9,7 @@ import io.quorumfence.agent.api.PeerJson;
 import io.quorumfence.agent.api.TestAuthority;
 import io.quorumfence.agent.api.TlsFiles;
 import io.quorumfence.agent.effect.peer.PeerSettings.Door;
+import io.quorumfence.agent.host.PeerClient;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
@@ -27,6 +28,7 @@ import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.testkit.RetriedTest;
+import io.quorumfence.wire.api.PeerMessages;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
@@ -47,6 +49,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,6 +113,22 @@ class PeerCallsTest {
         assertThat(taken(atH2)).isEqualTo(new RequestObservation.OpinionAsked(new ReplyId(1), H1, H3, LIFE));
         assertThat(taken(atH2))
                 .isEqualTo(new RequestObservation.PromiseAsked(new ReplyId(2), H1, claim(41), 17, Optional.empty()));
+    }
+
+    @Test
+    void aClientMovesToTheNextNetworkAfterACallWithoutAnswerAndStaysThere() throws Exception {
+        agent("h2", STORAGE, asked -> new ReplyCommand.ReplyStorage(asked.reply(), true));
+        TlsFiles tls = tls("h1");
+        var question = new PeerMessages.StorageRequest(1, new StorageId("s1"));
+        try (var client = new PeerClient(
+                vertx(), tls.trust(), tls.identity(), port, host -> List.of(MANAGEMENT, STORAGE), PATIENT)) {
+            assertThat(Stream.of(PeerJson.STORAGE_PATH, PeerJson.STORAGE_PATH, "/v1/unknown", PeerJson.STORAGE_PATH)
+                            .map(path -> client.post(H2, path, question, PATIENT)
+                                    .map(true)
+                                    .otherwise(false)
+                                    .await()))
+                    .containsExactly(false, true, false, true);
+        }
     }
 
     @Test
