@@ -9,7 +9,7 @@ import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.effect.local.HookPlace;
 import io.quorumfence.agent.process.PtraceScope;
 import io.quorumfence.agent.process.StartConfig;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.wire.api.StatusMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class HostDoctor {
         findings.addAll(KernelChecks.of(config, Natives.directory()));
         findings.addAll(StorageChecks.of(config));
         try (AgentPages pages = new AgentPages(config)) {
-            Optional<JsonObject> status = pages.status();
+            Optional<StatusMessage> status = pages.statusMessage();
             findings.addAll(status.map(page -> StatusChecks.of(config, page))
                     .orElseGet(() -> StatusChecks.withoutAgent(config)));
             findings.addAll(MountChecks.ofHost(config.cell(), status));

@@ -4,7 +4,7 @@ import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.Mounts.Mount;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.StorageSpec;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.wire.api.StatusMessage;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,16 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Judges the mounts of quorum storages and VM disks from the kernel's table, without touching a mount. */
 final class MountChecks {
     private MountChecks() {}
 
-    static List<Finding> ofHost(CellConfig cell, Optional<JsonObject> status) throws IOException {
+    static List<Finding> ofHost(CellConfig cell, Optional<StatusMessage> status) throws IOException {
         List<Path> open = new ArrayList<>();
-        status.ifPresent(
-                page -> AgentPages.objects(page, "vms").forEach(vm -> open.addAll(openFiles(vm.getLong("pid")))));
+        status.ifPresent(page -> page.vms().stream()
+                .flatMap(vm -> Stream.ofNullable(vm.pid()))
+                .forEach(pid -> open.addAll(openFiles(pid))));
         return of(cell, Mounts.read(), open);
     }
 

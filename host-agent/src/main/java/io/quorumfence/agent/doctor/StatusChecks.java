@@ -3,11 +3,12 @@ package io.quorumfence.agent.doctor;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.model.message.AlertCode;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.wire.api.StatusMessage;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -30,30 +31,30 @@ final class StatusChecks {
         return findings;
     }
 
-    static List<Finding> of(AgentConfig config, JsonObject status) {
+    static List<Finding> of(AgentConfig config, StatusMessage status) {
         List<Finding> findings = new ArrayList<>();
         findings.add(
-                status.getJsonObject("lease").getBoolean("live")
+                status.lease().live()
                         ? Finding.ok("agent", "has joined and holds a lease")
                         : Finding.fail(
                                 "agent",
-                                "holds no lease, in phase " + status.getString("phase"),
+                                "holds no lease, in phase " + status.phase(),
                                 "see its alerts, and journalctl -u quorumfence-agent"));
-        findings.add(watchdog(config, status.getJsonObject("keeper")));
+        findings.add(watchdog(config, status.keeper()));
         findings.addAll(
                 Finding.orOk(datagrams(config, status), "udp", "receives heartbeats from every host on every network"));
-        Finding cache = status.getBoolean("vmsComplete")
+        Finding cache = status.vmsComplete()
                 ? Finding.ok("disk-cache", "no running protected VM uses the host's page cache")
                 : Finding.warn("disk-cache", "not checked: the VMs cannot be listed", "see why virsh list fails");
-        for (JsonObject alert : AgentPages.objects(status, "alerts")) {
-            String code = alert.getString("code");
+        for (StatusMessage.Alert alert : status.alerts()) {
+            String code = alert.code();
+            String text = Objects.requireNonNullElse(alert.text(), code);
             boolean expected =
                     AlertCode.NO_TIME_PROOF.is(code) && config.cell().reaction().shadow();
             if (AlertCode.VM_DISK_CACHED.is(code)) {
-                cache = Finding.fail(
-                        "disk-cache", alert.getString("text"), "set cache='none' on their disks and restart these VMs");
+                cache = Finding.fail("disk-cache", text, "set cache='none' on their disks and restart these VMs");
             } else if (!expected && !AlertCode.CERTIFICATE.is(code)) {
-                findings.add(Finding.warn("alert", alert.getString("text"), remedy(code)));
+                findings.add(Finding.warn("alert", text, remedy(code)));
             }
         }
         findings.add(cache);
@@ -66,7 +67,7 @@ final class StatusChecks {
                 .orElse("see docs/operations/README.md of the agent's release");
     }
 
-    private static Finding watchdog(AgentConfig config, JsonObject keeper) {
+    private static Finding watchdog(AgentConfig config, StatusMessage.Keeper keeper) {
         if (config.watchdogPath().isEmpty()) {
             return Finding.warn(
                     "watchdog",
@@ -74,14 +75,15 @@ final class StatusChecks {
                             + "confirm-dead",
                     "configure a watchdog, or power fencing");
         }
-        JsonObject device = keeper.getJsonObject("watchdog");
-        if (!keeper.getBoolean("watchdogOpen")) {
+        StatusMessage.Watchdog device = keeper.watchdog();
+        if (device == null || !keeper.watchdogOpen()) {
             return Finding.fail(
                     "watchdog",
-                    "the keeper does not feed " + config.watchdogPath().get() + ". " + device.getString("trouble"),
+                    "the keeper does not feed " + config.watchdogPath().get() + ". "
+                            + (device == null ? "" : device.trouble()),
                     WATCHDOG_REMEDY);
         }
-        Duration timeout = Duration.ofMillis(device.getLong("timeoutMs"));
+        Duration timeout = Duration.ofMillis(device.timeoutMs());
         String text = "the keeper feeds " + config.watchdogPath().get() + ", timeout " + DurationText.of(timeout);
         return timeout.compareTo(config.cell().deadlines().watchdog()) <= 0
                 ? Finding.ok("watchdog", text)
@@ -91,19 +93,18 @@ final class StatusChecks {
                         "set --timeout-ms in quorumfence-keeper.service to a value that the driver accepts");
     }
 
-    private static List<Finding> datagrams(AgentConfig config, JsonObject status) {
+    private static List<Finding> datagrams(AgentConfig config, StatusMessage status) {
         Set<String> peers = PeerChecks.peers(config.cell()).stream()
                 .map(peer -> peer.host().value())
                 .collect(Collectors.toSet());
         List<Finding> findings = new ArrayList<>();
-        for (JsonObject host : AgentPages.objects(status, "hosts")) {
-            if (peers.contains(host.getString("host"))) {
-                host.getJsonObject("planes").forEach(plane -> {
-                    if (!(plane.getValue() instanceof Number ageMs)
-                            || ageMs.longValue() > host.getLong("suspectAfterMs")) {
+        for (StatusMessage.Peer host : status.peers().toList()) {
+            if (peers.contains(host.host().value())) {
+                host.planes().forEach((plane, ageMs) -> {
+                    if (ageMs == null || ageMs > Objects.requireNonNullElse(host.suspectAfterMs(), 0L)) {
                         findings.add(Finding.fail(
                                 "udp",
-                                "no heartbeat from " + host.getString("host") + " on network " + plane.getKey(),
+                                "no heartbeat from " + host.host() + " on network " + plane,
                                 "start its agent, open UDP " + config.ports().datagram()
                                         + " in both directions, and check the link"));
                     }

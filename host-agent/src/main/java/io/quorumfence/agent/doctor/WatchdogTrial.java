@@ -8,8 +8,8 @@ import io.quorumfence.agent.effect.local.RunDirectory;
 import io.quorumfence.agent.probe.clock.KernelBoot;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.model.HostId;
+import io.quorumfence.wire.api.StatusMessage;
 import io.quorumfence.yaml.TextFile;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class WatchdogTrial {
     /** Returns only if the host was not reset. */
     public Finding run(Consumer<String> say) throws IOException, InterruptedException {
         try (AgentPages pages = new AgentPages(config)) {
-            requireDispensable(pages.status());
+            requireDispensable(pages.statusMessage());
             KeeperWords keeper = new RunDirectory(config.run())
                     .keeper()
                     .filter(words -> words.watchdogOpen() && words.keeperPid() > 0)
@@ -87,7 +87,7 @@ public final class WatchdogTrial {
                 livedMs <= 2 * timeoutMs + SLACK_MS;
                 livedMs = (System.nanoTime() - startNs) / 1_000_000) {
             write(boot, timeoutMs, livedMs);
-            requireDispensable(pages.status());
+            requireDispensable(pages.statusMessage());
             Thread.sleep(STEP_MS);
         }
     }
@@ -102,19 +102,19 @@ public final class WatchdogTrial {
                 StandardOpenOption.SYNC);
     }
 
-    static void requireDispensable(Optional<JsonObject> answer) {
-        JsonObject status =
+    static void requireDispensable(Optional<StatusMessage> answer) {
+        StatusMessage status =
                 answer.orElseThrow(() -> refusal("the agent does not answer, so the host's VMs are unknown"));
-        if (!status.getJsonArray("vms").isEmpty()) {
+        if (!status.vms().isEmpty()) {
             throw refusal("VMs run on this host; migrate them first");
         }
-        if (!status.getBoolean("vmsComplete")) {
+        if (!status.vmsComplete()) {
             throw refusal("the host's VMs cannot be listed");
         }
-        if (status.getJsonObject("terms").getBoolean("armed")) {
+        if (status.terms() == null || status.terms().armed()) {
             throw refusal("the host is still armed; try again in a minute");
         }
-        if (AgentPages.objects(status, "hosts").stream().anyMatch(host -> host.getBoolean("suspected"))) {
+        if (status.peers().anyMatch(StatusMessage.Peer::suspected)) {
             throw refusal("another host is silent, and the cell may need this one");
         }
     }

@@ -1,16 +1,12 @@
 package io.quorumfence.agent.setup;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import io.quorumfence.agent.app.StartException;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.quorum.Quorum;
-import io.quorumfence.wire.api.InvalidMessage;
-import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.RecordMessage;
 import io.quorumfence.wire.api.StatusMessage;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -61,24 +57,12 @@ record AgentView(
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Member(String host, Standing standing, Life life, int vms) {}
 
-    static AgentView of(JsonObject page) {
-        return of(read(page));
-    }
-
     /** Whether the agent has a recent sign of another host, also before it has read the record. */
-    static boolean hears(JsonObject page, String host) {
-        return peers(read(page)).anyMatch(peer -> peer.host().value().equals(host) && isHeard(peer));
+    static boolean hears(StatusMessage status, String host) {
+        return status.peers().anyMatch(peer -> peer.host().value().equals(host) && isHeard(peer));
     }
 
-    private static StatusMessage read(JsonObject page) {
-        try {
-            return Messages.readResponse(Messages.tree(page.getMap()), StatusMessage.class);
-        } catch (InvalidMessage e) {
-            throw StartException.unavailable("the agent's status cannot be read: " + e.getMessage());
-        }
-    }
-
-    private static AgentView of(StatusMessage status) {
+    static AgentView of(StatusMessage status) {
         RecordMessage record = status.record();
         StatusMessage.Terms terms = status.terms();
         Long renewedMs = status.lease().networkRenewalAgeMs();
@@ -90,7 +74,7 @@ record AgentView(
                 : record.members().stream()
                         .map(host -> member(host, status, record))
                         .toList();
-        boolean peersInShadow = peers(status)
+        boolean peersInShadow = status.peers()
                 .filter(peer -> members.stream()
                         .anyMatch(member -> member.host.equals(peer.host().value()) && member.life != Life.OFF))
                 .allMatch(peer -> peer.terms() != null && peer.terms().action().equalsIgnoreCase(SHADOW));
@@ -124,7 +108,7 @@ record AgentView(
                     status.vmsComplete() ? status.vms().size() : UNKNOWN);
         }
         Optional<StatusMessage.Peer> peer =
-                peers(status).filter(one -> one.host().equals(host)).findFirst();
+                status.peers().filter(one -> one.host().equals(host)).findFirst();
         boolean proven = record.claims().stream()
                 .anyMatch(claim -> claim.suspect().equals(host)
                         && claim.stage() == ClaimStage.PROVEN
@@ -144,12 +128,6 @@ record AgentView(
     private static boolean isHeard(StatusMessage.Peer peer) {
         long limitMs = Objects.requireNonNullElse(peer.suspectAfterMs(), 0L);
         return Stream.of(peer.storageAgeMs(), peer.networkAgeMs()).anyMatch(ageMs -> ageMs != null && ageMs <= limitMs);
-    }
-
-    private static Stream<StatusMessage.Peer> peers(StatusMessage status) {
-        return status.hosts().stream()
-                .filter(StatusMessage.Peer.class::isInstance)
-                .map(StatusMessage.Peer.class::cast);
     }
 
     Optional<Member> member(String host) {

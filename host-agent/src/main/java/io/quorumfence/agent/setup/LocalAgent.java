@@ -9,8 +9,7 @@ import io.quorumfence.agent.doctor.AgentPages;
 import io.quorumfence.agent.doctor.HostDoctor;
 import io.quorumfence.agent.effect.local.RunDirectory;
 import io.quorumfence.model.message.AlertCode;
-import io.quorumfence.quorum.Quorum;
-import io.vertx.core.json.JsonObject;
+import io.quorumfence.wire.api.StatusMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,14 +43,14 @@ public final class LocalAgent {
         try (AgentPages pages = AgentPages.ignoringExpiry(config)) {
             Obstacle.awaitGone(PATIENCE, () -> {
                 // The copy first: once it is new, the old process has ended and cannot be the one that answers.
-                Optional<JsonObject> status = isLoaded() ? pages.status() : Optional.empty();
+                Optional<StatusMessage> status = isLoaded() ? pages.statusMessage() : Optional.empty();
                 Optional<String> obstacle = status.isEmpty()
                         ? Optional.of("no running agent has read the current " + FILE)
                         : obstacle(status.get());
                 return obstacle.map(why -> why + "; see qf doctor and journalctl -u quorumfence-agent");
             });
-            return "joined; self-fence "
-                    + requireStatus(pages).getJsonObject("selfFence").getString("inForce") + ", hook "
+            StatusMessage.SelfFence selfFence = requireStatus(pages).selfFence();
+            return "joined; self-fence " + (selfFence == null ? "unknown" : selfFence.inForce()) + ", hook "
                     + config.cell().hook().mode().name().toLowerCase(Locale.ROOT);
         }
     }
@@ -66,33 +65,24 @@ public final class LocalAgent {
         }
     }
 
-    private static JsonObject requireStatus(AgentPages pages) {
-        return pages.status()
+    private static StatusMessage requireStatus(AgentPages pages) {
+        return pages.statusMessage()
                 .orElseThrow(() -> StartException.unavailable("the agent does not answer; start it first"));
     }
 
-    private Optional<String> obstacle(JsonObject status) throws IOException {
-        long answering = AgentPages.objects(status, "storages").stream()
-                .filter(storage -> storage.getValue("lastOkAgeMs") != null)
-                .count();
-        if (!status.getJsonObject("lease").getBoolean("live")
-                || AgentPages.objects(status, "alerts").stream()
-                        .anyMatch(alert -> AlertCode.STORAGES_CHANGED.code().equals(alert.getString("code")))
-                || answering < Quorum.majority(config.cell().storages().size())) {
+    private Optional<String> obstacle(StatusMessage status) throws IOException {
+        AgentView view = AgentView.of(status);
+        if (!view.joined() || view.alerts().contains(AlertCode.STORAGES_CHANGED.code())) {
             return Optional.of("the agent has not joined; alerts: "
-                    + AgentPages.objects(status, "alerts").stream()
-                            .map(alert -> alert.getString("text"))
-                            .toList());
+                    + status.alerts().stream().map(StatusMessage.Alert::text).toList());
         }
-        if (!status.getBoolean("vmsComplete")) {
+        if (!status.vmsComplete()) {
             return Optional.of("libvirt does not list the VMs");
         }
         if (config.cell().reaction().shadow() && new RunDirectory(config.run()).isArmed()) {
             return Optional.of("the host is still armed, because not all majorities know of its shadow mode");
         }
-        if (hookTrouble().isEmpty()
-                && AgentPages.objects(status, "alerts").stream()
-                        .anyMatch(alert -> AlertCode.HOOK_NOT_IN_FORCE.is(alert.getString("code")))) {
+        if (hookTrouble().isEmpty() && view.alerts().contains(AlertCode.HOOK_NOT_IN_FORCE.code())) {
             return Optional.of("the agent has not yet seen that libvirt calls the hook");
         }
         return HostDoctor.hook(config).mode() == config.cell().hook().mode()

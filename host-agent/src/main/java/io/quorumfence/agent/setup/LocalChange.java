@@ -13,6 +13,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.api.AgentRequests;
 import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public final class LocalChange {
     /** An {@link AgentReport} as JSON. */
     public String report() throws IOException {
         try (AgentPages pages = AgentPages.ignoringExpiry(config)) {
-            Optional<JsonObject> status = pages.status();
+            Optional<StatusMessage> status = pages.statusMessage();
             return Json.encode(new AgentReport(
                     runsThisProgram(pid()),
                     agent.isLoaded(),
@@ -84,7 +85,8 @@ public final class LocalChange {
     private void awaitSafety(HostId host, boolean needsStandIn) throws IOException, InterruptedException {
         try (AgentPages pages = AgentPages.ignoringExpiry(config)) {
             Obstacle.awaitGone(PATIENCE, () -> {
-                Optional<AgentView> view = pages.status(host).map(AgentView::of);
+                Optional<AgentView> view =
+                        pages.status(host).map(AgentPages::message).map(AgentView::of);
                 Optional<String> obstacle = view.isEmpty()
                         ? Optional.of("it does not answer")
                         : view.get().restartObstacle(host.value(), !needsStandIn || run.hasBriefedStandIn());
@@ -108,7 +110,7 @@ public final class LocalChange {
     }
 
     private static boolean hasLeft(String host, AgentPages pages) {
-        return pages.status()
+        return pages.statusMessage()
                 .flatMap(status -> AgentView.of(status).member(host))
                 .filter(member -> member.standing() == AgentView.Standing.REMOVED)
                 .isPresent();
@@ -148,9 +150,9 @@ public final class LocalChange {
         }
     }
 
-    private static boolean hasNoWayOut(Optional<JsonObject> status) {
-        return status.map(page -> page.getJsonObject("keeper").getJsonObject("watchdog"))
-                .filter(watchdog -> watchdog.getBoolean("nowayout"))
+    private static boolean hasNoWayOut(Optional<StatusMessage> status) {
+        return status.map(page -> page.keeper().watchdog())
+                .filter(StatusMessage.Watchdog::nowayout)
                 .isPresent();
     }
 

@@ -95,8 +95,8 @@ public final class LocalStorages {
             return;
         }
         try (AgentPages pages = new AgentPages(config)) {
-            Long ageMs = pages.status()
-                    .map(status -> status.getJsonObject("lease").getLong("networkRenewalAgeMs"))
+            Long ageMs = pages.statusMessage()
+                    .map(status -> status.lease().networkRenewalAgeMs())
                     .orElse(null);
             if (ageMs == null || ageMs > config.cell().deadlines().suspect().toMillis()) {
                 throw new StartException("this host does not renew its lease over the network, and would lose its VMs"

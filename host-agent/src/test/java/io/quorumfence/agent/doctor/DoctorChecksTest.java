@@ -8,6 +8,7 @@ import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.model.HostId;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,11 +27,22 @@ class DoctorChecksTest {
     private static final Path SAMPLE = Path.of("src/test/resources/config-spellings/clean.yaml");
     private static final AgentConfig CONFIG = AgentConfigFile.read(SAMPLE);
     private static final String HEALTHY = """
-            {"lease": {"live": true}, "terms": {"armed": false}, "vms": [], "vmsComplete": true,
-             "keeper": {"watchdogOpen": true, "watchdog": {"timeoutMs": 5000, "trouble": ""}},
-             "hosts": [{"host": "kvm2", "suspected": false, "suspectAfterMs": 3000, "planes": {"management": 77}}],
+            {"v": 1, "cell": "c", "host": "kvm1", "counter": 1, "bootId": "00000000-0000-0000-0000-000000000001",
+             "phase": "ALIVE", "lease": {"live": true, "remainingMs": 1}, "storages": [],
+             "vms": [], "vmsComplete": true,
+             "terms": {"armed": false, "action": "reboot", "selfMs": 1, "actMs": 1, "watchdogMs": 1,
+                       "watchdog": "device", "suspectMs": 1},
+             "keeper": {"alive": true, "latched": false, "watchdogOpen": true,
+                        "watchdog": {"timeoutMs": 5000, "trouble": "", "identity": "", "askedMs": 1,
+                                     "nowayout": false, "lastResetByWatchdog": false}},
+             "hosts": [{"host": "kvm2", "self": false, "counter": 1, "suspected": false, "suspectAfterMs": 3000,
+                        "planes": {"management": 77}, "vms": [ ], "vmsComplete": true}],
              "alerts": [{"code": "no-time-proof", "text": "t"}]}
             """;
+
+    private static StatusMessage status(String from, String to) {
+        return AgentPages.message(new JsonObject(HEALTHY.replace(from, to)));
+    }
 
     private static String problems(List<Finding> findings) {
         return findings.stream()
@@ -50,8 +62,7 @@ class DoctorChecksTest {
         "no-time-proof, storage-lost, WARN alert"
     })
     void judgesTheAgentsStatus(String from, String to, String expected) {
-        assertThat(problems(StatusChecks.of(CONFIG, new JsonObject(HEALTHY.replace(from, to)))))
-                .isEqualTo(expected);
+        assertThat(problems(StatusChecks.of(CONFIG, status(from, to)))).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -96,14 +107,13 @@ class DoctorChecksTest {
 
     @ParameterizedTest
     @CsvSource({
-        "[], [{}], VMs run",
+        "vms\": [], vms\": [{\"vm\": \"00000000-0000-0000-0000-000000000002\"}], VMs run",
         "Complete\": true, Complete\": false, cannot be listed",
         "armed\": false, armed\": true, still armed",
         "suspected\": false, suspected\": true, is silent"
     })
     void theWatchdogTestIsOnlyForAHostThatTheCellCanSpare(String from, String to, String why) {
-        assertThatThrownBy(
-                        () -> WatchdogTrial.requireDispensable(Optional.of(new JsonObject(HEALTHY.replace(from, to)))))
+        assertThatThrownBy(() -> WatchdogTrial.requireDispensable(Optional.of(status(from, to))))
                 .hasMessageContaining(why);
     }
 

@@ -12,6 +12,7 @@ import io.quorumfence.model.message.VmNames;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,11 @@ public record StatusMessage(
         List<Alert> alerts,
         @JsonInclude(NON_NULL) @Nullable Cluster cluster) {
     public static final int VERSION = 1;
+
+    /** The hosts other than the reporting one. */
+    public Stream<Peer> peers() {
+        return hosts.stream().filter(Peer.class::isInstance).map(Peer.class::cast);
+    }
 
     /** The host's own lease; {@code then} describes what happens when it expires. */
     public record Lease(
