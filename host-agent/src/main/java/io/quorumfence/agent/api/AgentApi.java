@@ -1,5 +1,6 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.api.Messages;
@@ -18,11 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,8 +57,7 @@ public final class AgentApi implements Deployable {
     private final List<HttpServer> servers = new ArrayList<>();
     private final Map<String, String> complaints = new HashMap<>();
 
-    private volatile @Nullable Context context;
-    private @Nullable Waiting waiting;
+    private final ReplyRouter replies;
     private boolean closing;
 
     /** @param inbox takes observations on the event loop; must not block */
@@ -70,6 +68,16 @@ public final class AgentApi implements Deployable {
     /** With gate calls that wait longer on slow storage; {@code storageLatencyMs} must not block. */
     public AgentApi(
             ApiSettings settings, ApiSources sources, Consumer<Observation> inbox, LongSupplier storageLatencyMs) {
+        this(settings, sources, inbox, storageLatencyMs, new ReplyRouter(1));
+    }
+
+    public AgentApi(
+            ApiSettings settings,
+            ApiSources sources,
+            Consumer<Observation> inbox,
+            LongSupplier storageLatencyMs,
+            ReplyRouter replies) {
+        this.replies = replies;
         this.storageLatencyMs = storageLatencyMs;
         this.settings = settings;
         this.sources = sources;
@@ -80,10 +88,8 @@ public final class AgentApi implements Deployable {
     @Override
     public Future<?> deploy(Context own) {
         Vertx vertx = own.owner();
-        Waiting opened = new Waiting(vertx, inbox);
-        waiting = opened;
-        context = own;
-        Router router = new Routes(vertx, settings, sources, opened, this::gateDeadline).router();
+        Waiting waiting = new Waiting(own, inbox, replies);
+        Router router = new Routes(vertx, settings, sources, waiting, this::gateDeadline).router();
         settings.addresses().forEach(address -> bind(vertx, router, address));
         return Future.succeededFuture();
     }
@@ -106,11 +112,7 @@ public final class AgentApi implements Deployable {
 
     /** Hands the core's reply to whoever waits for it; one that comes too late is dropped. */
     public void accept(ReplyCommand reply) {
-        Context own = context;
-        // Before it is deployed nobody can have asked.
-        if (own != null) {
-            own.runOnContext(ignored -> Objects.requireNonNull(waiting).accept(reply));
-        }
+        replies.deliver(reply);
     }
 
     private void bind(Vertx vertx, Router router, String address) {

@@ -1,17 +1,18 @@
 package io.quorumfence.agent.api;
 
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.wire.api.AgentResponses;
-import io.vertx.core.Vertx;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -38,15 +39,14 @@ final class Waiting {
         Optional<Answer> of(ReplyCommand reply);
     }
 
-    private record Entry(String path, Consumer<Answer> answered, Rendering rendering, long timer) {}
-
-    private final Vertx vertx;
+    private final Context context;
     private final Consumer<Observation> inbox;
-    private final Map<ReplyId, Entry> entries = new HashMap<>();
-    private long lastId;
+    private final ReplyRouter replies;
+    private int unanswered;
 
-    Waiting(Vertx vertx, Consumer<Observation> inbox) {
-        this.vertx = vertx;
+    Waiting(Context context, Consumer<Observation> inbox, ReplyRouter replies) {
+        this.context = context;
+        this.replies = replies;
         this.inbox = inbox;
     }
 
@@ -91,52 +91,45 @@ final class Waiting {
 
     private void ask(
             String path, Duration deadline, Question question, Rendering rendering, Consumer<Answer> answered) {
-        if (entries.size() >= WAITING_MAX) {
-            answered.accept(Problem.busy(entries.size()).answer());
+        if (unanswered >= WAITING_MAX) {
+            answered.accept(Problem.busy(unanswered).answer());
             return;
         }
-        ReplyId id = new ReplyId(++lastId);
+        ReplyRouter.Ticket ticket = replies.open();
         RequestObservation observation;
         try {
-            observation = question.as(id);
+            observation = question.as(ticket.id());
         } catch (MalformedJson e) {
+            ticket.close();
             answered.accept(Problem.badRequest(String.valueOf(e.getMessage())).answer());
             return;
+        } catch (RuntimeException e) {
+            ticket.close();
+            throw e;
         }
-        long timer = vertx.setTimer(deadline.toMillis(), ignored -> expire(id, deadline));
-        entries.put(id, new Entry(path, answered, rendering, timer));
+        unanswered++;
+        Future.fromCompletionStage(ticket.reply(), context)
+                .timeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                .onComplete(reply -> {
+                    unanswered--;
+                    ticket.close();
+                    answered.accept(
+                            reply.succeeded()
+                                    ? answer(path, rendering, reply.result())
+                                    : Problem.noAnswerInTime(deadline.toMillis())
+                                            .answer());
+                });
         inbox.accept(observation);
     }
 
-    /** Answers the request, if it still waits. */
-    void accept(ReplyCommand reply) {
-        Entry entry = entries.remove(reply.reply());
-        if (entry == null) {
-            LOG.debug("reply {} came after its deadline", reply.reply().value());
-            return;
-        }
-        vertx.cancelTimer(entry.timer);
-        entry.answered.accept(answer(entry, reply));
-    }
-
-    private static Answer answer(Entry entry, ReplyCommand reply) {
-        return entry.rendering.of(reply).orElseGet(() -> {
+    private static Answer answer(String path, Rendering rendering, ReplyCommand reply) {
+        return rendering.of(reply).orElseGet(() -> {
             if (reply instanceof ReplyCommand.ReplyRefused refused) {
                 return Problem.refused(refused.code(), refused.detail(), refused.retryable())
                         .answer();
             }
-            LOG.error(
-                    "the core answered {} with a {}",
-                    entry.path,
-                    reply.getClass().getSimpleName());
+            LOG.error("the core answered {} with a {}", path, reply.getClass().getSimpleName());
             return Problem.internal().answer();
         });
-    }
-
-    private void expire(ReplyId id, Duration deadline) {
-        Entry entry = entries.remove(id);
-        if (entry != null) {
-            entry.answered.accept(Problem.noAnswerInTime(deadline.toMillis()).answer());
-        }
     }
 }

@@ -36,6 +36,7 @@ import io.quorumfence.agent.recovery.RecoveryAgent;
 import io.quorumfence.agent.shell.AgentLoop;
 import io.quorumfence.agent.shell.Effectors;
 import io.quorumfence.agent.shell.LoopOptions;
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.agent.telemetry.AgentMeters;
 import io.quorumfence.agent.telemetry.HostPages;
 import io.quorumfence.agent.telemetry.JournalLog;
@@ -49,7 +50,6 @@ import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.PeerCommand;
-import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import io.quorumfence.model.observation.Observation;
@@ -83,6 +83,7 @@ public final class AgentProcess {
     private final WithheldActions withheld = new WithheldActions();
     private final KnownVmNames names = new KnownVmNames();
     private final AlertRegistry alerts = new AlertRegistry(names);
+    private final ReplyRouter replies = new ReplyRouter(1);
     private final AgentConfig config;
     private final CellConfig cell;
     private final RawClock clock = new RawClock();
@@ -147,7 +148,7 @@ public final class AgentProcess {
                         lanes::execute,
                         latencies.before(command -> toPeers(command, datagrams, calls)),
                         command -> toHost(command, port, local),
-                        callers.replies()),
+                        callers.guard().before(replies::deliver)),
                 () -> crash(journal));
         loop = agent;
         local.watch(); // the first step may ask for a list
@@ -187,10 +188,6 @@ public final class AgentProcess {
     /** Everything that puts requests to the core, behind the blocklist's guard. */
     private record Callers(
             AgentApi api, HookServer hook, RecoveryAgent recovery, BlocklistGuard guard, DiskWiring disks) {
-        Consumer<ReplyCommand> replies() {
-            return guard.before(hook.before(recovery.before(api::accept)));
-        }
-
         void start() {
             hook.start();
             recovery.start();
@@ -202,7 +199,7 @@ public final class AgentProcess {
         BlocklistGuard guard =
                 new BlocklistGuard(config, () -> requireLoop().state(), core, clock::nowNs, local::execute);
         Consumer<Observation> inbox = guard::request;
-        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, inbox, this::requireLoop, local);
+        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, inbox, replies, this::requireLoop, local);
         HookServer hook = new HookServer(
                 config.run(),
                 config.hookFile(),
@@ -211,6 +208,7 @@ public final class AgentProcess {
                 recovery::refusal,
                 recovery.disks(),
                 () -> AgentFacts.hookExtraNs(requireLoop().state()),
+                replies,
                 clock::nowNs);
         DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery, local);
         alerts.registerRaised(() -> configAlert);
@@ -220,7 +218,7 @@ public final class AgentProcess {
         recovery.tellNames(names::learn);
         ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local)));
         return new Callers(
-                new AgentApi(apiSettings(tls), sources, recovery.watching(inbox), this::latencyMs),
+                new AgentApi(apiSettings(tls), sources, recovery.watching(inbox), this::latencyMs, replies),
                 hook,
                 recovery,
                 guard,

@@ -13,6 +13,7 @@ import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.LibvirtHypervisor;
 import io.quorumfence.agent.recovery.host.ProcessHypervisor;
 import io.quorumfence.agent.shell.AgentLoop;
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.agent.vmdisk.DiskTrouble;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.observation.Observation;
@@ -33,6 +34,7 @@ final class RecoveryWiring {
             TlsFiles tls,
             MacKeys keys,
             Consumer<Observation> inbox,
+            ReplyRouter replies,
             Supplier<AgentLoop> loop,
             LocalEffects local) {
         CellConfig cell = config.cell();
@@ -54,7 +56,7 @@ final class RecoveryWiring {
                                         catalog.resolve("backup"),
                                         StoredCatalog.firmwareKeys(keys))),
                 new CorePermits(
-                        cell.host(), inbox, () -> AgentFacts.known(loop.get().state())),
+                        cell.host(), inbox, () -> AgentFacts.known(loop.get().state()), replies),
                 local::execute,
                 () -> view(cell, loop.get().state()));
     }

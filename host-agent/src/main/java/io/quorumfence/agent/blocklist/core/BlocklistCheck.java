@@ -26,7 +26,7 @@ import java.util.Set;
  * <p>A check lists the entries, removes this host's and adds the missing ones, one address after the other.
  */
 final class BlocklistCheck {
-    /** Above the reply ids of the HTTP API and of recovery. */
+    /** A pure core numbers its own requests. The agent's reply router never counts this far. */
     private static final long FIRST_ID = 1L << 60;
     /** For a command that a monitor received just before its sender gave up. */
     private static final Duration COMMIT = Duration.ofSeconds(2);

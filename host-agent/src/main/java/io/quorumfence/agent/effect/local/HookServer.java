@@ -1,9 +1,9 @@
 package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.agent.host.Threads;
+import io.quorumfence.agent.shell.ReplyRouter;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Hook;
-import io.quorumfence.model.ReplyId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.message.HostRefusal;
@@ -26,17 +26,14 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -69,9 +66,8 @@ public final class HookServer implements AutoCloseable {
     private final LongSupplier extraNs;
     private final LongSupplier nowNs;
     private final ReleaseNotes released;
-    private final AtomicLong lastId = new AtomicLong();
+    private final ReplyRouter replies;
     private final HookAnswers answers = new HookAnswers();
-    private final Map<ReplyId, CompletableFuture<ReplyCommand>> waiting = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor calls = Threads.refusing("hook-call", AT_ONCE);
     private final ScheduledThreadPoolExecutor patience = Threads.timer("hook-patience");
     private volatile Optional<ServerSocketChannel> server = Optional.empty();
@@ -118,6 +114,20 @@ public final class HookServer implements AutoCloseable {
             HookDisks disks,
             LongSupplier extraNs,
             LongSupplier nowNs) {
+        this(run, file, hook, inbox, guard, disks, extraNs, new ReplyRouter(Long.MIN_VALUE), nowNs);
+    }
+
+    public HookServer(
+            Path run,
+            Path file,
+            Hook hook,
+            Consumer<Observation> inbox,
+            Function<RequestObservation.StartAsked, Optional<ReplyCommand>> guard,
+            HookDisks disks,
+            LongSupplier extraNs,
+            ReplyRouter replies,
+            LongSupplier nowNs) {
+        this.replies = replies;
         this.guard = guard;
         this.disks = disks;
         this.extraNs = extraNs;
@@ -129,15 +139,9 @@ public final class HookServer implements AutoCloseable {
         released = new ReleaseNotes(run.resolve(RELEASED), nowNs);
     }
 
-    /** Takes this server's replies and leaves the others, whose numbers are positive, to who comes after it. */
+    /** Takes the replies for which a hook waits, and passes the others on. */
     public Consumer<ReplyCommand> before(Consumer<ReplyCommand> others) {
-        return reply -> {
-            if (reply.reply().value() < 0) {
-                accept(reply);
-            } else {
-                others.accept(reply);
-            }
-        };
+        return reply -> replies.deliver(reply, others);
     }
 
     /** What was answered so far. */
@@ -152,10 +156,7 @@ public final class HookServer implements AutoCloseable {
 
     /** Hands the core's answer to the hook that waits for it; one that comes too late is dropped. */
     public void accept(ReplyCommand reply) {
-        CompletableFuture<ReplyCommand> call = waiting.remove(reply.reply());
-        if (call != null) {
-            call.complete(reply);
-        }
+        replies.deliver(reply);
     }
 
     @Override
@@ -286,8 +287,13 @@ public final class HookServer implements AutoCloseable {
             disks.released(end.get().vm());
             return "told\n";
         }
-        ReplyId id = new ReplyId(-lastId.incrementAndGet());
-        Optional<RequestObservation> asked = HookLine.question(line, id);
+        try (ReplyRouter.Ticket ticket = replies.open()) {
+            return askCore(line, ticket, patient);
+        }
+    }
+
+    private String askCore(String line, ReplyRouter.Ticket ticket, Optional<SocketChannel> patient) throws IOException {
+        Optional<RequestObservation> asked = HookLine.question(line, ticket.id());
         if (asked.isEmpty()) {
             return HookLine.NOT_UNDERSTOOD;
         }
@@ -295,11 +301,9 @@ public final class HookServer implements AutoCloseable {
         if (refusal.isPresent()) {
             return noted(asked.get(), HookLine.of(refusal.get(), asked.get()));
         }
-        CompletableFuture<ReplyCommand> call = new CompletableFuture<>();
-        waiting.put(id, call);
         inbox.accept(asked.get());
         try {
-            ReplyCommand reply = await(call, patient);
+            ReplyCommand reply = await(ticket.reply(), patient);
             if (reply instanceof ReplyCommand.ReplyAdmitted) {
                 // The VM's last host may have reported other disks while the core waited for its stop.
                 reply = guarded(asked.get()).orElse(reply);
@@ -310,8 +314,6 @@ public final class HookServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return HookLine.NO_ANSWER;
-        } finally {
-            waiting.remove(id);
         }
     }
 
