@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.wire.api.PolicyField;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -32,7 +34,6 @@ final class VmRecoveryCommands {
 
     @Command(name = "policy", description = "Shows a VM's recovery policy, or changes the parts that are given.")
     static final class Policy implements Runnable {
-        @Spec
         @SuppressWarnings("NullAway.Init")
         private CommandSpec spec;
 
@@ -40,74 +41,33 @@ final class VmRecoveryCommands {
         @SuppressWarnings("NullAway.Init")
         private NamedVm vm;
 
-        @Option(names = "--restart", negatable = true, description = "whether it is restarted")
-        private @Nullable Boolean restart;
-
-        @Option(names = "--priority", paramLabel = "N", description = "-1000 to 1000; the higher one starts first")
-        private @Nullable Integer priority;
-
-        @Option(names = "--hosts", split = ",", paramLabel = "HOST", description = "allowed hosts; '' for any")
-        private @Nullable List<String> hosts;
-
-        @Option(names = "--apart", split = ",", paramLabel = "GROUP", description = "keep-apart groups; '' for none")
-        private @Nullable List<String> apart;
-
-        @Option(names = "--max-restarts", paramLabel = "N", description = "restarts after crashes in a row")
-        private @Nullable Integer maxRestarts;
-
-        @Option(
-                names = "--accept-risk",
-                negatable = true,
-                description = "whether the cell is healthy although this VM would not come back")
-        private @Nullable Boolean acceptRisk;
-
-        @Option(
-                names = "--after",
-                split = ",",
-                paramLabel = "VM",
-                description = "restart once these are ready; '' for none")
-        private @Nullable List<String> after;
-
-        @Option(names = "--after-timeout", paramLabel = "TIME", description = "then restart without them, such as 5m")
-        private @Nullable String afterTimeout;
-
-        @Option(
-                names = "--ready",
-                paramLabel = "agent|TIME",
-                description = "it is ready when its guest agent answers, or this long after its start")
-        private @Nullable String ready;
-
-        @Option(
-                names = "--reset-after",
-                paramLabel = "TIME|off",
-                description = "reset it when its guest agent is silent and it does no I/O for this long")
-        private @Nullable String resetAfter;
-
         @Option(names = "--reset", description = "go back to the VM's libvirt metadata and the defaults")
         private @Nullable Boolean reset;
+
+        @Spec
+        void addOptions(CommandSpec command) {
+            spec = command;
+            for (PolicyField field : PolicyField.ALL) {
+                OptionSpec.Builder option = OptionSpec.builder("--" + field.dashedName())
+                        .type(field.type())
+                        .negatable(field.type() == Boolean.class)
+                        .paramLabel(field.option().label())
+                        .description(field.option().help());
+                if (field.type() == List.class) {
+                    option.auxiliaryTypes(String.class).splitRegex(",");
+                }
+                command.addOption(option.build());
+            }
+        }
 
         @Override
         public void run() {
             Qf qf = RecoveryScreens.root(spec);
-            JsonObject body = JsonObject.of(
-                    "restart",
-                    restart,
-                    "priority",
-                    priority,
-                    "hosts",
-                    words(hosts),
-                    "apart",
-                    words(apart),
-                    "maxRestarts",
-                    maxRestarts,
-                    "acceptRisk",
-                    acceptRisk,
-                    "reset",
-                    reset);
-            body.put("after", words(after))
-                    .put("afterTimeout", afterTimeout)
-                    .put("ready", ready)
-                    .put("resetAfter", resetAfter);
+            JsonObject body = JsonObject.of("reset", reset);
+            for (PolicyField field : PolicyField.ALL) {
+                Object value = spec.findOption(field.dashedName()).getValue();
+                body.put(field.name(), value instanceof List<?> list ? words(list) : value);
+            }
             body.getMap().values().removeIf(Objects::isNull);
             Received<Receipts.VmWithPolicy> answer = body.isEmpty()
                     ? Received.get(qf, vm.path("/policy"), Receipts.VmWithPolicy.class)
@@ -120,13 +80,11 @@ final class VmRecoveryCommands {
             answer.print(qf, table.lines());
         }
 
-        private static @Nullable List<String> words(@Nullable List<String> given) {
-            return given == null
-                    ? null
-                    : given.stream()
-                            .map(String::strip)
-                            .filter(word -> !word.isEmpty())
-                            .toList();
+        private static List<String> words(List<?> given) {
+            return given.stream()
+                    .map(word -> word.toString().strip())
+                    .filter(word -> !word.isEmpty())
+                    .toList();
         }
     }
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How one VM is recovered. A null field is not set at this level: the operator's policy overrides the libvirt metadata,
- * which overrides the default.
+ * which overrides the default. The components are also the fields of the API, the attributes of the metadata and the
+ * options of {@code qf vm policy}.
  *
  * @param hosts where the VM may be placed; empty for any host
  * @param apart keep-apart groups: two VMs of one group are never placed on one host
@@ -23,16 +24,41 @@ import org.jspecify.annotations.Nullable;
  * @param resetAfter how long its guest must hang to be reset, or {@code off}
  */
 public record VmPolicy(
-        @Nullable Boolean restart,
-        @Nullable Integer priority,
-        @Nullable List<HostId> hosts,
-        @Nullable List<String> apart,
-        @Nullable Integer maxRestarts,
-        @Nullable Boolean acceptRisk,
-        @Nullable List<String> after,
-        @Nullable String afterTimeout,
-        @Nullable String ready,
-        @Nullable String resetAfter) {
+        @PolicyOption(help = "whether it is restarted") @Nullable
+        Boolean restart,
+
+        @PolicyOption(label = "N", help = "-1000 to 1000; the higher one starts first") @Nullable
+        Integer priority,
+
+        @PolicyOption(label = "HOST", help = "allowed hosts; '' for any") @Nullable
+        List<HostId> hosts,
+
+        @PolicyOption(label = "GROUP", help = "keep-apart groups; '' for none") @Nullable
+        List<String> apart,
+
+        @PolicyOption(label = "N", help = "restarts after crashes in a row") @Nullable
+        Integer maxRestarts,
+
+        @PolicyOption(help = "whether the cell is healthy although this VM would not come back") @Nullable
+        Boolean acceptRisk,
+
+        @PolicyOption(label = "VM", help = "restart once these are ready; '' for none") @Nullable
+        List<String> after,
+
+        @PolicyOption(label = "TIME", help = "then restart without them, such as 5m") @Nullable
+        String afterTimeout,
+
+        @PolicyOption(
+                label = "agent|TIME",
+                help = "it is ready when its guest agent answers, or this long after its start")
+        @Nullable
+        String ready,
+
+        @PolicyOption(
+                label = "TIME|off",
+                help = "reset it when its guest agent is silent and it does no I/O for this long")
+        @Nullable
+        String resetAfter) {
     public static final VmPolicy UNSET = new VmPolicy(null, null, null, null, null);
 
     private static final int LIMIT = 1_000;

@@ -1,10 +1,14 @@
 package io.quorumfence.agent.recovery.host;
 
-import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.VmPolicy;
+import io.quorumfence.wire.api.InvalidMessage;
+import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.PolicyField;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.w3c.dom.Element;
 import org.w3c.dom.NamedNodeMap;
@@ -28,7 +32,7 @@ final class PolicyMetadata {
                                     attribute.getNodeValue().strip())
                             .over(policy);
                 }
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException | InvalidMessage e) {
                 warnings.accept("metadata attribute " + attribute.getLocalName() + " is ignored: "
                         + (e instanceof NumberFormatException ? "it must be a whole number" : e.getMessage()));
             }
@@ -36,26 +40,26 @@ final class PolicyMetadata {
         return policy;
     }
 
-    private static VmPolicy attribute(String name, String value) {
-        List<String> words = Arrays.stream(value.split("[,\\s]+", -1))
-                .filter(word -> !word.isEmpty())
-                .toList();
-        return switch (name) {
-            case "restart" -> new VmPolicy(flag(value), null, null, null, null);
-            case "priority" -> new VmPolicy(null, Integer.valueOf(value), null, null, null);
-            case "hosts" ->
-                new VmPolicy(null, null, words.stream().map(HostId::new).toList(), null, null);
-            case "apart" -> new VmPolicy(null, null, null, words, null);
-            case "maxRestarts", "max-restarts" -> new VmPolicy(null, null, null, null, Integer.valueOf(value));
-            case "acceptRisk", "accept-risk" -> new VmPolicy(null, null, null, null, null, flag(value));
-            case "after" -> VmPolicy.ofGuest(words, null, null, null);
-            case "afterTimeout", "after-timeout" -> VmPolicy.ofGuest(null, value, null, null);
-            case "ready" -> VmPolicy.ofGuest(null, null, value, null);
-            case "resetAfter", "reset-after" -> VmPolicy.ofGuest(null, null, null, value);
-            default ->
-                throw new IllegalArgumentException("known are restart, priority, hosts, apart, maxRestarts,"
-                        + " acceptRisk, after, afterTimeout, ready and resetAfter");
-        };
+    private static VmPolicy attribute(String name, String text) throws InvalidMessage {
+        for (PolicyField field : PolicyField.ALL) {
+            if (name.equals(field.name()) || name.equals(field.dashedName())) {
+                return Messages.readRequest(Messages.tree(Map.of(field.name(), value(field, text))), VmPolicy.class);
+            }
+        }
+        throw new IllegalArgumentException("known are "
+                + Phrases.list(PolicyField.ALL.stream().map(PolicyField::name).toList()));
+    }
+
+    private static Object value(PolicyField field, String text) {
+        if (field.type() == List.class) {
+            return Arrays.stream(text.split("[,\\s]+", -1))
+                    .filter(word -> !word.isEmpty())
+                    .toList();
+        }
+        if (field.type() == Boolean.class) {
+            return flag(text);
+        }
+        return field.type() == Integer.class ? Integer.valueOf(text) : text;
     }
 
     private static boolean flag(String value) {
