@@ -1,45 +1,33 @@
 package io.quorumfence.coordinator.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
-import java.util.HashSet;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.Size;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.UUID;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** The body of {@code POST /v1/start-requests/batch}, read as strictly as a single one. Any thread. */
-record BatchBody(List<StartRequestBody> requests, long waitMs) {
-    static final int REQUESTS_MAX = 500;
-
-    static BatchBody read(byte[] bytes, Names names) throws BadBody {
-        JsonNode tree = StartRequestBody.tree(bytes);
-        StartRequestBody.only(tree, Set.of("requests", "wait"));
-        JsonNode list = tree.get("requests");
-        if (list == null || !list.isArray() || list.isEmpty() || list.size() > REQUESTS_MAX) {
-            throw new BadBody("field 'requests' must be a list of 1 to " + REQUESTS_MAX + " start requests");
-        }
-        List<StartRequestBody> requests = new ArrayList<>();
-        Set<String> ids = new HashSet<>();
-        for (JsonNode item : list) {
-            StartRequestBody one = one(item, requests.size(), names);
-            if (!ids.add(String.valueOf(one.requestId()))) {
-                throw new BadBody("requests[" + requests.size() + "]: request id " + one.requestId() + " comes twice");
-            }
-            requests.add(one);
-        }
-        return new BatchBody(List.copyOf(requests), StartRequestBody.waitMs(tree));
-    }
-
-    private static StartRequestBody one(JsonNode item, int place, Names names) throws BadBody {
+/** The body of {@code POST /v1/start-requests/batch}. Each entry is read separately, so an error names its place. */
+record BatchBody(
+        @Size(max = Requests.VMS_MAX, of = "start requests") List<Map<String, @Nullable Object>> requests,
+        @JsonProperty("wait") @Nullable String waitFor) {
+    List<StartRequestBody> starts(Names names) throws BadBody {
+        Map<String, StartRequestBody> byId = new LinkedHashMap<>();
         try {
-            if (!item.isObject() || item.has("wait")) {
-                throw new BadBody("must be an object without a wait of its own");
+            for (Map<String, @Nullable Object> item : requests) {
+                if (item.containsKey("wait")) {
+                    throw new BadBody("must be an object without a wait of its own");
+                }
+                var one = StartRequestBody.of(Bodies.bind(Messages.tree(item), Requests.Start.class), names);
+                if (byId.putIfAbsent(one.requestId(), one) != null) {
+                    throw new BadBody("request id " + one.requestId() + " comes twice");
+                }
             }
-            StartRequestBody read = StartRequestBody.read(item, names);
-            String id = read.requestId() == null ? UUID.randomUUID().toString() : read.requestId();
-            return new StartRequestBody(id, read.question(), 0);
         } catch (BadBody e) {
-            throw new BadBody("requests[" + place + "]: " + e.getMessage());
+            throw new BadBody("requests[" + byId.size() + "]: " + e.getMessage());
         }
+        return List.copyOf(byId.values());
     }
 }

@@ -1,11 +1,11 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.model.Exemption;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.User;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** What {@link AccessControl} has established about a request, for the handlers behind it. */
 final class Callers {
@@ -19,10 +19,10 @@ final class Callers {
     }
 
     /** Who makes a change: the authenticated caller, and only without authentication the body's {@code by}. */
-    static String by(RoutingContext request, JsonObject body) throws BadBody {
+    static String by(RoutingContext request, @Nullable String given) throws BadBody {
         Optional<String> name = name(request);
         if (name.isEmpty()) {
-            return OneHost.text(body, "by");
+            return Bodies.line("by", given);
         }
         // A common name can be longer than the cell record allows. The audit log has all of it.
         return name.get().substring(0, Math.min(name.get().length(), Exemption.BY_MAX));

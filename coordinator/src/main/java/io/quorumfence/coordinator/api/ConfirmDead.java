@@ -13,14 +13,10 @@ import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.ApiRefusal;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +24,6 @@ import org.slf4j.LoggerFactory;
 /** Passes an operator's confirmation on to the agents. They decide whether it leads to a proof. */
 final class ConfirmDead {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
-    private static final Set<String> KNOWN = ApiJson.fields(Requests.Confirmation.class);
     private static final int BY_MAX = 40;
     private static final int WHY_MAX = 120;
     private static final int TAKEN = 202;
@@ -42,19 +37,8 @@ final class ConfirmDead {
         this.history = history;
     }
 
-    void tell(RoutingContext request, OneHost one, byte[] bytes) {
-        OperatorSays word;
-        try {
-            word = word(one.names(), request, one.host(), new JsonObject(Buffer.buffer(bytes)));
-        } catch (BadBody e) {
-            Reply.badRequest(String.valueOf(e.getMessage())).send(request);
-            return;
-        } catch (DecodeException | ClassCastException | IllegalArgumentException e) {
-            Reply.badRequest("the body must be {\"host\": its name, \"counter\" and \"bootId\" of its incarnation,"
-                            + " \"by\", \"why\"}")
-                    .send(request);
-            return;
-        }
+    void tell(RoutingContext request, OneHost one) throws BadBody {
+        OperatorSays word = word(one.names(), one.host(), Bodies.attributed(request, Requests.Confirmation.class));
         CellId cell = one.view().state().cell();
         Optional<Reply> no = DeadHostCheck.objection(word.host(), word.counter(), word.bootId(), one.view())
                 .map(why -> Reply.refusal(why.code() == ApiRefusal.NO_AGENTS ? 503 : 409, why.code(), why.detail()));
@@ -100,26 +84,26 @@ final class ConfirmDead {
         return "[confirm-dead suspect=" + word.host() + " by=\"" + word.by() + "\"]";
     }
 
-    private static OperatorSays word(Names names, RoutingContext request, HostId host, JsonObject body) throws BadBody {
-        if (!KNOWN.containsAll(body.fieldNames())) {
-            throw new BadBody("known fields are "
-                    + String.join(", ", KNOWN.stream().sorted().toList()));
-        }
-        if (!names.host("host", OneHost.text(body, "host")).equals(host)) {
+    private static OperatorSays word(Names names, HostId host, Requests.Confirmation body) throws BadBody {
+        if (!names.host("host", Bodies.line("host", body.host())).equals(host)) {
             throw new BadBody("field 'host' must repeat the host's name, " + host);
         }
-        String by = Callers.by(request, body);
-        String why = OneHost.text(body, "why");
+        String by = body.by();
+        String why = Bodies.line("why", body.why());
         if (by.length() > BY_MAX || why.length() > WHY_MAX) {
             throw new BadBody("by has at most " + BY_MAX + " characters and why " + WHY_MAX
                     + ": both are stored in the cell record");
         }
-        Long counter = body.getLong("counter");
-        if (counter == null || counter < 1) {
+        if (body.counter() < 1) {
             throw new BadBody("field 'counter' must be `life.counter` of GET /v1/hosts/" + host);
         }
-        boolean override = Boolean.TRUE.equals(body.getBoolean("overrideStorm"));
-        return new OperatorSays(host, counter, UUID.fromString(OneHost.text(body, "bootId")), by, why, override);
+        UUID bootId;
+        try {
+            bootId = UUID.fromString(body.bootId().strip());
+        } catch (IllegalArgumentException e) {
+            throw new BadBody("field 'bootId' must be `life.bootId` of GET /v1/hosts/" + host);
+        }
+        return new OperatorSays(host, body.counter(), bootId, by, why, Boolean.TRUE.equals(body.overrideStorm()));
     }
 
     private static Reply form(OperatorSays word, List<ConfirmAnswer> answers) {

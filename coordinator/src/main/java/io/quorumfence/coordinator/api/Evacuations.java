@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.core.LostVms;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.view.BatchAnswer;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
@@ -20,14 +21,8 @@ final class Evacuations {
         this.batches = batches;
     }
 
-    void ask(RoutingContext request, OneHost one, byte[] bytes) {
-        EvacuationBody body;
-        try {
-            body = EvacuationBody.read(bytes, one.names());
-        } catch (BadBody e) {
-            Reply.badRequest(String.valueOf(e.getMessage())).send(request);
-            return;
-        }
+    void ask(RoutingContext request, OneHost one) throws BadBody {
+        EvacuationBody body = EvacuationBody.of(Bodies.strict(request, Requests.Evacuation.class), one.names());
         List<VmId> vms = body.vms();
         if (vms.isEmpty()) {
             LostVms lost = LostVms.of(one.host(), one.view());
@@ -42,10 +37,8 @@ final class Evacuations {
                 ? vms.stream().filter(vm -> !body.places().containsKey(vm)).findFirst()
                 : Optional.empty();
         if (homeless.isPresent()) {
-            Reply.badRequest("field 'places' names no destination for VM " + homeless.get()
-                            + ", and 'destinations' is empty")
-                    .send(request);
-            return;
+            throw new BadBody(
+                    "field 'places' names no destination for VM " + homeless.get() + ", and 'destinations' is empty");
         }
         ask(request, one, body, vms);
     }
@@ -54,9 +47,9 @@ final class Evacuations {
         if (!lost.code().isEmpty()) {
             return Optional.of(Reply.relayed(409, lost.code(), lost.text(), true));
         }
-        if (lost.vms().size() > BatchBody.REQUESTS_MAX) {
+        if (lost.vms().size() > Requests.VMS_MAX) {
             String text = "host " + host + " had " + lost.vms().size() + " VMs; one call takes at most "
-                    + BatchBody.REQUESTS_MAX + ": name them";
+                    + Requests.VMS_MAX + ": name them";
             return Optional.of(Reply.refusal(409, ApiRefusal.TOO_MANY_VMS, text));
         }
         return Optional.empty();

@@ -1,12 +1,10 @@
 package io.quorumfence.coordinator.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorumfence.coordinator.core.FenceAnswer;
 import io.quorumfence.coordinator.core.FenceQuestion;
 import io.quorumfence.coordinator.core.FenceRequest;
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.Verdict.Pending;
-import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.FenceLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -20,12 +18,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +29,6 @@ import org.slf4j.LoggerFactory;
 final class FenceRequests {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
     private static final String PATH = "/v1/fence-requests";
-    private static final Set<String> FIELDS = ApiJson.fields(Requests.Fence.class);
 
     private final GateLoop gate;
     private final FenceLoop requests;
@@ -60,39 +54,24 @@ final class FenceRequests {
         gate.listen(requests);
     }
 
-    void route(Router router, long bodyMax) {
-        router.post(PATH)
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(bodyMax))
-                .handler(this::ask);
-        router.get(PATH + "/:id").handler(this::look);
+    void route(Router router) {
+        Bodies.post(router, PATH, this::ask);
+        router.get(PATH + "/:id").handler(Bodies.handler(this::look));
     }
 
-    private void ask(RoutingContext call) {
-        try {
-            JsonNode body = StartRequestBody.tree(GateApi.bytes(call));
-            StartRequestBody.only(body, FIELDS);
-            CellId cell = StartRequestBody.cell(body);
-            Names names = Names.of(gate).in(cell);
-            FenceQuestion question = new FenceQuestion(
-                    names.host("host", StartRequestBody.text(body, "host")),
-                    body.hasNonNull("vm") ? names.vm("vm", StartRequestBody.text(body, "vm")) : null,
-                    cell);
-            String id = Objects.requireNonNullElseGet(
-                    StartRequestBody.requestId(body), () -> UUID.randomUUID().toString());
-            answer(call, requests.ask(id, question, StartRequestBody.waitMs(body)), 201);
-        } catch (BadBody e) {
-            Reply.badRequest(String.valueOf(e.getMessage())).send(call);
-        }
+    private void ask(RoutingContext call) throws BadBody {
+        var body = Bodies.strict(call, Requests.Fence.class);
+        CellId cell = StartRequestBody.cell(body.cell());
+        Names names = Names.of(gate).in(cell);
+        FenceQuestion question = new FenceQuestion(
+                names.host("host", body.host()), body.vm() == null ? null : names.vm("vm", body.vm()), cell);
+        String id = StartRequestBody.requestId(body.requestId());
+        answer(call, requests.ask(id, question, StartRequestBody.waitMs(body.waitFor())), 201);
     }
 
-    private void look(RoutingContext call) {
-        try {
-            long waitMs = StartRequestBody.waitMs(call.request().getParam("wait", "0s"));
-            answer(call, requests.look(call.pathParam("id"), waitMs), 200);
-        } catch (BadBody e) {
-            Reply.badRequest(String.valueOf(e.getMessage())).send(call);
-        }
+    private void look(RoutingContext call) throws BadBody {
+        long waitMs = StartRequestBody.waitMs(call.request().getParam("wait", "0s"));
+        answer(call, requests.look(call.pathParam("id"), waitMs), 200);
     }
 
     private void answer(RoutingContext call, Future<FenceRequest> found, int whenAllowed) {

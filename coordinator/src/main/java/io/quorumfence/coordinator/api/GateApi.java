@@ -11,6 +11,7 @@ import io.quorumfence.coordinator.view.Decisions;
 import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.VmNames;
 import io.vertx.core.Future;
@@ -18,10 +19,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,7 +29,6 @@ import org.slf4j.LoggerFactory;
 /** The routes. Belongs to the gate's loop: handlers read its state and hand asks to it, nothing more. */
 public final class GateApi {
     private static final Logger LOG = LoggerFactory.getLogger(GateApi.class);
-    private static final long BODY_MAX = 16 * 1024;
     /** 500 requests with their siblings. */
     private static final long BATCH_MAX = 512 * 1024;
 
@@ -75,47 +73,26 @@ public final class GateApi {
 
     public Router router() {
         Router router = Router.router(vertx);
-        router.post("/v1/start-requests")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
-                .handler(this::ask);
-        router.post("/v1/start-requests/batch")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BATCH_MAX))
-                .handler(this::askMany);
-        router.get("/v1/start-requests/:id").handler(this::look);
+        Bodies.post(router, "/v1/start-requests", this::ask);
+        Bodies.post(router, "/v1/start-requests/batch", BATCH_MAX, this::askMany);
+        router.get("/v1/start-requests/:id").handler(Bodies.handler(this::look));
         router.delete("/v1/start-requests/:id").handler(this::cancel);
         router.get("/v1/start-requests/:id/events")
                 .handler(request -> EventFeed.serve(request, vertx, gate, decisions));
-        new FenceRequests(vertx, gate, history, pictures.names()).route(router, BODY_MAX);
-        new HoldApi(vertx, gate, history).route(router, BODY_MAX);
+        new FenceRequests(vertx, gate, history, pictures.names()).route(router);
+        new HoldApi(vertx, gate, history).route(router);
         router.get("/v1/hosts").handler(this::hosts);
-        router.get("/v1/hosts/:host").handler(this::host);
-        router.post("/v1/hosts/:host/release")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
-                .handler(this::release);
-        router.post("/v1/hosts/:host/evacuations")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BATCH_MAX))
-                .handler(this::evacuate);
-        router.post("/v1/hosts/:host/confirm-dead")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
-                .handler(this::confirmDead);
-        router.post("/v1/members/:host")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
-                .handler(request -> Members.change(request, gate));
+        router.get("/v1/hosts/:host").handler(Bodies.handler(OneHost.endpoint(gate, this::host)));
+        Bodies.post(
+                router,
+                "/v1/hosts/:host/release",
+                OneHost.endpoint(gate, (request, one) -> OneHost.release(request, gate, one)));
+        Bodies.post(router, "/v1/hosts/:host/evacuations", BATCH_MAX, OneHost.endpoint(gate, evacuations::ask));
+        Bodies.post(router, "/v1/hosts/:host/confirm-dead", OneHost.endpoint(gate, confirmations::tell));
+        Bodies.post(router, "/v1/members/:host", request -> Members.change(request, gate));
         router.get("/v1/vms/classes").handler(request -> VmClasses.list(request, gate, pictures.names()));
-        router.post("/v1/vms/:vm/class")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
-                .handler(request -> VmClasses.change(request, gate));
-        router.post("/v1/permits/:permit/end")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
-                .handler(request -> PermitEnds.end(request, gate));
+        Bodies.post(router, "/v1/vms/:vm/class", request -> VmClasses.change(request, gate));
+        Bodies.post(router, "/v1/permits/:permit/end", request -> PermitEnds.end(request, gate));
         router.get("/v1/hook").handler(request -> HostPages.hook(request, gate, pictures.names()));
         router.get("/v1/power").handler(request -> HostPages.power(request, gate));
         router.get("/v1/decisions").handler(this::decisions);
@@ -133,59 +110,33 @@ public final class GateApi {
         return router;
     }
 
-    private void ask(RoutingContext request) {
-        StartRequestBody body;
-        try {
-            body = StartRequestBody.read(StartRequestBody.tree(bytes(request)), Names.of(gate));
-        } catch (BadBody e) {
-            Reply.badRequest(String.valueOf(e.getMessage())).send(request);
-            return;
-        }
-        String id = body.requestId() == null ? UUID.randomUUID().toString() : body.requestId();
-        answer(request, gate.ask(id, body.question(), body.waitMs()), decisions::toAsk);
+    private void ask(RoutingContext request) throws BadBody {
+        StartRequestBody body = StartRequestBody.of(Bodies.strict(request, Requests.Start.class), Names.of(gate));
+        answer(request, gate.ask(body.requestId(), body.question(), body.waitMs()), decisions::toAsk);
     }
 
-    static byte[] bytes(RoutingContext request) {
-        return request.body().buffer() == null
-                ? new byte[0]
-                : request.body().buffer().getBytes();
+    private void askMany(RoutingContext request) throws BadBody {
+        BatchBody body = Bodies.strict(request, BatchBody.class);
+        List<StartRequestBody> starts = body.starts(Names.of(gate));
+        batches.ask(
+                request,
+                starts.stream().map(StartRequestBody::requestId).toList(),
+                starts.stream().map(StartRequestBody::question).toList(),
+                StartRequestBody.waitMs(body.waitFor()),
+                (counts, results) -> new BatchAnswer(null, null, null, counts, results));
     }
 
-    private void askMany(RoutingContext request) {
-        try {
-            BatchBody body = BatchBody.read(bytes(request), Names.of(gate));
-            batches.ask(
-                    request,
-                    body.requests().stream()
-                            .map(one -> String.valueOf(one.requestId()))
-                            .toList(),
-                    body.requests().stream().map(StartRequestBody::question).toList(),
-                    body.waitMs(),
-                    (counts, results) -> new BatchAnswer(null, null, null, counts, results));
-        } catch (BadBody e) {
-            Reply.badRequest(String.valueOf(e.getMessage())).send(request);
-        }
-    }
-
-    private void evacuate(RoutingContext request) {
-        OneHost.of(request, gate).ifPresent(one -> evacuations.ask(request, one, bytes(request)));
-    }
-
-    private void look(RoutingContext request) {
+    private void look(RoutingContext request) throws BadBody {
         String id = request.pathParam("id");
         if (gate.request(id).isEmpty()) {
             unknown(id).send(request);
             return;
         }
         List<String> wait = request.queryParam("wait");
-        try {
-            long waitMs = wait.isEmpty() ? 0 : StartRequestBody.waitMs(wait.get(0));
-            Future<StartRequest> found =
-                    waitMs == 0 ? Future.succeededFuture(gate.request(id).orElseThrow()) : gate.follow(id, waitMs);
-            answer(request, found, decisions::toLook);
-        } catch (BadBody e) {
-            Reply.badRequest(String.valueOf(e.getMessage())).send(request);
-        }
+        long waitMs = wait.isEmpty() ? 0 : StartRequestBody.waitMs(wait.get(0));
+        Future<StartRequest> found =
+                waitMs == 0 ? Future.succeededFuture(gate.request(id).orElseThrow()) : gate.follow(id, waitMs);
+        answer(request, found, decisions::toLook);
     }
 
     private void cancel(RoutingContext request) {
@@ -226,18 +177,8 @@ public final class GateApi {
                 .send(request);
     }
 
-    private void host(RoutingContext request) {
-        OneHost.of(request, gate)
-                .ifPresent(one -> Reply.json(200, HostViews.host(one.host(), pictures.of(one.view())))
-                        .send(request));
-    }
-
-    private void confirmDead(RoutingContext request) {
-        OneHost.of(request, gate).ifPresent(one -> confirmations.tell(request, one, bytes(request)));
-    }
-
-    private void release(RoutingContext request) {
-        OneHost.of(request, gate).ifPresent(one -> OneHost.release(request, gate, one));
+    private void host(RoutingContext request, OneHost one) {
+        Reply.json(200, HostViews.host(one.host(), pictures.of(one.view()))).send(request);
     }
 
     private void decisions(RoutingContext request) {

@@ -2,7 +2,6 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.shell.HoldChange;
 import io.quorumfence.coordinator.store.History;
@@ -13,21 +12,16 @@ import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.ApiRefusal;
-import io.quorumfence.model.message.Phrases;
 import io.quorumfence.wire.api.AgentRequests;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,34 +34,24 @@ record HoldApi(Vertx vertx, GateLoop gate, History history) {
     /** A release has length 0. */
     private record Order(long forMs, String by, String why) {}
 
-    void route(Router router, long bodyMax) {
-        router.post("/v1/hold")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(bodyMax))
-                .handler(request -> serve(request, Requests.Hold.class, HoldApi::lengthMs));
-        router.post("/v1/hold/release")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(bodyMax))
-                .handler(request -> serve(request, Requests.HoldRelease.class, body -> 0L));
+    void route(Router router) {
+        Bodies.post(router, "/v1/hold", request -> {
+            var body = Bodies.attributed(request, Requests.Hold.class);
+            serve(request, lengthMs(body.duration()), body.by(), body.why());
+        });
+        Bodies.post(router, "/v1/hold/release", request -> {
+            var body = Bodies.attributed(request, Requests.HoldRelease.class);
+            serve(request, 0, body.by(), body.why());
+        });
     }
 
-    private void serve(RoutingContext request, Class<? extends Record> type, WishBody.Reader<Long> length) {
-        Set<String> fields = new TreeSet<>(ApiJson.fields(type));
-        WishBody.read(
-                        request,
-                        fields,
-                        "the body must be a JSON object with the fields " + Phrases.list(fields),
-                        body -> new Order(
-                                length.read(body),
-                                Callers.by(request, body),
-                                body.getValue("why") == null ? "" : OneHost.text(body, "why")))
-                .ifPresent(order -> Records.only(request, gate)
-                        .ifPresent(view ->
-                                GateApi.answer(request, carryOut(order, view), reply -> recorded(order, view, reply))));
+    private void serve(RoutingContext request, long forMs, String by, @Nullable String why) throws BadBody {
+        Order order = new Order(forMs, by, why == null ? "" : Bodies.line("why", why));
+        CellView view = Records.only(request, gate);
+        GateApi.answer(request, carryOut(order, view), reply -> recorded(order, view, reply));
     }
 
-    private static long lengthMs(JsonObject body) throws BadBody {
-        String text = Objects.toString(body.getValue("for"), "");
+    private static long lengthMs(String text) throws BadBody {
         return Spans.parse(text)
                 .map(Duration::toMillis)
                 .filter(ms -> ms >= MIN_MS && ms <= AgentRequests.HOLD_MAX_MS)

@@ -6,7 +6,6 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView;
-import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
@@ -15,33 +14,21 @@ import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.quorum.Quorum;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Hosts that join a running cell or leave it: takes an operator's wish to an agent that answers (decision 0120). */
 final class Members {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
-    private static final Set<String> FIELDS = ApiJson.fields(Requests.MemberChange.class);
-    private static final String FORM =
-            "the body must be {\"wish\": add or remove, \"by\": who, \"why\": the reason}, with \"off\": true when a"
-                    + " host that is removed is switched off";
 
     private Members() {}
 
-    static void change(RoutingContext request, GateLoop gate) {
-        Optional<MemberWish> asked =
-                WishBody.read(request, FIELDS, FORM, body -> wish(request, body, Names.of(request, gate)));
-        Optional<CellView> only = asked.isEmpty() ? Optional.empty() : Records.only(request, gate);
-        if (only.isEmpty()) {
-            return;
-        }
-        MemberWish wish = asked.get();
-        CellView view = only.get();
+    static void change(RoutingContext request, GateLoop gate) throws BadBody {
+        MemberWish wish = wish(request, Names.of(request, gate));
+        CellView view = Records.only(request, gate);
         List<HostId> answering = Records.answering(view).stream()
                 .filter(host -> !host.equals(wish.host()))
                 .toList();
@@ -96,12 +83,13 @@ final class Members {
                         || others.indexOf(host) + 1 == record.members().size());
     }
 
-    private static MemberWish wish(RoutingContext request, JsonObject body, Names names) throws BadBody {
-        String wish = OneHost.text(body, "wish");
+    private static MemberWish wish(RoutingContext request, Names names) throws BadBody {
+        var body = Bodies.attributed(request, Requests.MemberChange.class);
+        String wish = Bodies.line("wish", body.wish());
         if (!wish.equals("add") && !wish.equals("remove")) {
             throw new BadBody("wish must be add or remove, not '" + wish + "'");
         }
-        boolean off = Boolean.TRUE.equals(body.getBoolean("off"));
+        boolean off = Boolean.TRUE.equals(body.off());
         if (off && wish.equals("add")) {
             throw new BadBody("off applies only to remove");
         }
@@ -109,8 +97,8 @@ final class Members {
                 names.host("host", request.pathParam("host")),
                 wish.equals("add"),
                 off,
-                Callers.by(request, body),
-                OneHost.text(body, "why"));
+                body.by(),
+                Bodies.line("why", body.why()));
     }
 
     private static Reply form(HostId host, MemberAnswer answer) {

@@ -10,6 +10,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +62,14 @@ final class Names {
             throw new BadBody("field '" + field + "' must be a host id, address or alias, not '"
                     + StartRequestBody.shown(text) + "'");
         }
+    }
+
+    List<HostId> hosts(String field, @Nullable List<String> texts) throws BadBody {
+        List<HostId> hosts = new ArrayList<>();
+        for (String text : texts == null ? List.<String>of() : texts) {
+            hosts.add(host(field, text));
+        }
+        return hosts;
     }
 
     /** By UUID, else by the name in a host's latest list, else by the name of a VM that was listed earlier. */

@@ -3,38 +3,28 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
-import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.message.ApiRefusal;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Ends a permit whose VM did not start: takes the wish to the destination's agent, which alone may end it. */
 final class PermitEnds {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
-    private static final Set<String> FIELDS = ApiJson.fields(Requests.PermitEnd.class);
-    private static final String FORM =
-            "the body must be {\"by\": who}, with \"idle\": true if nothing is starting the VM on its destination";
 
     private PermitEnds() {}
 
     private record Wish(long permit, String by, boolean idle) {}
 
-    static void end(RoutingContext request, GateLoop gate) {
-        Optional<Wish> asked = WishBody.read(request, FIELDS, FORM, body -> wish(request, body));
-        Optional<CellView> only = asked.isEmpty() ? Optional.empty() : Records.only(request, gate);
-        if (only.isEmpty()) {
-            return;
-        }
-        Wish wish = asked.get();
-        Optional<PermitView> known = only.get().record().stream()
+    static void end(RoutingContext request, GateLoop gate) throws BadBody {
+        Wish wish = wish(request);
+        CellView view = Records.only(request, gate);
+        Optional<PermitView> known = view.record().stream()
                 .flatMap(record -> record.permits().stream())
                 .filter(permit -> permit.id() == wish.permit())
                 .findFirst();
@@ -44,7 +34,7 @@ final class PermitEnds {
             return;
         }
         String reason = "by " + wish.by();
-        gate.endPermit(only.get().state().cell(), known.get().destination(), wish.permit(), reason, wish.idle())
+        gate.endPermit(view.state().cell(), known.get().destination(), wish.permit(), reason, wish.idle())
                 .onSuccess(answer -> {
                     Reply reply = form(wish.permit(), answer);
                     LOG.warn(
@@ -59,12 +49,17 @@ final class PermitEnds {
                 .onFailure(request::fail);
     }
 
-    private static Wish wish(RoutingContext request, JsonObject body) throws BadBody {
+    private static Wish wish(RoutingContext request) throws BadBody {
+        var body = Bodies.attributed(request, Requests.PermitEnd.class);
+        return new Wish(permitInPath(request), body.by(), Boolean.TRUE.equals(body.idle()));
+    }
+
+    static long permitInPath(RoutingContext request) throws BadBody {
         String permit = request.pathParam("permit");
         if (!permit.matches("[1-9][0-9]{0,17}")) {
             throw new BadBody("the permit in the path must be a positive whole number");
         }
-        return new Wish(Long.parseLong(permit), Callers.by(request, body), body.getBoolean("idle", false));
+        return Long.parseLong(permit);
     }
 
     private static Reply form(long permit, PermitAnswer answer) {

@@ -5,7 +5,6 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
-import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.render.VerdictViews;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.Receipts;
@@ -17,16 +16,12 @@ import io.quorumfence.model.message.StartRefusal;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Redeems a permit at its destination's agent, for a caller that holds no certificate of the cell. */
 public final class PermitRedemption {
-    private static final String FORM = "the body must be {\"vm\": the UUID of the permit's VM}";
-
-    private static final int BODY_MAX = 16 * 1024;
 
     private final GateLoop gate;
     private final AgentCalls calls;
@@ -37,27 +32,16 @@ public final class PermitRedemption {
     }
 
     public void mount(Router router) {
-        router.post("/v1/permits/:permit/redeem")
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
-                .handler(this::redeem);
+        Bodies.post(router, "/v1/permits/:permit/redeem", this::redeem);
     }
 
-    private void redeem(RoutingContext request) {
-        String id = request.pathParam("permit");
-        if (!id.matches("[1-9][0-9]{0,17}")) {
-            Reply.badRequest("the permit in the path must be a positive whole number")
-                    .send(request);
-            return;
-        }
-        WishBody.read(
-                        request,
-                        ApiJson.fields(Requests.Redemption.class),
-                        FORM,
-                        body -> Names.of(request, gate).vm("vm", OneHost.text(body, "vm")))
-                .ifPresent(vm -> redeem(Records.named(request, gate), Long.parseLong(id), vm)
-                        .onSuccess(reply -> reply.send(request))
-                        .onFailure(request::fail));
+    private void redeem(RoutingContext request) throws BadBody {
+        long id = PermitEnds.permitInPath(request);
+        var body = Bodies.read(request, Requests.Redemption.class);
+        VmId vm = Names.of(request, gate).vm("vm", Bodies.line("vm", body.vm()));
+        redeem(Records.named(request, gate), id, vm)
+                .onSuccess(reply -> reply.send(request))
+                .onFailure(request::fail);
     }
 
     /** Permit numbers repeat between cells; the number and the VM together select the cell. */

@@ -1,61 +1,47 @@
 package io.quorumfence.coordinator.api;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Dependencies;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmPolicy;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a VM's recovery policy. Fields that are left out keep their values.
+ * The parts of a policy change that need the cell: names to resolve, and the policy so far. The body's other fields are
+ * those of {@link VmPolicy}.
  *
  * @param reset drop what operators have set before
  */
 record PolicyBody(
-        @Nullable Boolean restart,
-        @Nullable Integer priority,
         @Nullable List<String> hosts,
-        @Nullable List<String> apart,
-        @Nullable Integer maxRestarts,
-        @Nullable Boolean acceptRisk,
         @Nullable List<String> after,
-        @Nullable String afterTimeout,
-        @Nullable String ready,
-        @Nullable String resetAfter,
         @Nullable Boolean reset) {
-    VmPolicy applyTo(VmId vm, Catalog catalog, Names names, Set<HostId> members) throws BadBody {
-        VmPolicy before = catalog.operatorPolicy(vm).map(Catalog.Policy::policy).orElse(VmPolicy.UNSET);
-        List<String> uuids = after == null ? null : uuids(after, vm, catalog.dependencies());
-        List<HostId> allowed = new ArrayList<>();
-        for (String name : hosts == null ? List.<String>of() : hosts) {
-            HostId host = names.host("hosts", name);
-            if (!members.contains(host)) {
-                throw new BadBody("field 'hosts' names " + host + ", which is not one of " + members);
+    /** Fields that the body leaves out keep their values. */
+    static VmPolicy apply(ObjectNode body, VmId vm, Catalog catalog, Names names, Set<HostId> members) throws BadBody {
+        PolicyBody given = Bodies.bind(body.deepCopy().retain(ApiJson.fields(PolicyBody.class)), PolicyBody.class);
+        ObjectNode resolved = body.deepCopy().without("reset");
+        if (given.after != null) {
+            uuids(given.after, vm, catalog.dependencies()).forEach(resolved.putArray("after")::add);
+        }
+        if (given.hosts != null) {
+            ArrayNode allowed = resolved.putArray("hosts");
+            for (HostId host : names.hosts("hosts", given.hosts)) {
+                if (!members.contains(host)) {
+                    throw new BadBody("field 'hosts' names " + host + ", which is not one of " + members);
+                }
+                allowed.add(host.value());
             }
-            allowed.add(host);
         }
-        try {
-            return new VmPolicy(
-                            restart,
-                            priority,
-                            hosts == null ? null : allowed,
-                            apart,
-                            maxRestarts,
-                            acceptRisk,
-                            uuids,
-                            afterTimeout,
-                            ready,
-                            resetAfter)
-                    .over(Boolean.TRUE.equals(reset) ? VmPolicy.UNSET : before);
-        } catch (IllegalArgumentException e) {
-            throw new BadBody(String.valueOf(e.getMessage()));
-        }
+        VmPolicy before = catalog.operatorPolicy(vm).map(Catalog.Policy::policy).orElse(VmPolicy.UNSET);
+        return Bodies.bind(resolved, VmPolicy.class).over(Boolean.TRUE.equals(given.reset) ? VmPolicy.UNSET : before);
     }
 
     /** UUIDs are stored, so that the order survives a rename. */

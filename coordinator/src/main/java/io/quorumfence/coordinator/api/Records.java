@@ -39,15 +39,13 @@ final class Records {
                 .toList();
     }
 
-    /** The one cell that a wish is for; where it is not clear which, the request is answered and nothing comes back. */
-    static Optional<CellView> only(RoutingContext request, GateLoop gate) {
+    /** The one cell that a wish is for. */
+    static CellView only(RoutingContext request, GateLoop gate) throws BadBody {
         List<CellView> views = named(request, gate);
-        if (views.size() == 1) {
-            return Optional.of(views.get(0));
+        if (views.size() != 1) {
+            throw new BadBody("add ?cell= with the name of one cell of this coordinator");
         }
-        Reply.badRequest("add ?cell= with the name of one cell of this coordinator")
-                .send(request);
-        return Optional.empty();
+        return views.get(0);
     }
 
     /** Hosts whose agents answer; first those that are fit, for the others could only refuse a wish. */

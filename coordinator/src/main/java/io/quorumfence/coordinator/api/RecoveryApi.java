@@ -19,14 +19,9 @@ import io.quorumfence.model.recovery.RecoveryCalls.Edit;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
-import io.quorumfence.wire.api.InvalidMessage;
-import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,15 +30,13 @@ import java.util.function.Supplier;
 
 /** The routes of automatic recovery. Belongs to the gate's loop. */
 public final class RecoveryApi {
-    private static final long BODY_MAX = 16 * 1024;
-
     private final GateLoop gate;
     private final Map<CellId, RecoveryLoop> loops;
 
     record ForgetBody() {}
 
     private interface Action {
-        void run(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage;
+        void run(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody;
     }
 
     public RecoveryApi(GateLoop gate, Map<CellId, RecoveryLoop> loops) {
@@ -53,29 +46,22 @@ public final class RecoveryApi {
 
     public void mount(Router router) {
         router.get("/v1/recovery").handler(this::status);
-        router.get("/v1/plan").handler(inCell(this::plan));
-        post(router, "/v1/hosts/:host/drain", request -> drain(request, true));
-        post(router, "/v1/hosts/:host/resume", request -> drain(request, false));
+        router.get("/v1/plan").handler(Bodies.handler(inCell(this::plan)));
+        Bodies.post(router, "/v1/hosts/:host/drain", OneHost.endpoint(gate, (call, one) -> drain(call, one, true)));
+        Bodies.post(router, "/v1/hosts/:host/resume", OneHost.endpoint(gate, (call, one) -> drain(call, one, false)));
         router.get("/v1/vms/:vm/policy")
-                .handler(inCell((request, view, loop) ->
-                        Reply.json(200, policy(vm(request, loop), loop)).send(request)));
-        post(router, "/v1/vms/:vm/policy", inCell(this::setPolicy));
-        post(router, "/v1/vms/:vm/retry", inCell(this::retry));
-        post(router, "/v1/vms/:vm/forget", inCell(this::forget));
+                .handler(Bodies.handler(inCell((request, view, loop) ->
+                        Reply.json(200, policy(vm(request, loop), loop)).send(request))));
+        Bodies.post(router, "/v1/vms/:vm/policy", inCell(this::setPolicy));
+        Bodies.post(router, "/v1/vms/:vm/retry", inCell(this::retry));
+        Bodies.post(router, "/v1/vms/:vm/forget", inCell(this::forget));
     }
 
-    private static void post(Router router, String path, Handler<RoutingContext> handler) {
-        router.post(path)
-                .consumes("application/json")
-                .handler(BodyHandler.create(false).setBodyLimit(BODY_MAX))
-                .handler(handler);
+    private Bodies.Endpoint inCell(Action action) {
+        return request -> run(request, Records.only(request, gate), action);
     }
 
-    private Handler<RoutingContext> inCell(Action action) {
-        return request -> Records.only(request, gate).ifPresent(view -> run(request, view, action));
-    }
-
-    private void run(RoutingContext request, CellView view, Action action) {
+    private void run(RoutingContext request, CellView view, Action action) throws BadBody {
         RecoveryLoop loop = loops.get(view.state().cell());
         if (loop == null) {
             Reply.refusal(
@@ -88,11 +74,7 @@ public final class RecoveryApi {
             unavailable("the agents have not sent the cell record and their VM catalogs yet")
                     .send(request);
         } else {
-            try {
-                action.run(request, view, loop);
-            } catch (BadBody | InvalidMessage e) {
-                Reply.badRequest(String.valueOf(e.getMessage())).send(request);
-            }
+            action.run(request, view, loop);
         }
     }
 
@@ -126,49 +108,42 @@ public final class RecoveryApi {
                 .send(request);
     }
 
-    private void drain(RoutingContext call, boolean drained) {
-        OneHost.of(call, gate)
-                .ifPresent(one -> run(call, one.view(), (request, view, loop) -> {
-                    Requests.DrainChange body = body(request, Requests.DrainChange.class);
-                    String by =
-                            Callers.by(request, JsonObject.of("by", Objects.requireNonNullElse(body.by(), "unknown")));
-                    String why = body.why() == null || body.why().isBlank()
-                            ? ""
-                            : OneHost.text(JsonObject.of("why", body.why()), "why");
-                    Catalog catalog = loop.planner().catalog();
-                    Catalog.Drain drain = new Catalog.Drain(
-                            one.host(),
-                            after(catalog.drain(one.host()).map(Catalog.Drain::revision)),
-                            drained,
-                            by,
-                            why);
-                    List<VmId> failed = catalog.wanted().stream()
-                            .filter(entry -> entry.at().host().equals(one.host()))
-                            .filter(entry -> entry.lastFailure()
-                                    .filter(failure -> failure.kind() == VmFailure.Kind.MIGRATION)
-                                    .isPresent())
-                            .map(VmEntry::vm)
-                            .toList();
-                    answer(
-                            request,
-                            loop.edit(new Edit(List.of(), List.of(drain), failed)),
-                            () -> new Receipts.DrainState(
-                                    view.state().cell().value(), one.host().value(), drained));
-                }));
+    private void drain(RoutingContext call, OneHost one, boolean drained) throws BadBody {
+        run(call, one.view(), (request, view, loop) -> {
+            Requests.DrainChange body = Bodies.read(request, Requests.DrainChange.class);
+            String by = Callers.by(request, Objects.requireNonNullElse(body.by(), "unknown"));
+            String why = body.why() == null || body.why().isBlank() ? "" : Bodies.line("why", body.why());
+            Catalog catalog = loop.planner().catalog();
+            Catalog.Drain drain = new Catalog.Drain(
+                    one.host(), after(catalog.drain(one.host()).map(Catalog.Drain::revision)), drained, by, why);
+            List<VmId> failed = catalog.wanted().stream()
+                    .filter(entry -> entry.at().host().equals(one.host()))
+                    .filter(entry -> entry.lastFailure()
+                            .filter(failure -> failure.kind() == VmFailure.Kind.MIGRATION)
+                            .isPresent())
+                    .map(VmEntry::vm)
+                    .toList();
+            answer(
+                    request,
+                    loop.edit(new Edit(List.of(), List.of(drain), failed)),
+                    () -> new Receipts.DrainState(
+                            view.state().cell().value(), one.host().value(), drained));
+        });
     }
 
-    private void setPolicy(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
+    private void setPolicy(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
         VmId vm = vm(request, loop);
         Optional<Catalog.Policy> before = loop.planner().catalog().operatorPolicy(vm);
-        VmPolicy policy = body(request, PolicyBody.class)
-                .applyTo(vm, loop.planner().catalog(), Names.of(request, gate), view.hosts());
+        VmPolicy policy = PolicyBody.apply(
+                Bodies.tree(request), vm, loop.planner().catalog(), Names.of(request, gate), view.hosts());
         Catalog.Policy next = before.orElse(new Catalog.Policy(vm, 0, VmPolicy.UNSET))
                 .replacedBy(policy, after(before.map(Catalog.Policy::revision)));
         answer(request, loop.edit(new Edit(List.of(next), List.of(), List.of())), () -> policy(vm, loop));
     }
 
-    private void retry(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
-        boolean force = Boolean.TRUE.equals(body(request, Requests.Retry.class).force());
+    private void retry(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
+        boolean force =
+                Boolean.TRUE.equals(Bodies.read(request, Requests.Retry.class).force());
         VmId vm = vm(request, loop);
         down(view, loop)
                 .retryRefusal(vm, force)
@@ -180,8 +155,8 @@ public final class RecoveryApi {
                                 () -> new Receipts.VmWithPolicy(vm.toString(), null)));
     }
 
-    private void forget(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody, InvalidMessage {
-        body(request, ForgetBody.class);
+    private void forget(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
+        Bodies.read(request, ForgetBody.class);
         VmId vm = vm(request, loop);
         down(view, loop)
                 .forgetRefusal(vm)
@@ -234,14 +209,6 @@ public final class RecoveryApi {
     /** The wall clock only orders edits whose coordinators did not know of each other's. */
     private static long after(Optional<Long> revision) {
         return Math.max(revision.orElse(0L) + 1, System.currentTimeMillis());
-    }
-
-    private static <T extends Record> T body(RoutingContext request, Class<T> type) throws InvalidMessage {
-        return Messages.readRequest(
-                request.body().isEmpty()
-                        ? Messages.tree(Map.of())
-                        : Messages.parse(request.body().buffer().getBytes()),
-                type);
     }
 
     private static void answer(RoutingContext request, Future<?> edit, Supplier<Record> answer) {

@@ -2,7 +2,6 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.agents.ClassAnswer;
 import io.quorumfence.coordinator.core.CellView;
-import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.ClassList;
 import io.quorumfence.coordinator.view.Receipts;
@@ -12,7 +11,6 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.VmNames;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +23,6 @@ import org.slf4j.LoggerFactory;
 final class VmClasses {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
     private static final Set<String> CLASSES = Set.of("ignore", "protected");
-    private static final Set<String> FIELDS = ApiJson.fields(Requests.ClassChange.class);
-    private static final String FORM =
-            "the body must be {\"class\": ignore or protected, \"by\": who, \"why\": the reason}";
 
     private VmClasses() {}
 
@@ -69,15 +64,9 @@ final class VmClasses {
                 .toList();
     }
 
-    static void change(RoutingContext request, GateLoop gate) {
-        Optional<Wish> asked =
-                WishBody.read(request, FIELDS, FORM, body -> wish(request, body, Names.of(request, gate)));
-        Optional<CellView> only = asked.isEmpty() ? Optional.empty() : Records.only(request, gate);
-        if (only.isEmpty()) {
-            return;
-        }
-        Wish wish = asked.get();
-        CellView view = only.get();
+    static void change(RoutingContext request, GateLoop gate) throws BadBody {
+        Wish wish = wish(request, Names.of(request, gate));
+        CellView view = Records.only(request, gate);
         Optional<HostId> agent = Records.answering(view).stream().findFirst();
         if (agent.isEmpty()) {
             Reply.refusal(503, ApiRefusal.NO_AGENTS, "no agent of the cell answers")
@@ -93,10 +82,11 @@ final class VmClasses {
                 .onFailure(request::fail);
     }
 
-    private static Wish wish(RoutingContext request, JsonObject body, Names names) throws BadBody {
-        String vmClass = OneHost.text(body, "class");
-        String by = Callers.by(request, body);
-        String why = OneHost.text(body, "why");
+    private static Wish wish(RoutingContext request, Names names) throws BadBody {
+        var body = Bodies.attributed(request, Requests.ClassChange.class);
+        String vmClass = Bodies.line("class", body.vmClass());
+        String by = body.by();
+        String why = Bodies.line("why", body.why());
         if (!CLASSES.contains(vmClass)) {
             throw new BadBody("class must be ignore or protected, not '" + vmClass + "'");
         }

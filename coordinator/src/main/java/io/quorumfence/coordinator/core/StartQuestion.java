@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core;
 
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -21,7 +22,7 @@ public record StartQuestion(
         @Nullable CellId cell,
         int priority) {
     /** Priorities are from minus this to this. */
-    public static final int PRIORITY_MAX = 1_000;
+    public static final int PRIORITY_MAX = Requests.PRIORITY_MAX;
 
     public StartQuestion {
         siblings = List.copyOf(siblings);

@@ -19,10 +19,12 @@ import io.quorumfence.coordinator.view.Liveness;
 import io.quorumfence.coordinator.view.Problem;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.coordinator.view.StartAnswer;
 import io.quorumfence.coordinator.view.Status;
 import io.quorumfence.coordinator.view.VmListing;
 import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
@@ -47,6 +49,7 @@ public final class ApiJson {
 
     /** Inspects the types ahead of their first use. That is too slow for an event loop. */
     public static void prepare() {
+        Messages.prepareGroup(Requests.class);
         Stream.of(
                         Status.class,
                         Hosts.class,

@@ -4,12 +4,20 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorumfence.wire.api.Range;
+import io.quorumfence.wire.api.Size;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The bodies of calls. A host or VM may be given by any of its names. Null fields are left out. */
 public final class Requests {
+    public static final int PRIORITY_MAX = 1_000;
+    /** In one batch or evacuation. */
+    public static final int VMS_MAX = 500;
+
+    private static final int HOSTS_MAX = 64;
+
     private Requests() {}
 
     @JsonInclude(NON_NULL)
@@ -17,8 +25,13 @@ public final class Requests {
             String vm,
             String lastHost,
             String destination,
-            @Nullable List<String> siblings,
-            @Nullable Integer priority,
+
+            @Size(min = 0, max = HOSTS_MAX, of = "host ids") @Nullable
+            List<String> siblings,
+
+            @Range(min = -PRIORITY_MAX, max = PRIORITY_MAX) @Nullable
+            Integer priority,
+
             @Nullable String cell,
             @Nullable String requestId,
             @JsonProperty("wait") @Nullable String waitFor) {}
@@ -34,12 +47,24 @@ public final class Requests {
     @JsonInclude(NON_NULL)
     public record Evacuation(
             @Nullable String requestId,
-            @Nullable List<String> destinations,
-            @Nullable Map<String, String> places,
-            @Nullable List<String> vms,
-            @Nullable Integer priority,
-            @Nullable Map<String, Integer> priorities,
-            @Nullable List<String> siblings,
+
+            @Size(min = 0, max = HOSTS_MAX, of = "host ids") @Nullable
+            List<String> destinations,
+
+            @Size(min = 0, max = VMS_MAX, of = "VMs") @Nullable
+            Map<String, String> places,
+
+            @Size(max = VMS_MAX, of = "UUIDs") @Nullable List<String> vms,
+
+            @Range(min = -PRIORITY_MAX, max = PRIORITY_MAX) @Nullable
+            Integer priority,
+
+            @Size(min = 0, max = VMS_MAX, of = "VMs") @Range(min = -PRIORITY_MAX, max = PRIORITY_MAX) @Nullable
+            Map<String, Integer> priorities,
+
+            @Size(min = 0, max = HOSTS_MAX, of = "host ids") @Nullable
+            List<String> siblings,
+
             @JsonProperty("wait") @Nullable String waitFor) {}
 
     public record Release(String by, String why) {}

@@ -2,8 +2,10 @@ package io.quorumfence.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.Audit;
 import io.quorumfence.coordinator.view.BatchAnswer;
 import io.quorumfence.coordinator.view.ClassList;
@@ -15,6 +17,7 @@ import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.HostReports;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.Policy;
 import io.quorumfence.coordinator.view.Problem;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
@@ -23,6 +26,7 @@ import io.quorumfence.coordinator.view.StartAnswer;
 import io.quorumfence.coordinator.view.Status;
 import io.quorumfence.coordinator.view.VmListing;
 import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.model.recovery.VmPolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -84,7 +88,7 @@ class ContractTest {
             Map.entry("releaseHost", Requests.Release.class),
             Map.entry("drainHost", Requests.DrainChange.class),
             Map.entry("resumeHost", Requests.DrainChange.class),
-            Map.entry("setVmPolicy", PolicyBody.class),
+            Map.entry("setVmPolicy", PolicyChange.class),
             Map.entry("retryVm", Requests.Retry.class),
             Map.entry("forgetVm", RecoveryApi.ForgetBody.class),
             Map.entry("confirmDead", Requests.Confirmation.class),
@@ -94,6 +98,9 @@ class ContractTest {
             Map.entry("changeClass", Requests.ClassChange.class),
             Map.entry("endPermit", Requests.PermitEnd.class),
             Map.entry("redeemPermit", Requests.Redemption.class));
+
+    private record PolicyChange(
+            @JsonUnwrapped VmPolicy policy, @JsonUnwrapped PolicyBody resolved) {}
 
     private static JsonNode contract() {
         try {
@@ -110,6 +117,11 @@ class ContractTest {
                         Stream.of("get", "post", "put", "patch", "delete").map(path::path))
                 .filter(JsonNode::isObject)
                 .toList();
+    }
+
+    @Test
+    void thePolicyInForceShowsEveryPolicyField() {
+        assertThat(ApiJson.fields(Policy.class)).isEqualTo(ApiJson.fields(VmPolicy.class));
     }
 
     @Test

@@ -93,6 +93,28 @@ class StrictApiTest {
         assertThat(problem.getString("detail")).contains(why);
     }
 
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            hosts/h1/release      | null                                      | not a JSON object
+            hosts/h1/release      | []                                        | not a JSON object
+            hosts/h1/release      | {"why":"w"}                               | by must be one line
+            hosts/h1/release      | {"by":"b","why":" "}                      | why must be one line
+            hosts/h1/confirm-dead | {"by":"b","host":"h1","counter":"1"}      | 'counter' must be a whole number
+            hosts/h1/evacuations  | {"priorities":{"web":1001}}               | 'priorities' must be a whole number
+            hosts/h1/evacuations  | {"places":[]}                             | 'places' must be an object
+            hosts/h1/evacuations  | {"destinations":["h2"],"vms":[]}          | 'vms' must be a list of 1 to 500
+            members/h1            | {"by":"b","why":"w","wish":"add","off":1} | 'off' must be true or false
+            vms/web/class         | {"by":"b","why":"w"}                      | 'class' is missing
+            permits/1/end         | {"by":"b","idel":true}                    | 'idel' is not known
+            hold                  | {"by":"b"}                                | 'for' is missing
+            start-requests/batch  | {"requests":[null]}                       | 'requests' must hold start requests
+            """)
+    void otherRoutesNameTheFieldToo(String path, String body, String why) {
+        HttpResponse<String> answer = rig.send(rig.url(), "POST", "/v1/" + path, body, "application/json");
+        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(new JsonObject(answer.body()).getString("detail")).contains(why);
+    }
+
     @ParameterizedTest(name = "{0} {1} {2} -> {3}")
     @CsvSource({
         "POST, /v1/start-requests, text/plain, 415, unsupported-media-type",
