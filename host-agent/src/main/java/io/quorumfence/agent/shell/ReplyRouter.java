@@ -42,7 +42,7 @@ public final class ReplyRouter {
         deliver(
                 reply,
                 late -> LOG.debug(
-                        "Nobody waits for a reply. id={}", late.reply().value()));
+                        "No caller waits for this reply. id={}", late.reply().value()));
     }
 
     /** Passes on a reply for which nobody waits here. */
