@@ -2,6 +2,8 @@
 # What box.sh lacks for hosts with systemd (systemd-init.sh).
 #
 #   systemd-host.sh prepare LAB                 the lab's directory, with kvm1 to kvm4 switched off
+#   systemd-host.sh kernels LAB                 then gives them kernels of their own, and adds the machine "nas"
+#   systemd-host.sh link LAB HOST PLANE up|down silently drops the host's traffic on that plane, or ends that
 #   systemd-host.sh run LAB HOST COMMAND...     runs a command on a host, as root; 255 if its systemd does not run
 #   systemd-host.sh packages LAB                puts this checkout's packages into /shared/current
 #   systemd-host.sh save LAB DIR                copies the disks and storages, as a power loss would leave them
@@ -27,17 +29,40 @@ prepare() {
     done
 }
 
+kernels() {
+    local image kernel index names=(nas kvm1 kvm2 kvm3)
+    image=$(bash "$SCRIPTS/systemd-image.sh")
+    # System calls and page faults cost Debian 12's own kernel twice as much.
+    kernel=$(bash "$SCRIPTS/uml-kernel.sh" "${QF_KERNEL_SUITE:-sid}")
+    printf '%s=%q\n' IMAGE "$image" KERNEL "$kernel" >>"$LAB/lab.env"
+    mkdir -p "$LAB/shared/modules" "$LAB/boxes/nas/ctl"
+    cp "$LAB"/operator* "$LAB/shared"
+    cp "$SCRIPTS/systemd-first-boot.sh" "$LAB/shared/first-boot.sh"
+    as --32 -o "$LAB/guest.o" "$SCRIPTS/counter-guest.s"
+    ld -m elf_i386 -Ttext 0x7c00 --oformat binary -o "$LAB/shared/guest.bin" "$LAB/guest.o"
+    for index in 0 1 2 3; do
+        printf '%s\n' INDEX=$index INIT=systemd-kernel.sh WATCHDOG_MS=0 >"$LAB/boxes/${names[index]}/box.env"
+    done
+}
+
+link() { # HOST PLANE up|down
+    nsenter --target "$(<"$LAB/boxes/$1/ctl/pid")" --net ip link set "$2" "$3"
+}
+
 run() { # HOST COMMAND...
     local pid
     # shellcheck disable=SC1091
     . "$LAB/lab.env"
+    local -a settings=(env -i HOME=/root USER=root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive
+        PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin)
+    [ -z "${KERNEL:-}" ] || exec ssh -n -F none -S "$LAB/boxes/$1/ctl/ssh.sock" -o ProxyCommand=false "$1" \
+        "$(printf '%q ' "${settings[@]}" "${@:2}")"
     pid=$(find "$CGROUP/$1" -path '*/init.scope/cgroup.procs' -exec cat {} + 2>/dev/null | sed 's:.*:/proc/&/status:' |
         xargs grep -hsP '^NSpid:.*\t1$' /dev/null | cut -f2) || true
     [ -n "$pid" ] || { echo "$1 is off" >&2 && exit 255; }
     # A shutdown stops all processes for a moment. As their parent, nsenter would stop too, for good.
     exec nsenter --no-fork --target "$pid" --mount --uts --ipc --net --pid --root --wd /usr/bin/setsid --fork --wait \
-        env -i HOME=/root USER=root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
-        PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"
+        "${settings[@]}" "${@:2}"
 }
 
 packages() {
@@ -82,12 +107,14 @@ collect() { # OUT
         [ -d "$box/log" ] || continue
         mkdir -p "$1/${box##*/}"
         cp -r "$box"/log/. "$1/${box##*/}"
+        [ ! -e "$box/disk/root.img" ] || timeout 60 bash "$0" run "$LAB" "${box##*/}" \
+            journalctl --output=short-precise >"$1/${box##*/}/journal.log" || true
         [ ! -d "$box/disk/upper/var/log/journal" ] || journalctl --directory="$box/disk/upper/var/log/journal" \
             --merge --output=short-precise >"$1/${box##*/}/journal.log" || true
     done
 }
 
 case $VERB in
-    prepare | run | packages | save | restore | collect) "$VERB" "${@:3}" ;;
+    prepare | kernels | link | run | packages | save | restore | collect) "$VERB" "${@:3}" ;;
     *) echo "systemd-host.sh: unknown verb $VERB" >&2 && exit 64 ;;
 esac

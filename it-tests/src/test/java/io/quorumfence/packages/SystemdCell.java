@@ -39,13 +39,21 @@ final class SystemdCell implements AutoCloseable {
     private static final Path BASE = Path.of("/var/tmp/qf-systemd");
     private static final Duration BUILD = Duration.ofMinutes(20);
 
-    private final Path lab = BASE.resolve(Labs.freshId());
+    private final Path lab;
     private final Path logs;
     private final Process guard;
 
     private SystemdCell(String name) {
+        this(name, BASE.resolve(Labs.freshId()));
+    }
+
+    private SystemdCell(String name, Path lab) {
+        this.lab = lab;
         logs = HOME.resolve("it-tests/target/systemd").resolve(name);
-        script("systemd-host.sh", "prepare", lab).check("cannot prepare the hosts");
+        if (!Files.exists(lab)) {
+            script("systemd-host.sh", "prepare", lab).check("cannot prepare the hosts");
+            script("box.sh", "switch-on", lab).check("cannot build the switch");
+        }
         try {
             // It takes the lab down when its input closes, however this process ends.
             guard = new ProcessBuilder(
@@ -83,6 +91,29 @@ final class SystemdCell implements AutoCloseable {
                 script("systemd-host.sh", "save", cell.lab, saved).check("cannot save the cell");
             }
         });
+    }
+
+    /**
+     * Three hosts with kernels of their own and nothing of ours, whose storage is on the machine {@link #nas}.
+     *
+     * @param kept if not empty, the name of a lab that stays on after this process, and that later runs use as it is
+     */
+    static SystemdCell onOwnKernels(String name, String kept) throws IOException {
+        SystemdCell cell = kept.isEmpty() ? new SystemdCell(name) : new SystemdCell(name, BASE.resolve(kept));
+        if (!kept.isEmpty()) {
+            cell.guard.outputWriter().append("keep\n").flush();
+        }
+        if (!Files.exists(cell.lab.resolve("boxes/nas"))) {
+            script("systemd-host.sh", "kernels", cell.lab).check("cannot prepare the kernels");
+            cell.nas().powerOn();
+            cell.boot(host -> {});
+        }
+        return cell;
+    }
+
+    /** The NFS server and iSCSI target of {@link #onOwnKernels}. */
+    SystemdHost nas() {
+        return new SystemdHost(lab, "nas");
     }
 
     /** The text of a cell file with the first hosts and storages. */
@@ -178,7 +209,6 @@ final class SystemdCell implements AutoCloseable {
     }
 
     private void boot(Consumer<SystemdHost> then) {
-        script("box.sh", "switch-on", lab).check("cannot build the switch");
         LabBoot.together(List.of(
                 () -> script("systemd-host.sh", "packages", lab).check("cannot build the packages"),
                 () -> onEach(host -> {

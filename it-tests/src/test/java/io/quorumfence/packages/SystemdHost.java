@@ -138,6 +138,23 @@ record SystemdHost(Path lab, String name) {
                 .check("cannot set a fault on " + name);
     }
 
+    /** Silently drops the traffic of a host with its own kernel on planes: management, storage or third. */
+    void cut(String... planes) {
+        links("down", planes);
+    }
+
+    void mend(String... planes) {
+        links("up", planes);
+    }
+
+    private void links(String state, String... planes) {
+        for (String plane : planes) {
+            note(plane + " " + state);
+            Command.of("bash", SCRIPTS.resolve("systemd-host.sh"), "link", lab, name, plane, state)
+                    .check("cannot switch a link of " + name);
+        }
+    }
+
     private void awaitBoot() {
         await("systemctl is-system-running | grep -qE 'running|degraded'");
     }
@@ -160,7 +177,8 @@ record SystemdHost(Path lab, String name) {
         return lab.resolve("boxes").resolve(name);
     }
 
-    private void note(String text) {
+    /** Adds a line to commands.log. */
+    void note(String text) {
         String line = LocalTime.now(ZoneOffset.UTC).withNano(0) + " " + name + " " + text + "\n";
         try {
             Files.writeString(lab.resolve("commands.log"), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

@@ -1,0 +1,169 @@
+package io.quorumfence.packages;
+
+import java.util.Map;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.stream.Stream;
+import io.quorumfence.lab.ground.Checkout;
+import java.util.regex.Pattern;
+import java.util.Optional;
+/**
+ * A cell on real kernels, installed by docs/install.md, which all tests of a run share. A test makes its own VMs, and
+ * {@link #repair} takes them and its faults away.
+ *
+ * <p>The machine nas exports /srv/vms and two quorum storages by NFS 4, and a third by NFS 3, on the storage plane. It
+ * offers two iSCSI LUNs on that plane and the third one: {@link #LUN}, and the volume group {@code san}. Each host has
+ * a local volume group {@code local}.
+ */
+final class KernelCell {
+    static final String LUN = "/dev/mapper/lun";
+    private static final Pattern STEP = Pattern.compile("(?s)```sh\n# on (every host|kvm1)\n(.*?)```");
+    private static final String SETTINGS = """
+            coordinators: [kvm1]
+            capacity: 8
+            recovery: {mode: restart}
+            agent:
+              profile: patient
+              watchdog: {kind: device, accept: softdog}
+              selfFence: {scope: lost-storage, lostAfter: 30s}
+            """;
+
+    private static Optional<KernelCell> shared = Optional.empty();
+    private final SystemdCell cell;
+
+    /** What counter-guest.s has written. */
+    record Counts(long writes, long errors, long boots) {}
+
+    private KernelCell(SystemdCell cell) {
+        this.cell = cell;
+    }
+
+    /** With {@code -Dqf.kernels.keep=NAME} the cell stays on for later runs, until {@code box.sh down}. */
+    static synchronized KernelCell shared() throws IOException {
+        if (shared.isEmpty()) {
+            SystemdCell hosts = SystemdCell.onOwnKernels("kernels", System.getProperty("qf.kernels.keep", ""));
+            Runtime.getRuntime().addShutdownHook(new Thread(hosts::close));
+            shared = Optional.of(new KernelCell(hosts));
+        }
+        KernelCell cell = shared.orElseThrow();
+        if (cell.host(1).attempt("test -e /root/installed").code() != 0) {
+            cell.attachSan();
+            cell.followTheGuide();
+        }
+        return cell;
+    }
+
+    /** kvm1 has the only coordinator, so it stays on. */
+    SystemdHost host(int number) {
+        return cell.host(number);
+    }
+
+    SystemdHost nas() {
+        return cell.nas();
+    }
+
+    void onEach(String script) {
+        cell.onEach(host -> host.run(script));
+    }
+
+    /** The process id of each qemu, by {@code HOST/VM}. */
+    Map<String, Long> qemuPids() {
+        return cell.qemuPids();
+    }
+
+    /** Puts counter-guest.s on a file or device, starts a VM on it, and waits until recovery knows the VM. */
+    void start(SystemdHost host, String vm, String disk) {
+        boolean isDevice = disk.startsWith("/dev/");
+        host.run("""
+                dd if=/shared/guest.bin of=%3$s bs=1M conv=sync,fsync status=none
+                virsh -q define /dev/stdin <<END
+                <domain type='qemu'>
+                  <name>%1$s</name><uuid>%2$s</uuid><memory unit='MiB'>16</memory>
+                  <os><type arch='x86_64' machine='pc'>hvm</type></os>
+                  <devices>
+                    <disk type='%4$s' device='disk'>
+                      <driver name='qemu' type='raw' cache='none'/>
+                      <source %5$s='%3$s'/><target dev='vda' bus='virtio'/>
+                    </disk>
+                    <controller type='usb' model='none'/><memballoon model='none'/>
+                  </devices>
+                </domain>
+                END
+                virsh -q start %1$s""".formatted(vm, SystemdHost.uuidOf(vm), disk, isDevice ? "block" : "file", isDevice ? "dev" : "file"));
+        awaitWriting(host, vm);
+        awaitRecovery(vm, "running");
+    }
+
+    /** Reads the guest's counts from its disk, as that machine sees it. */
+    Counts counts(SystemdHost host, String disk) {
+        long[] numbers = Stream.of(host.run("dd if=" + disk + " bs=4k count=1 iflag=direct status=none | od -An -tu4 -j512 -N12")
+                        .strip().split(" +", -1)).mapToLong(Long::parseLong).toArray();
+        return new Counts(numbers[0], numbers[1], numbers[2]);
+    }
+
+    /** Waits until the VM runs on that host and has written its disk there. */
+    void awaitWriting(SystemdHost host, String vm) {
+        host.await("test -e /run/libvirt/qemu/%1$s.pid && virsh domblkstat %1$s | grep -q 'wr_req [1-9]'".formatted(vm));
+    }
+
+    /** Waits until the VM's object in /v1/recovery contains a text without single quotes. */
+    void awaitRecovery(String vm, String text) {
+        host(1).await(get("/v1/recovery") + " | jq -c '.vms[] | select(.name == \"" + vm + "\")' | " + mentions(text));
+    }
+
+    /** Waits until a page of the coordinator contains a text without single quotes. */
+    void awaitPage(String route, String text) {
+        host(1).await(get(route) + " | " + mentions(text));
+    }
+
+    /** Ends all faults of power and network, deletes all VMs, and waits until the cell is healthy. */
+    void repair() {
+        cell.onEach(host -> {
+            if (!host.isOn()) {
+                host.powerOff();
+                host.powerOn();
+            }
+            host.mend("management", "storage", "third");
+        });
+        onEach("""
+                for vm in $(virsh list --all --persistent --name); do virsh -q undefine $vm; done
+                for vm in $(virsh list --name); do virsh -q destroy $vm; done""");
+        cell.awaitHealthy();
+    }
+
+    /** A Java command costs several seconds here. */
+    private static String get(String route) {
+        return "curl -s --cacert ~/.config/quorumfence/ca.pem -H @<(sed 's/^/Authorization: Bearer /' ~/.config/quorumfence/token)"
+                + " 'https://192.0.2.11:8080" + route + "'";
+    }
+
+    /** Prints its input, so that a failure shows it. */
+    private static String mentions(String text) {
+        return "{ said=$(cat); echo \"$said\"; [[ $said = *'" + text + "'* ]]; }";
+    }
+
+    private void attachSan() {
+        onEach("""
+                vgs local || vgcreate local /dev/ubdb
+                for portal in 198.51.100.10 203.0.113.10; do iscsiadm -m discovery -t st -p $portal; done
+                systemctl start open-iscsi""");
+        cell.onEach(host -> host.await("test -e " + LUN + " -a -e /dev/mapper/pv"));
+        host(1).run("vgs san || vgcreate san /dev/mapper/pv");
+    }
+
+    /** The doctor exits with 1 here, because it warns of softdog. */
+    private void followTheGuide() throws IOException {
+        String guide = Files.readString(Checkout.find().home().resolve("docs/install.md"))
+                .replace("\nstorages: ", "\n" + SETTINGS + "storages: ")
+                .replace("\nqf doctor /root/cell.yaml", "\nqf doctor /root/cell.yaml || [ $? = 1 ]");
+        STEP.matcher(guide).results().forEach(step -> {
+            if (step.group(1).equals("kvm1")) {
+                host(1).run(step.group(2));
+            } else {
+                onEach(step.group(2));
+            }
+        });
+        host(1).run("touch /root/installed");
+        cell.awaitHealthy();
+    }
+}
