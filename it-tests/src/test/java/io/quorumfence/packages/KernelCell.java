@@ -1,12 +1,13 @@
 package io.quorumfence.packages;
 
-import java.util.Map;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.Stream;
 import io.quorumfence.lab.ground.Checkout;
-import java.util.regex.Pattern;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /**
  * A cell on real kernels, installed by docs/install.md, which all tests of a run share. A test makes its own VMs, and
  * {@link #repair} takes them and its faults away.
@@ -89,21 +90,27 @@ final class KernelCell {
                   </devices>
                 </domain>
                 END
-                virsh -q start %1$s""".formatted(vm, SystemdHost.uuidOf(vm), disk, isDevice ? "block" : "file", isDevice ? "dev" : "file"));
+                virsh -q start %1$s""".formatted(
+                        vm, SystemdHost.uuidOf(vm), disk, isDevice ? "block" : "file", isDevice ? "dev" : "file"));
         awaitWriting(host, vm);
         awaitRecovery(vm, "running");
     }
 
     /** Reads the guest's counts from its disk, as that machine sees it. */
     Counts counts(SystemdHost host, String disk) {
-        long[] numbers = Stream.of(host.run("dd if=" + disk + " bs=4k count=1 iflag=direct status=none | od -An -tu4 -j512 -N12")
-                        .strip().split(" +", -1)).mapToLong(Long::parseLong).toArray();
+        long[] numbers = Stream.of(
+                        host.run("dd if=" + disk + " bs=4k count=1 iflag=direct status=none | od -An -tu4 -j512 -N12")
+                                .strip()
+                                .split(" +", -1))
+                .mapToLong(Long::parseLong)
+                .toArray();
         return new Counts(numbers[0], numbers[1], numbers[2]);
     }
 
     /** Waits until the VM runs on that host and has written its disk there. */
     void awaitWriting(SystemdHost host, String vm) {
-        host.await("test -e /run/libvirt/qemu/%1$s.pid && virsh domblkstat %1$s | grep -q 'wr_req [1-9]'".formatted(vm));
+        host.await(
+                "test -e /run/libvirt/qemu/%1$s.pid && virsh domblkstat %1$s | grep -q 'wr_req [1-9]'".formatted(vm));
     }
 
     /** Waits until the VM's object in /v1/recovery contains a text without single quotes. */

@@ -2,6 +2,9 @@ package io.quorumfence.agent.doctor;
 
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.Mounts.Mount;
+import io.quorumfence.agent.host.Threads;
+import io.quorumfence.agent.host.disk.Disks;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.StorageSpec;
 import io.quorumfence.wire.api.StatusMessage;
@@ -13,10 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Judges the mounts of quorum storages and VM disks from the kernel's table, without touching a mount. */
+/** Judges the mounts of quorum storages, and the shared disks of running VMs. */
 final class MountChecks {
     private MountChecks() {}
 
@@ -25,7 +29,27 @@ final class MountChecks {
         status.ifPresent(page -> page.vms().stream()
                 .flatMap(vm -> Stream.ofNullable(vm.pid()))
                 .forEach(pid -> open.addAll(openFiles(pid))));
-        return of(cell, Mounts.read(), open);
+        Identities host = Identities.read();
+        List<String> shared = open.stream()
+                .filter(Path::isAbsolute)
+                .map(Path::toString)
+                .filter(path -> !host.byPlace(path).isEmpty())
+                .toList();
+        return Stream.concat(of(cell, host.mounts(), open).stream(), states(new Disks(), shared).stream())
+                .toList();
+    }
+
+    static List<Finding> states(Disks disks, List<String> paths) throws IOException {
+        List<Finding> findings = new ArrayList<>();
+        new TreeMap<>(disks.await(paths, work -> Threads.start("disk-access", work))).forEach((path, state) -> {
+            if (!state.isUsable()) {
+                findings.add(Finding.warn(
+                        "disk-access",
+                        "this host cannot use " + path + ": " + state.whyNot(),
+                        "repair its storage, or this host's way to it"));
+            }
+        });
+        return Finding.orOk(findings, "disk-access", "no shared disk of a running VM fails or hangs");
     }
 
     static List<Finding> of(CellConfig cell, Mounts mounts, List<Path> vmFiles) {
@@ -36,13 +60,16 @@ final class MountChecks {
                     .flatMap(point -> quorum(cell, point, mounts.at(point).orElse(null)))
                     .ifPresent(findings::add);
         }
-        for (Mount mount : mounts.all().stream().distinct().toList()) {
-            if (mount.type().startsWith("nfs")
-                    && mounts.covering(mount.point()).equals(mount)
-                    && vmFiles.stream().anyMatch(file -> file.startsWith(mount.point()))) {
-                vmDisks(cell, mount, findings);
-            }
-        }
+        Disks disks = new Disks();
+        vmFiles.stream()
+                .filter(Path::isAbsolute)
+                .flatMap(file -> disks.advice(new Identities(mounts), file.toString(), cell).stream())
+                .distinct()
+                .forEach(advice -> findings.add(new Finding(
+                        advice.isSerious() ? Finding.Level.WARN : Finding.Level.NOTE,
+                        "mounts",
+                        advice.text(),
+                        advice.remedy())));
         return Finding.orOk(findings, "mounts", "the options suit the quorum storages and the disks of running VMs");
     }
 
@@ -61,21 +88,6 @@ final class MountChecks {
                     "use a network file system or a raw shared device"));
         }
         return Optional.empty();
-    }
-
-    private static void vmDisks(CellConfig cell, Mount mount, List<Finding> findings) {
-        if (mount.keepsLocksOfDeadHosts()) {
-            findings.add(Finding.warn(
-                    "mounts",
-                    mount.point() + " holds VM disks on NFSv3, where a dead host keeps its image locks until it boots",
-                    "mount it with vers=4, or with nolock once every hook enforces"));
-        }
-        if (mount.options().contains("hard") && cell.endsVmsOfLostStorages()) {
-            findings.add(Finding.note(
-                    "mounts",
-                    mount.point() + " is a hard mount, so selfFence.scope: lost-storage cannot stop its VMs",
-                    "mount it with softerr"));
-        }
     }
 
     private static List<Path> openFiles(long pid) {

@@ -36,7 +36,8 @@ final class DiskWiring {
                         config.vms().uri(),
                         Natives.directory().resolve("qf-lane"),
                         clock::nowNs,
-                        () -> new DiskSight(DiskFacts.of(loop.get().state(), clock.nowNs()), recovery::mayRestartOn)),
+                        () -> new DiskSight(DiskFacts.of(loop.get().state(), clock.nowNs()), recovery::mayRestartOn),
+                        recovery.hostDisks()),
                 PeerSettings.of(config.cell(), config.ports().http(), tls),
                 inbox,
                 local::execute);

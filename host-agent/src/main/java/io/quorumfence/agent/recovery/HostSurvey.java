@@ -7,6 +7,7 @@ import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.agent.recovery.host.StartCheck;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +40,11 @@ final class HostSurvey {
      * @param hidden the needs that only libvirt can locate, by kind
      */
     private record Demand(
-            List<VmEntry> vms, Set<String> needs, Map<String, Set<String>> hidden, boolean hasFixedPorts) {
+            List<VmEntry> vms,
+            Set<String> needs,
+            Set<String> images,
+            Map<String, Set<String>> hidden,
+            boolean hasFixedPorts) {
         static Demand of(List<VmEntry> vms) {
             Set<String> needs = new HashSet<>(2 * vms.size());
             for (VmEntry vm : vms) {
@@ -49,6 +55,12 @@ final class HostSurvey {
             return new Demand(
                     vms,
                     needs,
+                    vms.stream()
+                            .flatMap(vm -> Stream.ofNullable(vm.machine()))
+                            .flatMap(machine -> machine.parts().stream())
+                            .filter(StartCheck::isImage)
+                            .map(Part::need)
+                            .collect(Collectors.toSet()),
                     needs.stream()
                             .filter(HostResources::needsLocating)
                             .collect(Collectors.groupingBy(need -> need.split(" ", 2)[0] + " ", Collectors.toSet())),
@@ -91,6 +103,9 @@ final class HostSurvey {
                 host.threads().execute(() -> locate(kind, hidden));
             }
         });
+        if (isDue) {
+            host.resources().checkImages(demand.images);
+        }
         if (isDue || !probed.containsAll(needs) || !host.resources().covers(needs)) {
             host.resources()
                     .probe(

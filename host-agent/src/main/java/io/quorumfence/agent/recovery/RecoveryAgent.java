@@ -5,6 +5,7 @@ import io.quorumfence.agent.api.ApiSources;
 import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.Threads;
+import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
@@ -73,6 +74,7 @@ public final class RecoveryAgent {
     private final StartRunner starter;
     private final StartGuard guard;
     private final HookDisks disks;
+    private final Disks hostDisks;
     private final HostSurvey survey;
     private final VmMigrator migrator;
     private final HostWatch watch;
@@ -122,6 +124,7 @@ public final class RecoveryAgent {
         starter = new StartRunner(host);
         guard = new StartGuard(host, known, synced);
         disks = new DiskQuestions(host, () -> known.join() || isEnabled.get(), synced);
+        hostDisks = host.resources().disks();
         survey = new HostSurvey(host);
         watch = new HostWatch(host, survey, events);
         migrator = new VmMigrator(host, watch, spec.peers().doors());
@@ -169,6 +172,11 @@ public final class RecoveryAgent {
     /** Refuses a start on another VM's disk, while this agent keeps the catalog. */
     public HookDisks disks() {
         return disks;
+    }
+
+    /** What placement knows of this host's disks. */
+    public Disks hostDisks() {
+        return hostDisks;
     }
 
     /** False if recovery's catalog rules out a restart of the VM on that host; true without a catalog. */

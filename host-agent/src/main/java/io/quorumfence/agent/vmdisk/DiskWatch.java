@@ -1,6 +1,7 @@
 package io.quorumfence.agent.vmdisk;
 
 import io.quorumfence.agent.host.Threads;
+import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.vmdisk.core.DiskAlert;
 import io.quorumfence.agent.vmdisk.core.DiskCalls;
 import io.quorumfence.agent.vmdisk.core.DiskCommand;
@@ -11,6 +12,7 @@ import io.quorumfence.agent.vmdisk.core.DiskSight;
 import io.quorumfence.model.VmId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -40,8 +42,14 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
      *
      * @param lane the qf-lane program
      * @param nowNs the clock of the agent's core
+     * @param disks shared with recovery
      */
-    public record Spec(DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight) {}
+    public record Spec(
+            DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight, Disks disks) {
+        public Spec(DiskSettings settings, String uri, Path lane, LongSupplier nowNs, Supplier<DiskSight> sight) {
+            this(settings, uri, lane, nowNs, sight, new Disks(Map.of("qf-lane", lane)));
+        }
+    }
 
     /**
      * Called on the watch's own thread.
@@ -56,7 +64,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
         this.outlets = outlets;
         core = new DiskCore(spec.settings());
         guests = new LibvirtGuests(spec.uri(), spec.nowNs(), this, this::take);
-        checks = new DiskChecks(spec.lane(), "drbdsetup", guests::cephKey, threads, this::take);
+        checks = new DiskChecks(spec.disks(), guests::cephKey, threads, this::take);
     }
 
     /** Returns at once. */

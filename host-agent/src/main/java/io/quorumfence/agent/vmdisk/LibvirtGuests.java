@@ -1,7 +1,7 @@
 package io.quorumfence.agent.vmdisk;
 
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.probe.libvirt.DiskConnection;
-import io.quorumfence.agent.recovery.host.SharedIds;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.cause.Causes;
@@ -113,7 +113,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
         Map<VmId, DiskConnection.Active> active = connection.list();
         known.keySet().retainAll(active.keySet());
         Set<VmId> stale = stale(unknown, begunNs);
-        SharedIds ids = SharedIds.read();
+        Identities ids = Identities.read();
         List<RunningVm> vms = new ArrayList<>();
         for (Map.Entry<VmId, DiskConnection.Active> entry : active.entrySet()) {
             VmId vm = entry.getKey();
@@ -135,7 +135,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     }
 
     /** What was found out about an image stays, because a host that has lost it can no longer tell. */
-    private Optional<Known> describe(SharedIds ids, VmId vm, DiskConnection.Active state, Optional<Known> old)
+    private Optional<Known> describe(Identities ids, VmId vm, DiskConnection.Active state, Optional<Known> old)
             throws IOException {
         Optional<String> xml = connection.xml(vm);
         if (xml.isEmpty()) {
@@ -148,7 +148,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
                 (pool, volume) ->
                         volumes.computeIfAbsent(pool + "/" + volume, key -> connection.volumePath(pool, volume)),
                 (path, isWritten) -> old.flatMap(before -> before.disks().shared(path, isWritten))
-                        .orElseGet(() -> DiskChecks.describe(ids, path, isWritten)));
+                        .orElseGet(() -> ids.source(path, isWritten)));
         // libvirt adds the backing images while it starts the VM, which it lists as paused meanwhile.
         long readNs = old.isEmpty() && state.isPaused() ? 0 : nowNs.getAsLong();
         return Optional.of(new Known(DomainDisks.read(vm, state.id(), xml.get(), host), volumes, readNs));

@@ -4,16 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.host.Threads;
+import io.quorumfence.agent.host.disk.DiskState;
+import io.quorumfence.agent.host.disk.Disks;
+import io.quorumfence.agent.host.disk.DrbdStatusTest;
+import io.quorumfence.agent.host.disk.Identities;
+import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.agent.recovery.host.LibvirtHypervisor;
+import io.quorumfence.agent.recovery.host.StartCheck;
 import io.quorumfence.agent.vmdisk.core.DiskCommand.Request;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
 import io.quorumfence.agent.vmdisk.core.DiskSource.Kind;
 import io.quorumfence.agent.vmdisk.core.ReadResult;
+import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,7 +59,12 @@ class DiskChecksTest {
     void answersEachRequestWithItsOwnResult() throws IOException {
         Path disk = Files.write(dir.resolve("disk"), new byte[8192]);
 
-        new DiskChecks(Path.of("target/native/qf-lane").toAbsolutePath(), "none", secret -> "", THREADS, answers::add)
+        new DiskChecks(
+                        new Disks(Map.of(
+                                "qf-lane", Path.of("target/native/qf-lane").toAbsolutePath())),
+                        secret -> "",
+                        THREADS,
+                        answers::add)
                 .read(List.of(
                         file(1, disk, true),
                         file(2, "/proc/self/mem", false),
@@ -62,8 +80,59 @@ class DiskChecksTest {
     }
 
     @Test
+    void placementAndTheStartSeeWhatTheWatchHasFound() throws IOException {
+        Path disk = Files.write(dir.resolve("disk"), new byte[8192]);
+        Part part = Part.of(Part.PATH + disk, Part.Use.DISK);
+        Disks disks = new Disks(Map.of("qf-lane", script("lane", "echo 0 lost Input/output error")));
+        HostResources resources = new HostResources(Runnable::run, () -> {}, disks);
+        resources.probe(Set.of(part.need()), Set.of());
+        assertThat(resources.sight(part).flaw()).isEmpty();
+
+        new DiskChecks(disks, secret -> "", Runnable::run, answers::add).read(List.of(file(1, disk, false)));
+
+        Part.Sight lost =
+                new Part.Sight(Optional.of(Part.Flaw.UNUSABLE), List.of(), "a read fails with Input/output error");
+        assertThat(resources.sight(part)).isEqualTo(lost);
+        Hypervisor unused = new LibvirtHypervisor("test:///default", true, () -> {});
+        assertThat(new StartCheck(resources)
+                        .run(unused, List.of(part), List.of(), Set.of())
+                        .sights())
+                .containsValue(lost);
+
+        script("lane", "echo 0 read");
+        resources.checkImages(Set.of(part.need()));
+        assertThat(resources.sight(part).flaw()).isEmpty();
+    }
+
+    @Test
+    void aDiskThatHangsDelaysNoOtherAndIsNotReadTwice() throws IOException {
+        List<Runnable> waiting = new ArrayList<>();
+        Disks disks = new Disks(Map.of("qf-lane", script("lane", "echo 0 read")));
+        disks.check(Identities.read(), List.of("/hung"), waiting::add);
+
+        var answers = disks.check(Identities.read(), List.of("/hung", "/sound"), Runnable::run);
+
+        assertThat(answers.get("/hung")).isNotDone();
+        assertThat(answers.get("/sound")).isCompletedWithValue(new DiskState(ReadResult.READ, ""));
+    }
+
+    @Test
+    void theOutputOfAFailedDrbdsetupDoesNotCount() throws IOException {
+        String sound = DrbdStatusTest.output("suspended:no", "disk:UpToDate quorum:yes", "UpToDate");
+        Disks disks = new Disks(Map.of("drbdsetup", script("drbdsetup", "echo '" + sound + "'; exit 20")));
+
+        assertThat(disks.await(List.of(DRBD.name()), Runnable::run).values())
+                .singleElement()
+                .matches(state -> !state.isUsable());
+    }
+
+    @Test
     void aMissingProgramIsNoLoss() {
-        new DiskChecks(dir.resolve("none"), dir + "/none", secret -> "", THREADS, answers::add)
+        new DiskChecks(
+                        new Disks(Map.of("qf-lane", dir.resolve("none"), "drbdsetup", dir.resolve("none"))),
+                        secret -> "",
+                        THREADS,
+                        answers::add)
                 .read(List.of(file(1, dir, false), new Request(2, DRBD, false)));
 
         assertThat(List.of(next(), next())).containsOnly(ReadResult.UNKNOWN);
@@ -79,7 +148,7 @@ class DiskChecksTest {
                 "uuid",
                 "");
 
-        new DiskChecks(lane, "none", secret -> "key-of-" + secret, THREADS, answers::add)
+        new DiskChecks(new Disks(Map.of("qf-lane", lane)), secret -> "key-of-" + secret, THREADS, answers::add)
                 .read(List.of(new Request(1, new DiskSource(Kind.RBD, "vms/v1", List.of(), true, ceph), false)));
 
         assertThat(next()).isEqualTo(ReadResult.FAILED);
@@ -90,7 +159,8 @@ class DiskChecksTest {
     @Test
     void demotesOnlyADeviceThatIsStillFrozen() throws IOException {
         Path drbdsetup = script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"");
-        DiskChecks checks = new DiskChecks(dir, drbdsetup.toString(), secret -> "", Runnable::run, answers::add);
+        DiskChecks checks =
+                new DiskChecks(new Disks(Map.of("drbdsetup", drbdsetup)), secret -> "", Runnable::run, answers::add);
         Path output = dir.resolve("drbdsetup.out");
 
         Files.writeString(output, DrbdStatusTest.output("suspended:no", "disk:UpToDate quorum:yes", "UpToDate"));

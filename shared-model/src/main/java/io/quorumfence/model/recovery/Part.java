@@ -57,15 +57,22 @@ public record Part(String need, Use use, List<String> ids) {
         OTHER_SERVER,
         DIFFERENT,
         /** Missing, on a host where the site has a libvirt hook that may make it at the start. */
-        UNPREPARED
+        UNPREPARED,
+        /** It is there, but its storage fails or is not ready. */
+        UNUSABLE
     }
 
     /**
      * What one host has under a part's name.
      *
      * @param flaw empty if it is there; never a result of comparing
+     * @param why what its storage says about the flaw; may be empty
      */
-    public record Sight(Optional<Flaw> flaw, List<String> ids) {
+    public record Sight(Optional<Flaw> flaw, List<String> ids, String why) {
+        public Sight(Optional<Flaw> flaw, List<String> ids) {
+            this(flaw, ids, "");
+        }
+
         public static Sight present(List<String> ids) {
             return new Sight(Optional.empty(), ids);
         }
@@ -134,7 +141,13 @@ public record Part(String need, Use use, List<String> ids) {
                                         + " name the hosts with qf vm policy --hosts)";
                     case OTHER_SERVER -> hostIsNamed ? null : "has " + need + " from another server";
                     case DIFFERENT -> "has something else under " + need;
+                    case UNUSABLE -> use == Use.OPTIONAL ? null : "cannot use " + need;
                 });
+    }
+
+    /** The same, with the reason of a {@link Sight}. */
+    public Optional<String> objection(Flaw flaw, boolean hostIsNamed, String why) {
+        return objection(flaw, hostIsNamed).map(text -> why.isEmpty() ? text : text + ": " + why);
     }
 
     private String missing() {

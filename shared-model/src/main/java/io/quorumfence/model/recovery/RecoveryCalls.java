@@ -3,6 +3,7 @@ package io.quorumfence.model.recovery;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a coordinator posts to an agent for recovery. None of these messages carries a VM's definition. */
@@ -114,16 +115,28 @@ public final class RecoveryCalls {
     /**
      * The flaw of the part with this {@link Part#key}.
      *
-     * @param unprepared stands for {@link Part.Flaw#UNPREPARED}, which an older coordinator cannot read
+     * @param flaw one that every release can read
+     * @param exact the name of the real flaw; null from an older agent
+     * @param why as in {@link Part.Sight}; null from an older agent
      */
     public record Finding(
-            String part, Part.Flaw flaw, @Nullable Boolean unprepared) {
+            String part,
+            Part.Flaw flaw,
+            @Nullable String exact,
+            @Nullable String why) {
         public Finding(String part, Part.Flaw flaw) {
-            this(part, flaw == Part.Flaw.UNPREPARED ? Part.Flaw.MISSING : flaw, flaw == Part.Flaw.UNPREPARED);
+            this(part, flaw, "");
+        }
+
+        public Finding(String part, Part.Flaw flaw, String why) {
+            this(part, flaw.compareTo(Part.Flaw.DIFFERENT) > 0 ? Part.Flaw.MISSING : flaw, flaw.name(), why);
         }
 
         public Part.Flaw exactFlaw() {
-            return Boolean.TRUE.equals(unprepared) ? Part.Flaw.UNPREPARED : flaw;
+            return Stream.of(Part.Flaw.values())
+                    .filter(known -> known.name().equals(exact))
+                    .findFirst()
+                    .orElse(flaw);
         }
     }
 

@@ -11,6 +11,7 @@ import io.quorumfence.model.recovery.VmFailure.Kind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -21,7 +22,7 @@ final class HostFindings {
     final HostVitals vitals;
     private final HostId host;
     private final Set<String> missing;
-    private final Map<String, Part.Flaw> flaws = new HashMap<>();
+    private final Map<String, RecoveryCalls.Finding> flaws = new HashMap<>();
     private final Map<VmId, String> obstacles = new HashMap<>();
     /** Spares making the key of each sound part. */
     private final Set<String> flawedNeeds = new HashSet<>();
@@ -33,7 +34,7 @@ final class HostFindings {
                 capacity.survey() == null ? null : capacity.survey().vitals());
         missing = Set.copyOf(capacity.missing());
         Optional.ofNullable(capacity.survey())
-                .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found.exactFlaw())));
+                .ifPresent(survey -> survey.findings().forEach(found -> flaws.put(found.part(), found)));
         Optional.ofNullable(capacity.survey())
                 .map(RecoveryCalls.Survey::obstacles)
                 .ifPresent(all -> all.forEach(found -> obstacles.put(found.vm(), found.why())));
@@ -58,7 +59,9 @@ final class HostFindings {
         Machine machine = entry.machine();
         if (machine != null && !isOlder()) {
             for (Part part : machine.partsOn(host)) {
-                Optional<String> objection = flaw(part).flatMap(flaw -> part.objection(flaw, isNamed));
+                Optional<String> objection = finding(part)
+                        .flatMap(found -> part.objection(
+                                found.exactFlaw(), isNamed, Objects.requireNonNullElse(found.why(), "")));
                 if (objection.isPresent()) {
                     return objection;
                 }
@@ -99,10 +102,13 @@ final class HostFindings {
         return machine != null
                 && !flaws.isEmpty()
                 && machine.parts().stream()
-                        .anyMatch(part -> flaw(part).filter(kind).isPresent());
+                        .anyMatch(part -> finding(part)
+                                .map(RecoveryCalls.Finding::exactFlaw)
+                                .filter(kind)
+                                .isPresent());
     }
 
-    private Optional<Part.Flaw> flaw(Part part) {
+    private Optional<RecoveryCalls.Finding> finding(Part part) {
         return flawedNeeds.contains(part.need()) && !Port.isPort(part)
                 ? Optional.ofNullable(flaws.get(part.key()))
                 : Optional.empty();

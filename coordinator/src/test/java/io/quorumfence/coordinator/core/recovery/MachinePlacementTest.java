@@ -96,6 +96,7 @@ class MachinePlacementTest {
         "HUNG, gets no answer, 0",
         "UNCHECKED, not checked, 0",
         "MISSING, not see, 0",
+        "UNUSABLE, cannot use, 0",
         "UNPREPARED, if a libvirt hook makes it, 1",
         "OTHER_SERVER, from another server, 1",
         "DIFFERENT, something else, 0"

@@ -1,5 +1,8 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.agent.host.Program;
+import io.quorumfence.agent.host.Threads;
+import io.quorumfence.agent.host.disk.DiskState;
 import io.quorumfence.model.DiskLook;
 import io.quorumfence.model.command.LocalCommand.LookAtDisk;
 import io.quorumfence.model.observation.EffectObservation.DiskLooked;
@@ -9,14 +12,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
  * Reads the first block of a VM's disk, in a process of its own for each look: the kernel may hold one for as long as
- * the storage hangs, and then it is left to itself. No thread waits for it; the answer comes when it ends, if ever.
+ * the storage hangs, and then it is left to itself. The answer comes when it ends, if ever.
  */
 public final class DiskReader {
     private static final int ANSWER_MAX = 400;
@@ -24,15 +25,11 @@ public final class DiskReader {
     private final Path program;
     private final Consumer<Observation> sink;
     /** To start a process is to read its program, and the disk with that may hang as well. */
-    private final ExecutorService starts = Executors.newSingleThreadExecutor(work -> {
-        Thread thread = new Thread(work, "disk-looks");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Executor starts = Threads.queueing("disk-looks", Threads.ONE_PER_DISK);
 
     /** @param program the qf-lane binary */
     public DiskReader(Path program, Consumer<Observation> sink) {
-        this.program = program;
+        this.program = program.toAbsolutePath();
         this.sink = sink;
     }
 
@@ -44,25 +41,16 @@ public final class DiskReader {
     private void start(LookAtDisk command) {
         List<String> words =
                 List.of(program.toString(), "--storage", command.storage().value(), "--path", command.path(), "--look");
-        try {
-            Process process = new ProcessBuilder(words)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            Future<?> unused = process.onExit().thenAccept(ended -> sink.accept(read(command, ended)));
+        try (InputStream out = Program.isolated(words).stream("")) {
+            String line = new String(out.readNBytes(ANSWER_MAX), StandardCharsets.UTF_8).strip();
+            DiskLook result = switch (DiskState.parse(line).result()) {
+                case READ -> DiskLook.READ;
+                case FAILED -> DiskLook.LOST;
+                default -> DiskLook.UNKNOWN;
+            };
+            sink.accept(new DiskLooked(command.look(), result, line));
         } catch (IOException e) {
             sink.accept(new DiskLooked(command.look(), DiskLook.UNKNOWN, String.valueOf(e.getMessage())));
-        }
-    }
-
-    /** Its one line waits in the pipe. */
-    private static DiskLooked read(LookAtDisk command, Process ended) {
-        try (InputStream out = ended.getInputStream()) {
-            String line = new String(out.readNBytes(ANSWER_MAX), StandardCharsets.UTF_8).strip();
-            DiskLook result =
-                    line.equals("read") ? DiskLook.READ : line.startsWith("lost ") ? DiskLook.LOST : DiskLook.UNKNOWN;
-            return new DiskLooked(command.look(), result, line);
-        } catch (IOException e) {
-            return new DiskLooked(command.look(), DiskLook.UNKNOWN, String.valueOf(e.getMessage()));
         }
     }
 }

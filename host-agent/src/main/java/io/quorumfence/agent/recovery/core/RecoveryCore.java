@@ -242,8 +242,11 @@ public final class RecoveryCore {
     /** The flaws of these VMs' parts. It reads no state of the core, so other threads need not wait for it. */
     public static List<RecoveryCalls.Finding> findings(List<VmEntry> vms, Function<Part, Part.Sight> sights) {
         return parts(vms).stream()
-                .flatMap(part -> part.flawIn(sights.apply(part)).stream()
-                        .map(flaw -> new RecoveryCalls.Finding(part.key(), flaw)))
+                .flatMap(part -> {
+                    Part.Sight sight = sights.apply(part);
+                    return part.flawIn(sight).stream()
+                            .map(flaw -> new RecoveryCalls.Finding(part.key(), flaw, sight.why()));
+                })
                 .distinct()
                 .toList();
     }

@@ -150,9 +150,9 @@ public final class VmStarter {
         Machine machine = Objects.requireNonNull(job.entry.machine());
         boolean isNamed = catalog.entries().policy(job.entry).hostsOrDefault().contains(self);
         for (Part part : machine.partsOn(self)) {
-            Optional<Part.Flaw> flaw = part.flawIn(sights.getOrDefault(part.need(), Part.Sight.of(Part.Flaw.HUNG)))
-                    .filter(any -> any != Part.Flaw.SLOW);
-            Optional<String> objection = flaw.flatMap(found -> part.objection(found, isNamed));
+            Part.Sight sight = sights.getOrDefault(part.need(), Part.Sight.of(Part.Flaw.HUNG));
+            Optional<Part.Flaw> flaw = part.flawIn(sight).filter(any -> any != Part.Flaw.SLOW);
+            Optional<String> objection = flaw.flatMap(found -> part.objection(found, isNamed, sight.why()));
             if (objection.isPresent()) {
                 return fail(order, Kind.REFUSED, self + " " + objection.get(), nowNs);
             }

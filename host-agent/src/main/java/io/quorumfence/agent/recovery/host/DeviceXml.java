@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Use;
 import io.quorumfence.model.recovery.Vitals;

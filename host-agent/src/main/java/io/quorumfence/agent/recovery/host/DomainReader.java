@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Hypervisor.Description;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
 import io.quorumfence.model.recovery.Part;

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
-import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
@@ -25,7 +25,7 @@ record FirmwareHome(FileSeal seal, Map<VmId, String> variables) {
             }
         }
         if (!files.isEmpty()) {
-            install.put(files, seal, new Identities(Mounts.read(), BlockDevices.OF_HOST), keepsExisting);
+            install.put(files, seal, Identities.read(), keepsExisting);
         }
     }
 }

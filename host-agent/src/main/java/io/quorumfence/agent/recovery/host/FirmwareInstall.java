@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;

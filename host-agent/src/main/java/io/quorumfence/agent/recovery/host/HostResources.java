@@ -1,6 +1,9 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.DiskState;
+import io.quorumfence.agent.host.disk.Disks;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Flaw;
@@ -39,13 +42,14 @@ public final class HostResources {
     private final Executor threads;
     private final Runnable changed;
     private final Checksums checksums;
+    private final Disks disks;
     private final Map<Path, MountProbe> probes = new ConcurrentHashMap<>();
     private volatile Map<String, MountProbe> probeOfPath = Map.of();
     private volatile Set<String> others = Set.of();
     private volatile Set<String> bridgeless = Set.of();
     private volatile boolean hasSiteHook;
     private volatile Map<String, Optional<Place>> places = Map.of();
-    private volatile Identities identities = new Identities(new Mounts(List.of()), BlockDevices.OF_HOST);
+    private volatile Identities identities = new Identities(new Mounts(List.of()));
 
     /** Memory in MiB. Free huge pages count as available. */
     public record Memory(long totalMiB, long availableMiB) {}
@@ -57,6 +61,11 @@ public final class HostResources {
 
     /** @param changed called when something has been identified for the first time */
     public HostResources(Executor threads, Runnable changed) {
+        this(threads, changed, new Disks());
+    }
+
+    public HostResources(Executor threads, Runnable changed, Disks disks) {
+        this.disks = disks;
         this.threads = threads;
         this.changed = changed;
         checksums = new Checksums(threads, changed);
@@ -64,6 +73,10 @@ public final class HostResources {
 
     Executor threads() {
         return threads;
+    }
+
+    public Disks disks() {
+        return disks;
     }
 
     public static Memory memory() throws IOException {
@@ -112,7 +125,31 @@ public final class HostResources {
 
     /** What the latest probe found, for comparing it with the part. Does not block. */
     public Sight sight(Part part) {
-        return sight(part, false);
+        Sight sight = sight(part, false);
+        return path(part.need())
+                .flatMap(disks::latest)
+                .map(state -> with(sight, state))
+                .orElse(sight);
+    }
+
+    static Sight with(Sight sight, DiskState state) {
+        return state.isUsable()
+                        || sight.flaw().filter(flaw -> flaw != Flaw.SLOW).isPresent()
+                ? sight
+                : new Sight(Optional.of(Flaw.UNUSABLE), sight.ids(), state.whyNot());
+    }
+
+    /** Begins to check those of these images about which a probe says too little. */
+    public void checkImages(Set<String> needs) {
+        Map<String, MountProbe> known = probeOfPath;
+        List<String> paths = needs.stream()
+                .flatMap(need -> path(need).stream())
+                .filter(path -> Optional.ofNullable(known.get(path))
+                        .flatMap(probe -> probe.find(path))
+                        .filter(file -> disks.needsCheck(path, file.look()))
+                        .isPresent())
+                .toList();
+        disks.check(identities, paths, threads);
     }
 
     /** The same for the parts of a VM of this host, by need. A checksum is of use only if its disks are shared. */
@@ -209,7 +246,7 @@ public final class HostResources {
         found.removeAll(bridgeless);
         others = found;
         Mounts mounts = Mounts.read();
-        identities = new Identities(mounts, BlockDevices.OF_HOST);
+        identities = new Identities(mounts);
         Map<Path, List<String>> byMount = byMount(
                 mounts,
                 needs.stream()

@@ -6,6 +6,7 @@ import io.quorumfence.agent.host.DomainStatus;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Hypervisor.End;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
@@ -55,7 +56,7 @@ public final class LibvirtHypervisor implements Hypervisor {
     private final List<DriverListing> drivers;
     private final Map<VmId, End> ends = new ConcurrentHashMap<>();
     private Map<VmId, DomainStatus> states = Map.of();
-    private Identities identities = new Identities(new Mounts(List.of()), BlockDevices.OF_HOST);
+    private Identities identities = new Identities(new Mounts(List.of()));
 
     private static final class Known {
         final DomainReader reader;
@@ -102,7 +103,7 @@ public final class LibvirtHypervisor implements Hypervisor {
     public Map<VmId, Active> list() throws IOException {
         states = libvirt.call(client -> client.statuses(LibvirtClient.ALL)).stream()
                 .collect(Collectors.toMap(DomainStatus::vm, state -> state));
-        identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
+        identities = Identities.read();
         files.renew();
         domains.keySet().retainAll(states.keySet());
         vmOfName.values().retainAll(states.keySet());

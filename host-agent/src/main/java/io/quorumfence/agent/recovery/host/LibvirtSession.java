@@ -5,7 +5,7 @@ import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.DomainStatus;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
-import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
@@ -135,7 +135,7 @@ final class LibvirtSession implements Hypervisor.Session {
             throw new IOException("the VM may have been paused since its last migration, and qemu would then crash in"
                     + " another one; run virsh resume first");
         }
-        Identities identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
+        Identities identities = Identities.read();
         boolean sharesTpm = FirmwareState.tpmStates(live).anyMatch(identities::isShared);
         boolean isPersistent = domain.isPersistent() == 1;
         prepareDestination(uri, vm, live, isPersistent);

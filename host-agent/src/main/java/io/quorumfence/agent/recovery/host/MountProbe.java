@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
-import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.FileLooks;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ final class MountProbe {
     static Map<String, Found> look(Path mount, List<String> paths, Runnable answered) throws IOException {
         Map<String, FileLooks.Look> looks = FileLooks.look(mount, paths, answered);
         // Read afterwards, because the look may have set off the automounter.
-        Identities identities = new Identities(Mounts.read(), BlockDevices.OF_HOST);
+        Identities identities = Identities.read();
         return looks.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, file -> new Found(file.getValue(), identities.of(file.getValue()))));

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.disk.FileLooks;
 import io.quorumfence.model.recovery.Machine;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,15 +1,11 @@
 package io.quorumfence.agent.recovery.host;
 
-import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.Identities;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Names a disk by what is the same on all hosts that share it. It reads the mount table and sysfs and never the disk,
- * so it works while the disk fails or hangs.
- */
+/** The released view of {@link Identities}. */
 public final class SharedIds {
     private final Identities identities;
 
@@ -19,7 +15,7 @@ public final class SharedIds {
 
     /** As the host's mounts are now. */
     public static SharedIds read() throws IOException {
-        return new SharedIds(new Identities(Mounts.read(), BlockDevices.OF_HOST));
+        return new SharedIds(Identities.read());
     }
 
     /** The path without the symbolic links of local file systems. */
@@ -29,17 +25,6 @@ public final class SharedIds {
 
     /** Empty for a local disk. */
     public List<String> of(String path) {
-        Path real = resolve(path);
-        if (!real.startsWith("/dev") || !identities.mounts().covering(real).isLocal()) {
-            return identities.byPlace(real);
-        }
-        try {
-            long device = (Long) Files.getAttribute(real, "unix:rdev");
-            long major = ((device >>> 8) & 0xfff) | ((device >>> 32) & 0xfffff000L);
-            long minor = (device & 0xff) | ((device >>> 12) & 0xffffff00L);
-            return identities.devices().id(major + ":" + minor).stream().toList();
-        } catch (IOException e) {
-            return List.of();
-        }
+        return identities.byPlace(path);
     }
 }

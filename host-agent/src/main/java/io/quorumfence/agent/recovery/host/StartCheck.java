@@ -1,6 +1,8 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.DiskState;
+import io.quorumfence.agent.host.disk.FileLooks;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
@@ -67,6 +69,7 @@ public final class StartCheck {
                 disks.put(path, file.look());
             }
         });
+        checkImages(paths, files, sights);
         parts.forEach(
                 part -> sights.computeIfPresent(part.need(), (need, sight) -> resources.beforeStart(part, sight)));
         Set<String> accounted =
@@ -76,6 +79,20 @@ public final class StartCheck {
         return new Result(
                 sights,
                 overlays.find(disks, directories, accounted, leftovers, askedNs).map(Path::toString));
+    }
+
+    private void checkImages(Map<Part, String> paths, Map<String, MountProbe.Found> files, Map<String, Sight> sights)
+            throws IOException {
+        Map<String, String> images = new HashMap<>();
+        paths.forEach((part, path) -> {
+            MountProbe.Found file = files.get(path);
+            if (isImage(part) && file != null && resources.disks().needsCheck(path, file.look())) {
+                images.put(part.need(), path);
+            }
+        });
+        Map<String, DiskState> states = resources.disks().await(images.values(), resources.threads());
+        images.forEach((need, path) -> sights.computeIfPresent(
+                need, (any, sight) -> HostResources.with(sight, states.getOrDefault(path, DiskState.UNKNOWN))));
     }
 
     private static Map<String, Place> volumes(Hypervisor hypervisor, List<Part> parts) throws IOException {

@@ -4,6 +4,7 @@ import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry;
@@ -107,7 +108,7 @@ public record StartImages(String name, List<Part> images) {
             List<String> paths, HookDisks.Start start, HostResources resources)
             throws IOException, InterruptedException {
         Mounts mounts = Mounts.read();
-        Identities identities = new Identities(mounts, BlockDevices.OF_HOST);
+        Identities identities = new Identities(mounts);
         Map<String, List<String>> ids = new HashMap<>();
         for (String path : paths) {
             identities.ofResolved(start.resolve(path)).ifPresent(found -> ids.put(path, found));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
@@ -36,8 +37,7 @@ class FirmwareStateTest {
 
     private static Identities identities(String shared) {
         return new Identities(
-                Mounts.parse("1 0 8:1 / / rw - ext4 a rw\n2 1 0:9 / " + shared + " rw - nfs4 nas:/tpm rw"),
-                BlockDevices.OF_HOST);
+                Mounts.parse("1 0 8:1 / / rw - ext4 a rw\n2 1 0:9 / " + shared + " rw - nfs4 nas:/tpm rw"));
     }
 
     @BeforeEach

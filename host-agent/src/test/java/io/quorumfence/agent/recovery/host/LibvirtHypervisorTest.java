@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.disk.IdentitiesTest;
 import io.quorumfence.agent.probe.libvirt.LibvirtConnection;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;

@@ -1,4 +1,4 @@
-package io.quorumfence.agent.vmdisk;
+package io.quorumfence.agent.host.disk;
 
 import io.quorumfence.agent.vmdisk.core.ReadResult;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.quorumfence.agent.recovery.host;
+package io.quorumfence.agent.host.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,16 +13,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which files and devices are the same on two hosts. The sysfs here is written after the kernel's layout. */
-class IdentitiesTest {
+public class IdentitiesTest {
     @TempDir
     private Path root;
 
-    static Mounts mounts(String inside, String mount) {
+    public static Mounts mounts(String inside, String mount) {
         return Mounts.parse("1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 8:16 " + inside + " /pool rw shared:2 - " + mount);
     }
 
     private List<String> ids(Mounts mounts) {
-        return new Identities(mounts, new BlockDevices(root))
+        return new Identities(mounts, root)
                 .of(new FileLooks.Look(Path.of("/pool/a b"), 0x8000, "77", 1, 0, "0:0", "f5"));
     }
 
@@ -56,13 +56,13 @@ class IdentitiesTest {
     @Test
     void followsALinkToASharedMount() throws IOException {
         Path link = Files.createSymbolicLink(root.resolve("images"), Path.of("/pool/images"));
-        assertThat(new Identities(mounts("/", "nfs4 nas:/vms rw"), new BlockDevices(root)).byName(link + "/a.raw"))
+        assertThat(new Identities(mounts("/", "nfs4 nas:/vms rw"), root).byName(link + "/a.raw"))
                 .containsExactly("export nas:/vms/images/a.raw");
     }
 
     @Test
     void identifiesBlockDevicesDownToTheirDisks() throws IOException {
-        BlockDevices devices = new BlockDevices(root);
+        Identities devices = new Identities(new Mounts(List.of()), root);
         Path disk = device("8:16", "sdb", "device/wwid", "naa.6001");
         device("8:18", "sdb/sdb2", "partition", "2");
         Path virtual = device("8:32", "sdc", "device/wwid", "t10.ATA QEMU HARDDISK QM00001");
@@ -73,13 +73,13 @@ class IdentitiesTest {
         write(root.resolve("run/udev/data/b147:1000"), "S:drbd/by-disk/x\nS:drbd/by-res/cs-1/0\n");
         device("7:0", "loop0", "dev", "7:0");
 
-        assertThat(devices.id("8:18")).contains("wwid naa.6001 partition 2");
-        assertThat(devices.id("253:0")).contains("mapped LVM-abc on wwid naa.6001");
-        assertThat(devices.id("253:1")).contains("wwid mpath-36001");
-        assertThat(devices.id("147:1000")).contains("drbd cs-1/0");
-        assertThat(devices.id("7:0")).isEmpty();
+        assertThat(devices.device("8:18").ids()).containsExactly("wwid naa.6001 partition 2");
+        assertThat(devices.device("253:0").ids()).containsExactly("mapped LVM-abc on wwid naa.6001");
+        assertThat(devices.device("253:1").ids()).containsExactly("wwid mpath-36001");
+        assertThat(devices.device("147:1000").ids()).containsExactly("drbd cs-1/0");
+        assertThat(devices.device("7:0").ids()).isEmpty();
         Files.createSymbolicLink(volume.resolve("slaves/sdc"), virtual);
-        assertThat(devices.id("253:0")).isEmpty();
+        assertThat(devices.device("253:0").ids()).isEmpty();
     }
 
     private Path device(String number, String name, String file, String text) throws IOException {

@@ -1,5 +1,6 @@
-package io.quorumfence.agent.recovery.host;
+package io.quorumfence.agent.host.disk;
 
+import io.quorumfence.agent.host.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -15,7 +16,7 @@ import java.util.Map;
  * Looks at files through child processes, because a hung mount must not hold a thread of the agent in the kernel.
  * Every call blocks for as long as the file system does.
  */
-final class FileLooks {
+public final class FileLooks {
     /** statfs goes first, because it reaches the server even while the attributes of all files are cached. */
     private static final String LOOK = """
             stat -f --printf '%i' -- "$0"; printf '\\0'
@@ -24,7 +25,7 @@ final class FileLooks {
             """;
 
     /** Defines {@code on FILE COMMAND...}, which tries again as the file's owner: an NFS server may not trust root. */
-    static final String AS_OWNER = """
+    public static final String AS_OWNER = """
             on() {
               owned=$1; shift
               "$@" || setpriv --reuid "$(stat -Lc %u "$owned")" --regid "$(stat -Lc %g "$owned")" --clear-groups "$@"
@@ -42,8 +43,9 @@ final class FileLooks {
      * @param device the major and minor number of a device
      * @param fileSystem the id that statfs gives
      */
-    record Look(Path real, int mode, String inode, long size, long modifiedNs, String device, String fileSystem) {
-        boolean isFile() {
+    public record Look(
+            Path real, int mode, String inode, long size, long modifiedNs, String device, String fileSystem) {
+        public boolean isFile() {
             return (mode & TYPE_BITS) == 0x8000;
         }
 
@@ -61,7 +63,7 @@ final class FileLooks {
      *
      * @param answered called when the file system has first answered
      */
-    static Map<String, Look> look(Path mount, List<String> paths, Runnable answered) throws IOException {
+    public static Map<String, Look> look(Path mount, List<String> paths, Runnable answered) throws IOException {
         String text;
         try (InputStream out = shell(LOOK, mount.toString(), paths)) {
             int first = out.read();
@@ -95,18 +97,14 @@ final class FileLooks {
         return found;
     }
 
-    static long nanos(String seconds) {
+    public static long nanos(String seconds) {
         return new BigDecimal(seconds).movePointRight(9).longValue();
     }
 
     /** The output of a script, which gets its words as arguments and never as code. */
-    static InputStream shell(String script, String zero, Collection<String> arguments) throws IOException {
+    public static InputStream shell(String script, String zero, Collection<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", "-c", script, zero));
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().put("LC_ALL", "C");
-        Process child = builder.start();
-        child.getOutputStream().close();
-        return child.getInputStream();
+        return Program.isolated(command).stream("");
     }
 }

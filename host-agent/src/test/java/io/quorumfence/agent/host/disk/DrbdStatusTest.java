@@ -1,4 +1,4 @@
-package io.quorumfence.agent.vmdisk;
+package io.quorumfence.agent.host.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The output is written after the manual and source of drbd-utils 9.34. No real DRBD produced it. */
-class DrbdStatusTest {
-    static String output(String resource, String device, String peerDisk) {
+public class DrbdStatusTest {
+    public static String output(String resource, String device, String peerDisk) {
         return """
                 exists resource name:other role:Secondary suspended:no force-io-failures:no may_promote:yes
                 exists device name:other volume:0 minor:100 backing_dev:/dev/vg/o disk:UpToDate client:no quorum:yes

@@ -1,0 +1,137 @@
+package io.quorumfence.agent.host.disk;
+
+import io.quorumfence.agent.vmdisk.core.DiskSource;
+import io.quorumfence.agent.vmdisk.core.ReadResult;
+import io.quorumfence.cause.Causes;
+import io.quorumfence.config.CellConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Answers whether this host can use a disk now, and if not, why. The disk watch, placement, drains and starts share
+ * one object, so each sees what the others have found. Each caller brings its own threads. Thread-safe.
+ */
+public final class Disks {
+    private static final long HANG_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long KEPT_NS = TimeUnit.MINUTES.toNanos(5);
+
+    /** A setting of a storage that hinders a failover. */
+    public record Advice(boolean isSerious, String text, String remedy) {}
+
+    private record Check(long begunNs, CompletableFuture<DiskState> answer, Optional<DiskState> before) {
+        Optional<DiskState> state(long nowNs) {
+            return answer.isDone()
+                    ? Optional.of(answer.join())
+                    : nowNs - begunNs > HANG_NS ? Optional.of(DiskState.HUNG) : before;
+        }
+    }
+
+    private final DiskPrograms programs;
+    private final Map<String, Check> checks = new ConcurrentHashMap<>();
+
+    /** With the installed programs. */
+    public Disks() {
+        this(Map.of());
+    }
+
+    /** @param programs the files that replace installed programs, by names such as {@code qf-lane} */
+    public Disks(Map<String, Path> programs) {
+        this.programs = new DiskPrograms(programs);
+    }
+
+    /** What the latest check found; empty before the first answer. Does not block. */
+    public Optional<DiskState> latest(String path) {
+        return Optional.ofNullable(checks.get(path)).flatMap(check -> check.state(System.nanoTime()));
+    }
+
+    /**
+     * Whether a host that does not run the VM has to check its disk too. The node of a dead device looks sound. For a
+     * file, {@link FileLooks} reaches the server, whereas opening it could disturb the VM or win an NFS delegation.
+     */
+    public boolean needsCheck(String path, FileLooks.Look look) {
+        return look.isBlockDevice()
+                || latest(path).filter(state -> !state.isUsable()).isPresent();
+    }
+
+    /**
+     * Begins to check the disks, and never waits for one. A disk has one check at a time, so hangs do not pile up.
+     *
+     * @param paths absolute
+     * @return by path; each completes when its own check ends
+     */
+    public Map<String, CompletableFuture<DiskState>> check(
+            Identities host, Collection<String> paths, Executor threads) {
+        long nowNs = System.nanoTime();
+        checks.values().removeIf(check -> check.answer.isDone() && nowNs - check.begunNs > KEPT_NS);
+        Map<String, CompletableFuture<DiskState>> answers = new HashMap<>();
+        Map<StorageKind, List<Map.Entry<Disk, Check>>> due = new HashMap<>();
+        paths.stream()
+                .distinct()
+                .collect(Collectors.toMap(path -> path, host::locate))
+                .forEach((path, disk) -> {
+                    Check fresh = new Check(nowNs, new CompletableFuture<>(), latest(path));
+                    Check current = checks.merge(path, fresh, (old, next) -> old.answer.isDone() ? next : old);
+                    answers.put(path, current.answer);
+                    if (current.equals(fresh)) {
+                        due.computeIfAbsent(disk.kind(), kind -> new ArrayList<>())
+                                .add(Map.entry(disk, fresh));
+                    }
+                });
+        due.forEach((kind, batch) -> begin(kind, batch, threads));
+        return answers;
+    }
+
+    private void begin(StorageKind kind, List<Map.Entry<Disk, Check>> batch, Executor threads) {
+        List<Disk> disks = batch.stream().map(Map.Entry::getKey).toList();
+        // A pool that refuses the task fails this stage too, so no check stays open.
+        var unused = CompletableFuture.completedFuture(kind)
+                .thenRunAsync(
+                        () -> kind.check(
+                                disks,
+                                programs,
+                                (state, i) -> batch.get(i).getValue().answer.complete(state)),
+                        threads)
+                .exceptionally(failure -> {
+                    DiskState failed = new DiskState(ReadResult.UNKNOWN, "its check failed: " + Causes.of(failure));
+                    batch.forEach(one -> one.getValue().answer.complete(failed));
+                    return null;
+                });
+    }
+
+    /** Checks the disks, and blocks until each has answered or counts as hung. */
+    public Map<String, DiskState> await(Collection<String> paths, Executor threads) throws IOException {
+        Map<String, CompletableFuture<DiskState>> answers = check(Identities.read(), paths, threads);
+        answers.replaceAll(
+                (path, answer) -> answer.copy().completeOnTimeout(DiskState.HUNG, HANG_NS, TimeUnit.NANOSECONDS));
+        return answers.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, one -> one.getValue().join()));
+    }
+
+    /** Checks an image through librbd. Blocks. */
+    public DiskState checkRbd(String image, DiskSource.Ceph ceph, String key) {
+        return LibRbd.check(image, ceph, key, programs);
+    }
+
+    /** Makes a disk that is {@link ReadResult#FROZEN} fail the requests that it holds. Blocks. */
+    public void failRequests(String path) throws IOException {
+        DrbdDevice.failRequests(Identities.read().locate(path), programs);
+    }
+
+    /** Blocks, but does not touch the disk. */
+    public List<Advice> advice(Identities host, String path, CellConfig cell) {
+        Disk disk = host.locate(path);
+        return disk.kind().advice(disk, cell, programs);
+    }
+}

@@ -1,0 +1,41 @@
+package io.quorumfence.agent.host.disk;
+
+import io.quorumfence.agent.host.Mounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** A file that any of several servers offers, with the same inode number on all clients. */
+final class DistributedFile implements StorageKind {
+    private static final Set<String> TYPES = Set.of(
+            "ceph",
+            "fuse.ceph-fuse",
+            "fuse.glusterfs",
+            "gpfs",
+            "lustre",
+            "beegfs",
+            "fuse.mfs",
+            "fuse.juicefs",
+            "wekafs");
+
+    @Override
+    public boolean holds(Disk disk) {
+        return TYPES.contains(disk.mount().type());
+    }
+
+    @Override
+    public List<String> ids(Disk disk) {
+        Mounts.Mount mount = disk.mount();
+        FileLooks.Look file = disk.look();
+        List<String> ids = new ArrayList<>(PlainFile.exports(disk));
+        if (file == null) {
+            ids.add(mount.type() + " " + mount.source() + " " + mount.inside(disk.path()));
+        } else {
+            // Only Ceph's kernel client shows an id of the cluster.
+            String cluster = mount.type().equals("ceph") ? file.fileSystem() : "";
+            ids.add(mount.type() + " " + cluster + " inode " + file.inode() + " "
+                    + disk.path().getFileName());
+        }
+        return ids;
+    }
+}

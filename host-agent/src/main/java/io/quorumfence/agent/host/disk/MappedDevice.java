@@ -1,0 +1,31 @@
+package io.quorumfence.agent.host.disk;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A multipath device, a logical volume, or another device of the device mapper. */
+final class MappedDevice implements StorageKind {
+
+    @Override
+    public boolean holds(Disk disk) {
+        return disk.deviceName().startsWith("dm-");
+    }
+
+    @Override
+    public List<String> ids(Disk disk) {
+        String uuid = disk.attribute("dm/uuid");
+        if (uuid.startsWith("mpath-")) {
+            return List.of("wwid " + uuid);
+        }
+        // Hosts that were cloned have volumes of the same UUID, so the disks below count too.
+        List<List<String>> below = disk.below().stream().map(Disk::ids).toList();
+        if (uuid.isEmpty() || below.isEmpty() || below.contains(List.of())) {
+            return List.of();
+        }
+        return List.of(below.stream()
+                .flatMap(List::stream)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", ", "mapped " + uuid + " on ", "")));
+    }
+}

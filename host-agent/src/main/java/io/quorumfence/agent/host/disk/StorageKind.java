@@ -1,0 +1,35 @@
+package io.quorumfence.agent.host.disk;
+
+import io.quorumfence.config.CellConfig;
+import java.util.List;
+import java.util.function.ObjIntConsumer;
+
+/** All that the agent knows about one kind of storage for VM disks. A new kind is a class and its place in ALL. */
+interface StorageKind {
+    /** A disk belongs to the first kind that holds it. */
+    List<StorageKind> ALL = List.of(
+            new Partition(),
+            new MappedDevice(),
+            new KernelRbd(),
+            new DrbdDevice(),
+            new Lun(),
+            new SharedDiskFile(),
+            new DistributedFile(),
+            new NfsFile(),
+            new PlainFile());
+
+    boolean holds(Disk disk);
+
+    /** What is the same on every host that shares the disk; empty for a local one. Must not touch the disk. */
+    List<String> ids(Disk disk);
+
+    /** Answers once for each disk, by its index, as soon as its own check ends. Blocks until all have ended. */
+    default void check(List<Disk> disks, DiskPrograms programs, ObjIntConsumer<DiskState> answer) {
+        programs.readFirstBlocks(disks, answer);
+    }
+
+    /** The settings of this disk's storage that hinder a failover. May run programs. */
+    default List<Disks.Advice> advice(Disk disk, CellConfig cell, DiskPrograms programs) {
+        return List.of();
+    }
+}
