@@ -22,10 +22,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code qf cell disarm}, {@code qf cell arm}: each agent by itself, so no quorum and no coordinator is needed. And who
@@ -42,22 +40,12 @@ import picocli.CommandLine.Spec;
             MemberCommands.AddHost.class,
             MemberCommands.RemoveHost.class
         })
-final class CellCommand implements Runnable {
+final class CellCommand {
     private static final long LIMIT_MS = 10_000;
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "say what to do with the cell: hold, disarm, arm, add-host or remove-host");
-    }
 
     Qf qf() {
         return qf;

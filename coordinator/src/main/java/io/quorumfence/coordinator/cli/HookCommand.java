@@ -6,28 +6,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code qf hook status}: whether libvirt starts VMs under claims only, on every host. */
 @Command(name = "hook", description = "The libvirt hook on the hosts.", subcommands = HookCommand.Status.class)
-final class HookCommand implements Runnable {
+final class HookCommand {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do: status");
-    }
 
     /** One line a host, what it refused last, and the verdict. */
     @Command(

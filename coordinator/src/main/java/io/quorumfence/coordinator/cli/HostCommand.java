@@ -4,13 +4,10 @@ import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code qf host show|release|confirm-dead|evacuate HOST}. */
 @Command(
@@ -24,21 +21,10 @@ import picocli.CommandLine.Spec;
             DrainCommands.Drain.class,
             DrainCommands.Resume.class
         })
-final class HostCommand implements Runnable {
+final class HostCommand {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(),
-                "say what to do with the host: show, drain, resume, release, confirm-dead or evacuate");
-    }
 
     /** Everything that is known of one host, and who knows it. */
     @Command(name = "show", description = "Shows a host's lease, storages and VMs, and how each peer sees it.")

@@ -7,29 +7,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code qf permit end ID}. */
 @Command(name = "permit", description = "One permit.", subcommands = PermitCommand.End.class)
-final class PermitCommand implements Runnable {
+final class PermitCommand {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do with the permit: end");
-    }
 
     /** For a start that has failed. */
     @Command(

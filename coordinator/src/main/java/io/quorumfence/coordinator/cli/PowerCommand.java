@@ -5,28 +5,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code qf power status}: what the fence devices said when hosts looked at them last. */
 @Command(name = "power", description = "The hosts' fence devices.", subcommands = PowerCommand.Status.class)
-final class PowerCommand implements Runnable {
+final class PowerCommand {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do: status");
-    }
 
     /** One line for each host and each that asked its devices. */
     @Command(

@@ -119,6 +119,10 @@ public final class Qf implements Runnable {
     private static int wrongUsage(CommandLine.ParameterException why, String[] args) {
         CommandLine at = why.getCommandLine();
         String line = String.valueOf(why.getMessage()).replaceAll("\\s+", " ");
+        if (line.equals("Missing required subcommand")) {
+            line = "say what to do with the " + at.getCommandName() + ": "
+                    + String.join(", ", at.getSubcommands().keySet());
+        }
         at.getErr().println("qf: " + line + "; see " + at.getCommandSpec().qualifiedName() + " --help");
         return Exit.USAGE;
     }

@@ -11,13 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code qf vm list|class}: which VMs are of another class than protected. */
 @Command(
@@ -31,20 +28,10 @@ import picocli.CommandLine.Spec;
             VmRecoveryCommands.Retry.class,
             VmRecoveryCommands.Forget.class
         })
-final class VmCommand implements Runnable {
+final class VmCommand {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "say what to do: list, class, policy, retry or forget");
-    }
 
     private static String awaited(List<String> hosts) {
         return Text.after("waits for ", String.join(", ", hosts));
