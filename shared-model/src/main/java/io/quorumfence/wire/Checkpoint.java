@@ -1,9 +1,7 @@
 package io.quorumfence.wire;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.quorumfence.model.Sha256;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,15 +22,7 @@ public final class Checkpoint {
 
     Checkpoint(byte[] bytes) {
         this.bytes = bytes;
-        id = bytes.length == 0 ? NONE : new Id(bytes.length, sha256(bytes));
-    }
-
-    private static String sha256(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        id = bytes.length == 0 ? NONE : new Id(bytes.length, Sha256.hex(bytes));
     }
 
     static Checkpoint none() {

@@ -1,8 +1,8 @@
 package io.quorumfence.wire;
 
+import io.quorumfence.model.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -89,7 +89,7 @@ public final class MacKey {
         private Hashes() {}
 
         static long ofName(String kind, String name) {
-            byte[] digest = sha256(("quorumfence " + kind + " " + name).getBytes(StandardCharsets.UTF_8));
+            byte[] digest = Sha256.of(("quorumfence " + kind + " " + name).getBytes(StandardCharsets.UTF_8));
             return Payload.littleEndian(digest).getLong();
         }
 
@@ -98,15 +98,7 @@ public final class MacKey {
             byte[] text = new byte[prefix.length + secret.length];
             System.arraycopy(prefix, 0, text, 0, prefix.length);
             System.arraycopy(secret, 0, text, prefix.length, secret.length);
-            return Payload.littleEndian(sha256(text)).getInt();
-        }
-
-        private static byte[] sha256(byte[] text) {
-            try {
-                return MessageDigest.getInstance("SHA-256").digest(text);
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("this Java has no SHA-256", e);
-            }
+            return Payload.littleEndian(Sha256.of(text)).getInt();
         }
     }
 }

@@ -1,8 +1,6 @@
 package io.quorumfence.agent.journal;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.quorumfence.model.Sha256;
 
 /**
  * Where the chain stands: the number of the last line and its hash, which the next line carries.
@@ -18,10 +16,6 @@ record Chain(long seq, String hash) {
     }
 
     static String sha256(byte[] line) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(line));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return Sha256.hex(line);
     }
 }

@@ -4,11 +4,8 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Promise;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.quorumfence.model.Sha256;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -69,12 +66,12 @@ final class StateText {
                     .append(promise.recordVersion())
                     .append('\n');
         }
-        return text + PROMISES_END + sha256(text.toString()) + "\n";
+        return text + PROMISES_END + Sha256.hex(text.toString()) + "\n";
     }
 
     static List<Promise> promises(String text, UUID bootId) {
         int end = text.lastIndexOf(PROMISES_END);
-        if (end < 0 || !text.substring(end).equals(PROMISES_END + sha256(text.substring(0, end)) + "\n")) {
+        if (end < 0 || !text.substring(end).equals(PROMISES_END + Sha256.hex(text.substring(0, end)) + "\n")) {
             throw new IllegalArgumentException("its checksum does not match");
         }
         List<String> lines = text.substring(0, end).lines().toList();
@@ -107,15 +104,6 @@ final class StateText {
             return matcher.matches() ? OptionalLong.of(Long.parseLong(matcher.group(1))) : OptionalLong.empty();
         } catch (NumberFormatException e) {
             return OptionalLong.empty();
-        }
-    }
-
-    private static String sha256(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
         }
     }
 }

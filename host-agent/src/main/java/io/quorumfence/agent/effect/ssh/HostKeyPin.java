@@ -1,8 +1,7 @@
 package io.quorumfence.agent.effect.ssh;
 
 import io.quorumfence.model.HostId;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.quorumfence.model.Sha256;
 import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.Base64;
@@ -80,11 +79,6 @@ final class HostKeyPin implements HostKeyVerifier {
 
     /** As ssh-keygen -l prints it. */
     private static String fingerprint(byte[] key) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key);
-            return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(Sha256.of(key));
     }
 }

@@ -5,6 +5,7 @@ import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.config.SshTarget;
 import io.quorumfence.model.Proof;
+import io.quorumfence.model.Sha256;
 import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.LocalCommand.FenceBySsh;
 import io.quorumfence.model.observation.EffectObservation.HostKeyCompared;
@@ -12,9 +13,6 @@ import io.quorumfence.model.observation.EffectObservation.SshFinished;
 import io.quorumfence.model.observation.Observation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutorService;
@@ -154,12 +152,8 @@ public final class SshFencer implements AutoCloseable {
         if (said.length() == 0) {
             return "";
         }
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256").digest(said.toString().getBytes(StandardCharsets.ISO_8859_1));
-            return ", sha256 " + HexFormat.of().formatHex(digest).substring(0, HASH_CHARS);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return ", sha256 "
+                + Sha256.hex(said.toString().getBytes(StandardCharsets.ISO_8859_1))
+                        .substring(0, HASH_CHARS);
     }
 }

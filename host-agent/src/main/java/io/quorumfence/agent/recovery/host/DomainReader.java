@@ -5,13 +5,10 @@ import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Hypervisor.Description;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
+import io.quorumfence.model.Sha256;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,12 +63,7 @@ final class DomainReader {
 
     /** Empty for an empty text. */
     static String digest(String xml) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(xml.getBytes(StandardCharsets.UTF_8));
-            return xml.isEmpty() ? "" : HexFormat.of().formatHex(digest, 0, 16);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no SHA-256", e);
-        }
+        return xml.isEmpty() ? "" : Sha256.hex(xml).substring(0, 32);
     }
 
     Optional<Stored> stored() {
