@@ -3,8 +3,10 @@ package io.quorumfence.packages;
 import io.quorumfence.lab.ground.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -90,8 +92,7 @@ final class KernelCell {
                   </devices>
                 </domain>
                 END
-                virsh -q start %1$s""".formatted(
-                        vm, SystemdHost.uuidOf(vm), disk, isDevice ? "block" : "file", isDevice ? "dev" : "file"));
+                virsh -q start %1$s""".formatted(vm, UUID.randomUUID(), disk, isDevice ? "block" : "file", isDevice ? "dev" : "file"));
         awaitWriting(host, vm);
         awaitRecovery(vm, "running");
     }
@@ -115,7 +116,28 @@ final class KernelCell {
 
     /** Waits until the VM's object in /v1/recovery contains a text without single quotes. */
     void awaitRecovery(String vm, String text) {
-        host(1).await(get("/v1/recovery") + " | jq -c '.vms[] | select(.name == \"" + vm + "\")' | " + mentions(text));
+        host(1).await(outlook(vm) + " | " + mentions(text));
+    }
+
+    /** Waits until the VM runs, and would come back after the loss of its host. */
+    void awaitProtected(String vm) {
+        host(1).await(outlook(vm) + " | grep running | grep -v at-risk");
+    }
+
+    /** The VM's object in /v1/recovery. */
+    String recovery(String vm) {
+        return host(1).run(outlook(vm));
+    }
+
+    /** Cuts a host's power, and notes in commands.log how long each of its VMs takes to write on the other host. */
+    void failOver(SystemdHost from, SystemdHost to, String... vms) {
+        long begunNs = System.nanoTime();
+        from.powerOff();
+        for (String vm : vms) {
+            awaitWriting(to, vm);
+            to.note("failover of " + vm + ": "
+                    + Duration.ofNanos(System.nanoTime() - begunNs).toSeconds() + " s");
+        }
     }
 
     /** Waits until a page of the coordinator contains a text without single quotes. */
@@ -136,6 +158,10 @@ final class KernelCell {
                 for vm in $(virsh list --all --persistent --name); do virsh -q undefine $vm; done
                 for vm in $(virsh list --name); do virsh -q destroy $vm; done""");
         cell.awaitHealthy();
+    }
+
+    private static String outlook(String vm) {
+        return get("/v1/recovery") + " | jq -c '.vms[] | select(.name == \"" + vm + "\")'";
     }
 
     /** A Java command costs several seconds here. */

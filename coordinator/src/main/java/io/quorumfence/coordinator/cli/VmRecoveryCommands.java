@@ -102,7 +102,8 @@ final class VmRecoveryCommands {
                 names = "--force",
                 description =
                         "start a held VM from its last known definition, although its disks or definition may have"
-                                + " changed since; this can lose data")
+                                + " changed since; or let a VM that is not held start on an old DRBD replica;"
+                                + " this can lose data")
         private boolean force;
 
         @Override

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.vmdisk;
 
-import io.quorumfence.agent.host.disk.DiskState;
+import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.vmdisk.core.DiskCommand.Request;
@@ -75,10 +75,10 @@ final class DiskChecks {
     }
 
     private void giveUp(Request request) {
-        answer(request, DiskState.UNKNOWN, List.of());
+        answer(request, DiskAnswer.UNKNOWN, List.of());
     }
 
-    private void answer(Request request, DiskState state, List<String> ids) {
+    private void answer(Request request, DiskAnswer state, List<String> ids) {
         sink.accept(new DiskInput.ReadEnded(request.id(), state.result(), ids));
     }
 

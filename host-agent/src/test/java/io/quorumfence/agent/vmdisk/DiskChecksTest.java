@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.host.Threads;
-import io.quorumfence.agent.host.disk.DiskState;
+import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.host.disk.DrbdStatusTest;
 import io.quorumfence.agent.host.disk.Identities;
@@ -25,7 +25,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
@@ -91,7 +90,7 @@ class DiskChecksTest {
         new DiskChecks(disks, secret -> "", Runnable::run, answers::add).read(List.of(file(1, disk, false)));
 
         Part.Sight lost =
-                new Part.Sight(Optional.of(Part.Flaw.UNUSABLE), List.of(), "a read fails with Input/output error");
+                Part.Sight.present(List.of()).flawed(Part.Flaw.UNUSABLE, "a read fails with Input/output error");
         assertThat(resources.sight(part)).isEqualTo(lost);
         Hypervisor unused = new LibvirtHypervisor("test:///default", true, () -> {});
         assertThat(new StartCheck(resources)
@@ -113,13 +112,14 @@ class DiskChecksTest {
         var answers = disks.check(Identities.read(), List.of("/hung", "/sound"), Runnable::run);
 
         assertThat(answers.get("/hung")).isNotDone();
-        assertThat(answers.get("/sound")).isCompletedWithValue(new DiskState(ReadResult.READ, ""));
+        assertThat(answers.get("/sound")).isCompletedWithValue(new DiskAnswer(ReadResult.READ, ""));
     }
 
     @Test
     void theOutputOfAFailedDrbdsetupDoesNotCount() throws IOException {
         String sound = DrbdStatusTest.output("suspended:no", "disk:UpToDate quorum:yes", "UpToDate");
-        Disks disks = new Disks(Map.of("drbdsetup", script("drbdsetup", "echo '" + sound + "'; exit 20")));
+        Disks disks =
+                new Disks(Map.of("drbdsetup", script("drbdsetup", "echo '" + sound + "resource cs-1 {\n}'; exit 20")));
 
         assertThat(disks.await(List.of(DRBD.name()), Runnable::run).values())
                 .singleElement()
@@ -158,7 +158,8 @@ class DiskChecksTest {
 
     @Test
     void demotesOnlyADeviceThatIsStillFrozen() throws IOException {
-        Path drbdsetup = script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"");
+        Path drbdsetup =
+                script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"; printf 'resource cs-1 {\\n}\\n'");
         DiskChecks checks =
                 new DiskChecks(new Disks(Map.of("drbdsetup", drbdsetup)), secret -> "", Runnable::run, answers::add);
         Path output = dir.resolve("drbdsetup.out");
@@ -173,6 +174,7 @@ class DiskChecksTest {
 
         assertThat(next()).isEqualTo(ReadResult.FROZEN);
         assertThat(dir.resolve("drbdsetup.calls"))
-                .hasContent("events2 --now all\n".repeat(3) + "secondary --force cs-1");
+                .hasContent(
+                        "events2 --now all\nshow all\n" + "events2 --now all\n".repeat(2) + "secondary --force cs-1");
     }
 }

@@ -5,6 +5,7 @@ import static io.quorumfence.sim.script.RecoveryStage.VM;
 import static io.quorumfence.sim.script.RecoveryStage.attack;
 
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VolumeFact;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.VmSpec;
@@ -33,6 +34,9 @@ final class ImageAttacks {
                         ImageAttacks::unseenCommit),
                 attack("recovery-of-local-disk", "other hosts have a file of that name", 3, local, ImageAttacks::local),
                 attack("recovery-on-other-export", "a mount changes after the plan", ImageAttacks::otherExport),
+                attack("recovery-on-old-replica", "the VM's host wrote alone", ImageAttacks::oldReplica),
+                attack("recovery-on-short-volume", "only one host knows the new size", ImageAttacks::shortVolume),
+                attack("recovery-on-busy-volume", "the storage lets the dead host go late", ImageAttacks::busyVolume),
                 attack("recovery-of-reused-disk", "a new VM takes the disk of one that is down", ImageAttacks::reused));
     }
 
@@ -85,6 +89,31 @@ final class ImageAttacks {
         cell.crashOnDrainedHost();
         cell.mustHaveStarted(0, 5_000);
         cell.mustShow("blocked no-host");
+    }
+
+    private static void oldReplica(RecoveryStage cell) {
+        cell.domains(1).find(VolumeFact.CURRENT_REPLICAS, "h1,nas");
+        waitsFor(cell, VolumeFact.READ_REPLICAS, "h2,h3", "h3,nas");
+    }
+
+    private static void shortVolume(RecoveryStage cell) {
+        cell.domains(1).find(VolumeFact.SIZE, "1024");
+        waitsFor(cell, VolumeFact.SIZE, "512", "1024");
+    }
+
+    private static void busyVolume(RecoveryStage cell) {
+        waitsFor(cell, VolumeFact.BUSY, "h1 is Primary", "");
+    }
+
+    private static void waitsFor(RecoveryStage cell, VolumeFact fact, String bad, String good) {
+        Optional<VmSpec> last = cell.live();
+        cell.domains(2).find(fact, bad);
+        cell.domains(3).find(fact, bad);
+        cell.run(3_000);
+        cell.loseFirstHost();
+        cell.mustHaveStarted(0, 40_000);
+        cell.domains(3).find(fact, good);
+        cell.mustRunAs(last, 2 * RETURN_MS);
     }
 
     private static void reused(RecoveryStage cell) {

@@ -1,7 +1,9 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VolumeFact;
 import io.quorumfence.sim.world.VmChange.Kind;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +30,8 @@ public final class SimDomains implements VmEvents {
     public final Set<VmId> leavesDefinition = new TreeSet<>();
 
     /** Since when another export is mounted in place of the share. */
+    final Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
+
     long otherExportNs = Long.MAX_VALUE;
 
     /** When the host last shut down without a hook, so that libvirt-guests may start its VMs at the next boot. */
@@ -56,6 +60,12 @@ public final class SimDomains implements VmEvents {
 
     public boolean hasAutostart(VmId vm) {
         return autostart.contains(vm);
+    }
+
+    /** What this host finds out about the shared disks from now on. */
+    public void find(VolumeFact fact, String value) {
+        facts.put(fact, value);
+        facts.values().remove("");
     }
 
     public void mountOtherExport() {

@@ -200,7 +200,8 @@ final class SimRecoveryProcess {
     RecoveryCalls.Report report(RecoveryCalls.Cursor seen) {
         String trouble = core.isAnswering(host.nowNs()) ? "" : "gets no answer from libvirt";
         boolean hasOtherExport = recovery.domains(host).otherExportNs <= host.cell.time.nowNs() - PROBE_NS;
-        RecoveryCalls.Survey survey = core.survey(part -> SimImages.sight(part, hasOtherExport), host.nowNs());
+        RecoveryCalls.Survey survey = core.survey(
+                part -> SimImages.sight(part, hasOtherExport).with(recovery.domains(host).facts), host.nowNs());
         return new RecoveryCalls.Report(
                 since(seen),
                 new RecoveryCalls.Capacity(

@@ -69,7 +69,8 @@ final class SimScans {
     Map<String, Part.Sight> sights(List<Part> parts) {
         Map<String, Part.Sight> sights = new HashMap<>();
         boolean hasOtherExport = domains.otherExportNs <= host.cell.time.nowNs();
-        parts.forEach(part -> sights.put(part.need(), SimImages.sight(part, hasOtherExport)));
+        parts.forEach(part ->
+                sights.put(part.need(), SimImages.sight(part, hasOtherExport).with(Map.copyOf(domains.facts))));
         return sights;
     }
 

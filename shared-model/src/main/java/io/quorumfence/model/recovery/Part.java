@@ -2,6 +2,7 @@ package io.quorumfence.model.recovery;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -9,7 +10,7 @@ import java.util.Optional;
  *
  * @param need its kind and name, such as {@code path /srv/a.qcow2} or {@code network lan}
  * @param ids what identifies it on any host, such as an export, a WWID or a checksum. One common id makes two things
- *     the same. Without an id it is local to the VM's host
+ *     the same. Without an id it is local to the VM's host. The last ones may carry a {@link VolumeFact}
  */
 public record Part(String need, Use use, List<String> ids) {
     public static final String PATH = "path ";
@@ -59,7 +60,9 @@ public record Part(String need, Use use, List<String> ids) {
         /** Missing, on a host where the site has a libvirt hook that may make it at the start. */
         UNPREPARED,
         /** It is there, but its storage fails or is not ready. */
-        UNUSABLE
+        UNUSABLE,
+        /** It is sound, but only the site's libvirt hook can make it ready for qemu. */
+        CLOSED
     }
 
     /**
@@ -68,9 +71,17 @@ public record Part(String need, Use use, List<String> ids) {
      * @param flaw empty if it is there; never a result of comparing
      * @param why what its storage says about the flaw; may be empty
      */
-    public record Sight(Optional<Flaw> flaw, List<String> ids, String why) {
+    public record Sight(Optional<Flaw> flaw, List<String> ids, String why, Map<VolumeFact, String> facts) {
         public Sight(Optional<Flaw> flaw, List<String> ids) {
-            this(flaw, ids, "");
+            this(flaw, ids, "", Map.of());
+        }
+
+        public Sight flawed(Flaw found, String reason) {
+            return new Sight(Optional.of(found), ids, reason, facts);
+        }
+
+        public Sight with(Map<VolumeFact, String> found) {
+            return new Sight(flaw, ids, why, found);
         }
 
         public static Sight present(List<String> ids) {
@@ -141,6 +152,7 @@ public record Part(String need, Use use, List<String> ids) {
                                         + " name the hosts with qf vm policy --hosts)";
                     case OTHER_SERVER -> hostIsNamed ? null : "has " + need + " from another server";
                     case DIFFERENT -> "has something else under " + need;
+                    case CLOSED -> hostIsNamed ? null : "cannot open " + need;
                     case UNUSABLE -> use == Use.OPTIONAL ? null : "cannot use " + need;
                 });
     }

@@ -8,6 +8,7 @@ import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -60,8 +61,13 @@ final class HostFindings {
         if (machine != null && !isOlder()) {
             for (Part part : machine.partsOn(host)) {
                 Optional<String> objection = finding(part)
-                        .flatMap(found -> part.objection(
-                                found.exactFlaw(), isNamed, Objects.requireNonNullElse(found.why(), "")));
+                        .flatMap(found ->
+                                part.objection(found.exactFlaw(), isNamed, Objects.requireNonNullElse(found.why(), "")))
+                        .or(() -> move == Kind.MIGRATION
+                                ? VolumeFact.NO_MIGRATION
+                                        .of(part)
+                                        .map(why -> "cannot open " + part.need() + " while the VM runs: " + why)
+                                : Optional.empty());
                 if (objection.isPresent()) {
                     return objection;
                 }

@@ -2,7 +2,7 @@ package io.quorumfence.agent.effect.storage;
 
 import io.quorumfence.agent.host.Program;
 import io.quorumfence.agent.host.Threads;
-import io.quorumfence.agent.host.disk.DiskState;
+import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.model.DiskLook;
 import io.quorumfence.model.command.LocalCommand.LookAtDisk;
 import io.quorumfence.model.observation.EffectObservation.DiskLooked;
@@ -43,7 +43,7 @@ public final class DiskReader {
                 List.of(program.toString(), "--storage", command.storage().value(), "--path", command.path(), "--look");
         try (InputStream out = Program.isolated(words).stream("")) {
             String line = new String(out.readNBytes(ANSWER_MAX), StandardCharsets.UTF_8).strip();
-            DiskLook result = switch (DiskState.parse(line).result()) {
+            DiskLook result = switch (DiskAnswer.parse(line).result()) {
                 case READ -> DiskLook.READ;
                 case FAILED -> DiskLook.LOST;
                 default -> DiskLook.UNKNOWN;

@@ -1,11 +1,13 @@
 package io.quorumfence.agent.host.disk;
 
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,18 @@ record Disk(Path path, Mounts.Mount mount, @Nullable Path device, FileLooks.@Nul
     /** Empty for a file, and if the device has no such attribute in sysfs. */
     String attribute(String name) {
         return device == null ? "" : text(device.resolve(name));
+    }
+
+    /** Empty for a file, whose size its file system keeps current. */
+    Map<VolumeFact, String> size() {
+        String sectors = attribute("size");
+        return sectors.matches("[1-9]\\d*")
+                ? Map.of(
+                        VolumeFact.SIZE,
+                        Long.toString(512 * Long.parseLong(sectors)),
+                        VolumeFact.REFRESH,
+                        kind().refresh(this))
+                : Map.of();
     }
 
     /** The disk of a partition, or the disks of a mapped device. Empty if they are not known. */

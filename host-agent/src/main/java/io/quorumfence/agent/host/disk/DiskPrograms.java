@@ -65,17 +65,17 @@ final class DiskPrograms {
     }
 
     /** One process reads them all at once, so a disk that hangs delays no other. */
-    void readFirstBlocks(List<Disk> disks, ObjIntConsumer<DiskState> answer) {
+    void readFirstBlocks(List<Disk> disks, ObjIntConsumer<DiskAnswer> answer) {
         Set<String> open = IntStream.range(0, disks.size())
                 .mapToObj(Integer::toString)
                 .collect(Collectors.toCollection(HashSet::new));
         lane("--look-all", disks.stream().map(disk -> disk.path().toString()), line -> {
             String[] words = line.split(" ", 2);
             if (words.length == 2 && open.remove(words[0])) {
-                answer.accept(DiskState.parse(words[1]), Integer.parseInt(words[0]));
+                answer.accept(DiskAnswer.parse(words[1]), Integer.parseInt(words[0]));
             }
         });
-        open.forEach(index -> answer.accept(DiskState.UNKNOWN, Integer.parseInt(index)));
+        open.forEach(index -> answer.accept(DiskAnswer.UNKNOWN, Integer.parseInt(index)));
     }
 
     /** Has no deadline: while a read hangs, the VM's own writes may still land. */

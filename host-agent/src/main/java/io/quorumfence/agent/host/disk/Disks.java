@@ -29,11 +29,11 @@ public final class Disks {
     /** A setting of a storage that hinders a failover. */
     public record Advice(boolean isSerious, String text, String remedy) {}
 
-    private record Check(long begunNs, CompletableFuture<DiskState> answer, Optional<DiskState> before) {
-        Optional<DiskState> state(long nowNs) {
+    private record Check(long begunNs, CompletableFuture<DiskAnswer> answer, Optional<DiskAnswer> before) {
+        Optional<DiskAnswer> state(long nowNs) {
             return answer.isDone()
                     ? Optional.of(answer.join())
-                    : nowNs - begunNs > HANG_NS ? Optional.of(DiskState.HUNG) : before;
+                    : nowNs - begunNs > HANG_NS ? Optional.of(DiskAnswer.HUNG) : before;
         }
     }
 
@@ -51,7 +51,7 @@ public final class Disks {
     }
 
     /** What the latest check found; empty before the first answer. Does not block. */
-    public Optional<DiskState> latest(String path) {
+    public Optional<DiskAnswer> latest(String path) {
         return Optional.ofNullable(checks.get(path)).flatMap(check -> check.state(System.nanoTime()));
     }
 
@@ -70,11 +70,11 @@ public final class Disks {
      * @param paths absolute
      * @return by path; each completes when its own check ends
      */
-    public Map<String, CompletableFuture<DiskState>> check(
+    public Map<String, CompletableFuture<DiskAnswer>> check(
             Identities host, Collection<String> paths, Executor threads) {
         long nowNs = System.nanoTime();
         checks.values().removeIf(check -> check.answer.isDone() && nowNs - check.begunNs > KEPT_NS);
-        Map<String, CompletableFuture<DiskState>> answers = new HashMap<>();
+        Map<String, CompletableFuture<DiskAnswer>> answers = new HashMap<>();
         Map<StorageKind, List<Map.Entry<Disk, Check>>> due = new HashMap<>();
         paths.stream()
                 .distinct()
@@ -103,24 +103,32 @@ public final class Disks {
                                 (state, i) -> batch.get(i).getValue().answer.complete(state)),
                         threads)
                 .exceptionally(failure -> {
-                    DiskState failed = new DiskState(ReadResult.UNKNOWN, "its check failed: " + Causes.of(failure));
+                    DiskAnswer failed = new DiskAnswer(ReadResult.UNKNOWN, "its check failed: " + Causes.of(failure));
                     batch.forEach(one -> one.getValue().answer.complete(failed));
                     return null;
                 });
     }
 
     /** Checks the disks, and blocks until each has answered or counts as hung. */
-    public Map<String, DiskState> await(Collection<String> paths, Executor threads) throws IOException {
-        Map<String, CompletableFuture<DiskState>> answers = check(Identities.read(), paths, threads);
+    public Map<String, DiskAnswer> await(Collection<String> paths, Executor threads) throws IOException {
+        Map<String, CompletableFuture<DiskAnswer>> answers = check(Identities.read(), paths, threads);
         answers.replaceAll(
-                (path, answer) -> answer.copy().completeOnTimeout(DiskState.HUNG, HANG_NS, TimeUnit.NANOSECONDS));
+                (path, answer) -> answer.copy().completeOnTimeout(DiskAnswer.HUNG, HANG_NS, TimeUnit.NANOSECONDS));
         return answers.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, one -> one.getValue().join()));
     }
 
+    /** What may bring the disk with these ids to a host that lacks it; empty if nothing is known. */
+    public static String activation(List<String> ids, String path) {
+        return ids.stream()
+                .flatMap(id -> StorageKind.ALL.stream().flatMap(kind -> kind.activation(id, path).stream()))
+                .findFirst()
+                .orElse("");
+    }
+
     /** Checks an image through librbd. Blocks. */
-    public DiskState checkRbd(String image, DiskSource.Ceph ceph, String key) {
+    public DiskAnswer checkRbd(String image, DiskSource.Ceph ceph, String key) {
         return LibRbd.check(image, ceph, key, programs);
     }
 

@@ -1,7 +1,12 @@
 package io.quorumfence.agent.host.disk;
 
 import io.quorumfence.agent.vmdisk.core.ReadResult;
+import io.quorumfence.config.CellConfig;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,6 +15,7 @@ import org.slf4j.LoggerFactory;
 final class DrbdDevice implements StorageKind {
     private static final Logger LOG = LoggerFactory.getLogger(DrbdDevice.class);
     private static final String LINK = "S:drbd/by-res/";
+    private static final DiskAnswer NOT_SHOWN = new DiskAnswer(ReadResult.UNKNOWN, "drbdsetup does not show its state");
 
     @Override
     public boolean holds(Disk disk) {
@@ -27,15 +33,33 @@ final class DrbdDevice implements StorageKind {
     }
 
     @Override
-    public void check(List<Disk> disks, DiskPrograms programs, ObjIntConsumer<DiskState> answer) {
-        DrbdStatus status = status(programs);
+    public void check(List<Disk> disks, DiskPrograms programs, ObjIntConsumer<DiskAnswer> answer) {
+        Function<Disk, Optional<DrbdVolume>> volumes = volumes(programs);
         for (int i = 0; i < disks.size(); i++) {
-            ReadResult result = status.of(DrbdStatus.minor(disks.get(i).path()).orElseThrow());
-            String why = result == ReadResult.UNKNOWN
-                    ? "DRBD is suspended, or drbdsetup does not show its state"
-                    : "DRBD has no quorum or no current data";
-            answer.accept(new DiskState(result, result == ReadResult.READ ? "" : why), i);
+            answer.accept(volumes.apply(disks.get(i)).map(DrbdVolume::state).orElse(NOT_SHOWN), i);
         }
+    }
+
+    @Override
+    public Optional<String> activation(String id, String path) {
+        return id.startsWith("drbd ")
+                ? Optional.of("bring the DRBD resource up there, if need be without a disk (docs/drbd.md#linstor)")
+                : Optional.empty();
+    }
+
+    @Override
+    public List<Disks.Advice> advice(Disk disk, CellConfig cell, DiskPrograms programs) {
+        return volumes(programs).apply(disk).map(DrbdVolume::advice).orElse(List.of());
+    }
+
+    private static Function<Disk, Optional<DrbdVolume>> volumes(DiskPrograms programs) {
+        Map<String, DrbdOptions> options = DrbdOptions.parse(programs.output("drbdsetup", "show", "all"));
+        DrbdStatus status = status(programs);
+        String host = Disk.text(Path.of("/proc/sys/kernel/hostname"));
+        return disk -> DrbdStatus.minor(disk.path())
+                .flatMap(minor -> status.volume(minor)
+                        .flatMap(volume -> Optional.ofNullable(options.get(volume.resource()))
+                                .map(found -> new DrbdVolume(volume, status.of(minor), found, host))));
     }
 
     /** Makes a frozen volume fail the requests that it holds. Looks again first, because the quorum may be back. */

@@ -19,6 +19,7 @@ final class DrbdStatus {
     private static final class Resource {
         Map<String, String> fields = Map.of();
         final List<Map<String, String>> devices = new ArrayList<>();
+        final List<Map<String, String>> connections = new ArrayList<>();
         final List<Map<String, String>> peerDevices = new ArrayList<>();
     }
 
@@ -58,6 +59,7 @@ final class DrbdStatus {
         Resource resource = resources.computeIfAbsent(name, key -> new Resource());
         switch (words[1]) {
             case "resource" -> resource.fields = fields;
+            case "connection" -> resource.connections.add(fields);
             case "peer-device" -> resource.peerDevices.add(fields);
             case "device" -> {
                 resource.devices.add(fields);
@@ -71,6 +73,46 @@ final class DrbdStatus {
         return Optional.ofNullable(devices.get(minor)).map(device -> device.get("name"));
     }
 
+    /**
+     * One volume as this host sees it.
+     *
+     * @param isVersion9 false for DRBD 8.4, which has neither quorum nor automatic promotion
+     * @param disk DRBD's word for the state of the local replica
+     * @param peers the names of the connected peers whose replica is up to date; DRBD 8.4 does not know them
+     */
+    record Volume(
+            String resource,
+            boolean isVersion9,
+            boolean isPrimary,
+            boolean hasPrimaryPeer,
+            boolean mayPromote,
+            boolean hasQuorum,
+            String disk,
+            List<String> peers) {}
+
+    Optional<Volume> volume(String minor) {
+        Map<String, String> device = devices.getOrDefault(minor, Map.of());
+        return resourceOf(minor)
+                .map(resources::get)
+                .map(resource -> new Volume(
+                        device.getOrDefault("name", ""),
+                        device.containsKey("client") || device.containsKey("quorum"),
+                        "Primary".equals(resource.fields.get("role")),
+                        resource.connections.stream().anyMatch(peer -> "Primary".equals(peer.get("role"))),
+                        !"no".equals(resource.fields.get("may_promote")),
+                        !"no".equals(device.get("quorum")),
+                        device.getOrDefault("disk", ""),
+                        currentPeers(resource, device)));
+    }
+
+    private static List<String> currentPeers(Resource resource, Map<String, String> device) {
+        return resource.peerDevices.stream()
+                .filter(peer -> "UpToDate".equals(peer.get("peer-disk"))
+                        && peer.getOrDefault("volume", "").equals(device.get("volume")))
+                .map(peer -> peer.getOrDefault("conn-name", ""))
+                .toList();
+    }
+
     ReadResult of(String minor) {
         Map<String, String> device = devices.get(minor);
         Resource resource = resourceOf(minor).map(resources::get).orElse(null);
@@ -81,9 +123,7 @@ final class DrbdStatus {
             return ReadResult.NO_QUORUM;
         }
         boolean hasData = "UpToDate".equals(device.get("disk"))
-                || resource.peerDevices.stream()
-                        .anyMatch(peer -> "UpToDate".equals(peer.get("peer-disk"))
-                                && peer.getOrDefault("volume", "").equals(device.get("volume")));
+                || !currentPeers(resource, device).isEmpty();
         boolean isLost = "no".equals(device.get("quorum")) || !hasData;
         String suspended = resource.fields.getOrDefault("suspended", "no");
         if (suspended.equals("no")) {

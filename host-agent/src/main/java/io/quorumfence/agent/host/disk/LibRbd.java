@@ -10,15 +10,15 @@ final class LibRbd {
 
     private LibRbd() {}
 
-    static DiskState check(String image, DiskSource.Ceph ceph, String key, DiskPrograms programs) {
+    static DiskAnswer check(String image, DiskSource.Ceph ceph, String key, DiskPrograms programs) {
         String monitors = ceph.monitors().stream().map(LibRbd::address).collect(Collectors.joining(","));
         StringBuilder line = new StringBuilder();
         programs.lane(
                 "--look-rbd",
                 Stream.of(image, ceph.snapshot(), ceph.config(), ceph.user(), monitors, key, SECONDS),
                 line::append);
-        DiskState state = DiskState.parse(line.toString());
-        if (state.equals(DiskState.UNKNOWN) && !line.isEmpty()) {
+        DiskAnswer state = DiskAnswer.parse(line.toString());
+        if (state.equals(DiskAnswer.UNKNOWN) && !line.isEmpty()) {
             programs.complain("librbd: " + line);
         }
         return state;

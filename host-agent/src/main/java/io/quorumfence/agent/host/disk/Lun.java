@@ -21,4 +21,11 @@ final class Lun implements StorageKind {
                 .limit(1)
                 .toList();
     }
+
+    @Override
+    public String refresh(Disk disk) {
+        return disk.deviceName().startsWith("sd")
+                ? "run there: echo 1 >/sys/block/" + disk.deviceName() + "/device/rescan"
+                : StorageKind.super.refresh(disk);
+    }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.host.disk;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** A multipath device, a logical volume, or another device of the device mapper. */
@@ -27,5 +28,25 @@ final class MappedDevice implements StorageKind {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", ", "mapped " + uuid + " on ", "")));
+    }
+
+    @Override
+    public String refresh(Disk disk) {
+        String uuid = disk.attribute("dm/uuid");
+        String name = disk.attribute("dm/name");
+        if (uuid.startsWith("mpath-")) {
+            return "run there: for p in /sys/block/" + disk.deviceName()
+                    + "/slaves/*; do echo 1 >$p/device/rescan; done; multipathd resize map " + name;
+        }
+        return uuid.startsWith("LVM-")
+                ? "run there: lvchange --refresh /dev/mapper/" + name
+                : StorageKind.super.refresh(disk);
+    }
+
+    @Override
+    public Optional<String> activation(String id, String path) {
+        return id.startsWith("mapped LVM-")
+                ? Optional.of("if the volume is inactive, run there: lvchange -ay " + path)
+                : Optional.empty();
     }
 }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.host.disk;
 
 import io.quorumfence.config.CellConfig;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 
 /** All that the agent knows about one kind of storage for VM disks. A new kind is a class and its place in ALL. */
@@ -24,8 +25,23 @@ interface StorageKind {
     List<String> ids(Disk disk);
 
     /** Answers once for each disk, by its index, as soon as its own check ends. Blocks until all have ended. */
-    default void check(List<Disk> disks, DiskPrograms programs, ObjIntConsumer<DiskState> answer) {
-        programs.readFirstBlocks(disks, answer);
+    default void check(List<Disk> disks, DiskPrograms programs, ObjIntConsumer<DiskAnswer> answer) {
+        programs.readFirstBlocks(
+                disks,
+                (state, i) -> answer.accept(
+                        new DiskAnswer(
+                                state.result(), state.whyNot(), disks.get(i).size()),
+                        i));
+    }
+
+    /** What makes this host see that the device has grown. */
+    default String refresh(Disk disk) {
+        return "make that host read its new size";
+    }
+
+    /** What brings a disk with this id to a host that lacks it; empty for an id of another kind. */
+    default Optional<String> activation(String id, String path) {
+        return Optional.empty();
     }
 
     /** The settings of this disk's storage that hinder a failover. May run programs. */

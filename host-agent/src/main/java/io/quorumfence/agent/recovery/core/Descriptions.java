@@ -5,6 +5,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class Descriptions {
                 found.description().stored(),
                 found.description().parts().stream()
                         .map(part -> identified(part, found.sights().get(part.need()), earlier))
+                        .map(part -> withFacts(part, found.sights().get(part.need()), before))
                         .toList(),
                 !extras.firmware().isEmpty(),
                 extras.hasHistory(),
@@ -62,6 +64,11 @@ final class Descriptions {
                         .orElse(""),
                 described.startsAtBoot(),
                 described.warnings());
+    }
+
+    private static Part withFacts(Part part, Part.@Nullable Sight sight, @Nullable Machine before) {
+        return VolumeFact.published(
+                part, sight == null ? Map.of() : sight.facts(), before == null ? List.of() : before.parts());
     }
 
     /** A mount that hangs or is gone for the moment does not change what a part is. */

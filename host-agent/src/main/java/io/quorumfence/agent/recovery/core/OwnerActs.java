@@ -10,6 +10,8 @@ import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.State;
 import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.model.recovery.VolumeFact;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +96,11 @@ final class OwnerActs {
                 .forEach(file -> firmware.put(file.path(), file));
         Definition.Extras extras =
                 entry.at().host().equals(self) ? here.withFirmware(List.copyOf(firmware.values())) : old.extrasOrNone();
-        Machine machine = sharingAsBefore(Descriptions.machine(self, found, extras, entry.machine()), entry);
+        // Only a host that runs the VM knows the size and the current replicas of its disks.
+        Map<String, Part.Sight> sights = new HashMap<>(found.sights());
+        sights.replaceAll((need, sight) -> sight.with(Map.of()));
+        Scan.Described edited = new Scan.Described(found.description(), sights, found.leftovers());
+        Machine machine = sharingAsBefore(Descriptions.machine(self, edited, extras, entry.machine()), entry);
         VmProfile profile = Descriptions.profile(found.description().profile(), machine);
         VmEntry next = new VmEntry(
                 entry.vm(),
@@ -169,7 +175,7 @@ final class OwnerActs {
         of(edit.force()).ifPresent(known -> {
             VmEntry entry = known.entry().cleared();
             Machine machine = entry.machine();
-            Machine released = machine == null ? null : machine.released(machine.isHeldFor(Machine.Hold.OVERLAY));
+            Machine released = machine == null ? null : forced(entry, machine);
             catalog.publishRun(entry.described(entry.profile(), released), known.definition());
         });
         // Without its parts, or the new number would say that it was the last to use its disks.
@@ -178,6 +184,16 @@ final class OwnerActs {
                 .ifPresent(
                         entry -> catalog.publishRun(entry.ended(State.STOPPED).described(entry.profile(), null), null));
         catalog.merge(new Bundle(List.of(), edit.policies(), edit.drains(), null));
+    }
+
+    /** One order accepts one risk: a hold, or else an old replica. */
+    private Machine forced(VmEntry entry, Machine machine) {
+        return catalog.entries().hold(entry).isPresent()
+                ? machine.released(machine.isHeldFor(Machine.Hold.OVERLAY))
+                : machine.released(false)
+                        .madeOf(machine.parts().stream()
+                                .map(VolumeFact.CURRENT_REPLICAS::removedFrom)
+                                .toList());
     }
 
     /** The next start looks for overlays again, so a retry may lift that hold and no other. */

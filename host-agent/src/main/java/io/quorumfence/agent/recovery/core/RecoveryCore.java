@@ -9,6 +9,7 @@ import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -243,7 +244,7 @@ public final class RecoveryCore {
     public static List<RecoveryCalls.Finding> findings(List<VmEntry> vms, Function<Part, Part.Sight> sights) {
         return parts(vms).stream()
                 .flatMap(part -> {
-                    Part.Sight sight = sights.apply(part);
+                    Part.Sight sight = VolumeFact.compared(part, sights.apply(part));
                     return part.flawIn(sight).stream()
                             .map(flaw -> new RecoveryCalls.Finding(part.key(), flaw, sight.why()));
                 })

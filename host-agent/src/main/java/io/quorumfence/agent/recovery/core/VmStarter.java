@@ -12,6 +12,7 @@ import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.RecoveryCalls.Start;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -150,9 +151,12 @@ public final class VmStarter {
         Machine machine = Objects.requireNonNull(job.entry.machine());
         boolean isNamed = catalog.entries().policy(job.entry).hostsOrDefault().contains(self);
         for (Part part : machine.partsOn(self)) {
-            Part.Sight sight = sights.getOrDefault(part.need(), Part.Sight.of(Part.Flaw.HUNG));
+            Part.Sight sight =
+                    VolumeFact.compared(part, sights.getOrDefault(part.need(), Part.Sight.of(Part.Flaw.HUNG)));
             Optional<Part.Flaw> flaw = part.flawIn(sight).filter(any -> any != Part.Flaw.SLOW);
-            Optional<String> objection = flaw.flatMap(found -> part.objection(found, isNamed, sight.why()));
+            Optional<String> objection = flaw.flatMap(found -> part.objection(found, isNamed, sight.why()))
+                    .or(() -> Optional.ofNullable(sight.facts().get(VolumeFact.BUSY))
+                            .map(why -> "cannot open " + part.need() + " yet: " + why));
             if (objection.isPresent()) {
                 return fail(order, Kind.REFUSED, self + " " + objection.get(), nowNs);
             }

@@ -1,7 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.Mounts;
-import io.quorumfence.agent.host.disk.DiskState;
+import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
@@ -10,6 +10,7 @@ import io.quorumfence.model.recovery.Part.Flaw;
 import io.quorumfence.model.recovery.Part.Sight;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.Vitals;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.file.DirectoryStream;
@@ -132,11 +133,11 @@ public final class HostResources {
                 .orElse(sight);
     }
 
-    static Sight with(Sight sight, DiskState state) {
+    static Sight with(Sight sight, DiskAnswer state) {
         return state.isUsable()
                         || sight.flaw().filter(flaw -> flaw != Flaw.SLOW).isPresent()
-                ? sight
-                : new Sight(Optional.of(Flaw.UNUSABLE), sight.ids(), state.whyNot());
+                ? sight.with(state.facts())
+                : sight.flawed(Flaw.UNUSABLE, state.whyNot());
     }
 
     /** Begins to check those of these images about which a probe says too little. */
@@ -163,15 +164,31 @@ public final class HostResources {
             List<String> ids = sight.ids().isEmpty() && sight.flaw().isPresent()
                     ? path(part.need()).map(identities::byName).orElse(List.of())
                     : sight.ids();
-            sights.put(part.need(), new Sight(sight.flaw(), ids));
+            sights.put(
+                    part.need(),
+                    new Sight(sight.flaw(), ids)
+                            .with(path(part.need())
+                                    .flatMap(disks::latest)
+                                    .map(DiskAnswer::facts)
+                                    .orElse(Map.of())));
         }
         return sights;
     }
 
-    /** Tells a missing part that the site's hook may still make from one that will stay missing. Does not block. */
+    /** Tells a part that the site's hook may still prepare from one that will stay as it is. Does not block. */
     public Sight beforeStart(Part part, Sight sight) {
-        boolean isMissing = sight.flaw().equals(Optional.of(Flaw.MISSING)) && part.use() != Part.Use.OPTIONAL;
-        return hasSiteHook && isMissing && canBeMade(part.need()) ? Sight.of(Flaw.UNPREPARED) : sight;
+        String needsHook = sight.facts().get(VolumeFact.NEEDS_HOOK);
+        if (needsHook != null && !hasSiteHook) {
+            return sight.flawed(Flaw.UNUSABLE, needsHook);
+        }
+        if (!sight.flaw().equals(Optional.of(Flaw.MISSING)) || part.use() == Part.Use.OPTIONAL) {
+            return sight;
+        }
+        return sight.flawed(
+                hasSiteHook && canBeMade(part.need()) ? Flaw.UNPREPARED : Flaw.MISSING,
+                path(part.need())
+                        .map(path -> Disks.activation(part.ids(), path))
+                        .orElse(""));
     }
 
     /** A file that a mounted share lacks is gone, or the share is another one. */

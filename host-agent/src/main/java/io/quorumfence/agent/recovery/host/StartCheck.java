@@ -1,7 +1,7 @@
 package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.Mounts;
-import io.quorumfence.agent.host.disk.DiskState;
+import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.FileLooks;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
 import io.quorumfence.model.recovery.Machine;
@@ -90,9 +90,9 @@ public final class StartCheck {
                 images.put(part.need(), path);
             }
         });
-        Map<String, DiskState> states = resources.disks().await(images.values(), resources.threads());
+        Map<String, DiskAnswer> states = resources.disks().await(images.values(), resources.threads());
         images.forEach((need, path) -> sights.computeIfPresent(
-                need, (any, sight) -> HostResources.with(sight, states.getOrDefault(path, DiskState.UNKNOWN))));
+                need, (any, sight) -> HostResources.with(sight, states.getOrDefault(path, DiskAnswer.UNKNOWN))));
     }
 
     private static Map<String, Place> volumes(Hypervisor hypervisor, List<Part> parts) throws IOException {

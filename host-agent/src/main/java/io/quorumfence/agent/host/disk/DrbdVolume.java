@@ -1,0 +1,130 @@
+package io.quorumfence.agent.host.disk;
+
+import io.quorumfence.agent.vmdisk.core.ReadResult;
+import io.quorumfence.model.recovery.VolumeFact;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the state and the options of a DRBD volume mean for a VM.
+ *
+ * @param host this host's name, by which its peers know it
+ */
+record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions options, String host) {
+    private static final String PROMOTION = "install the hook and name the VM's hosts as in docs/drbd.md#promotion";
+    private static final String MIGRATION = "set allow-two-primaries as in docs/drbd.md#live-migration";
+
+    DiskAnswer state() {
+        Optional<String> whyNot = whyNot();
+        if (whyNot.isPresent()) {
+            return new DiskAnswer(result, whyNot.get());
+        }
+        Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
+        facts.put(VolumeFact.READ_REPLICAS, replicas(true));
+        if (status.isPrimary()) {
+            boolean isSynchronous = !options.isAsynchronous();
+            facts.put(VolumeFact.CURRENT_REPLICAS, isSynchronous && options.hasQuorum() ? "" : replicas(isSynchronous));
+            facts.put(
+                    VolumeFact.NO_MIGRATION,
+                    options.allowsTwoPrimaries() ? "" : "DRBD allows only one Primary; " + MIGRATION);
+        } else {
+            if (!promotesItself()) {
+                facts.put(VolumeFact.NEEDS_HOOK, noPromotion() + "; " + promotion());
+            }
+            if (status.hasPrimaryPeer() && !options.allowsTwoPrimaries()) {
+                facts.put(VolumeFact.BUSY, "DRBD still has another host as Primary");
+            }
+        }
+        return new DiskAnswer(result, "", facts);
+    }
+
+    private Optional<String> whyNot() {
+        if (!status.hasQuorum()) {
+            return Optional.of("DRBD has no quorum there; connect the replicas");
+        }
+        if (replicas(true).isEmpty()) {
+            return Optional.of(
+                    "its DRBD replica is " + status.disk() + " and reaches no current one; connect the replicas");
+        }
+        if (result != ReadResult.READ) {
+            return Optional.of("DRBD suspends or fails its requests; see drbdsetup status " + status.resource());
+        }
+        return status.mayPromote() || status.isPrimary() || status.hasPrimaryPeer()
+                ? Optional.empty()
+                : Optional.of("DRBD cannot promote it yet; see drbdsetup status " + status.resource());
+    }
+
+    /** Replicas that are connected and up to date hold the same data. A host without one has only its peers. */
+    private String replicas(boolean withPeers) {
+        boolean hasOwn = status.disk().equals("UpToDate");
+        return Stream.concat(
+                        Stream.of(host).filter(any -> hasOwn),
+                        status.peers().stream()
+                                .filter(any -> withPeers || !hasOwn)
+                                .map(peer -> status.isVersion9() ? peer : VolumeFact.PEER_OF + host))
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .sorted()
+                .collect(Collectors.joining(","));
+    }
+
+    private boolean promotesItself() {
+        return status.isVersion9() && !options.has("auto-promote no");
+    }
+
+    private String noPromotion() {
+        return status.isVersion9() ? "DRBD's auto-promote is off" : "DRBD 8.4 does not promote a volume by itself";
+    }
+
+    private String promotion() {
+        return status.isVersion9() ? "set auto-promote yes, or " + PROMOTION : PROMOTION;
+    }
+
+    List<Disks.Advice> advice() {
+        List<Disks.Advice> all = new ArrayList<>();
+        if (options.isAsynchronous()) {
+            all.add(advice(true, "with protocol A no other replica counts as current", "set protocol C"));
+        }
+        if (options.hasQuorum()) {
+            if (options.has("on-no-quorum io-error")) {
+                all.add(advice(
+                        true, "a short loss of DRBD's quorum gives guests I/O errors", "set on-no-quorum suspend-io"));
+            } else if (!options.has("on-suspended-primary-outdated force-secondary")) {
+                all.add(advice(
+                        false,
+                        "a suspended Primary cannot rejoin after its VM has moved",
+                        "set on-suspended-primary-outdated force-secondary"));
+            }
+        } else {
+            all.add(advice(
+                    true,
+                    "without DRBD's quorum, a host that is cut off writes on alone, and a failover loses those writes",
+                    status.isVersion9()
+                            ? "set quorum majority, with a diskless third node if there are two replicas"
+                            : "use DRBD 9 with quorum majority; see docs/drbd.md#old-replicas"));
+        }
+        if (!promotesItself()) {
+            all.add(advice(false, noPromotion(), promotion()));
+        }
+        all.add(
+                options.allowsTwoPrimaries()
+                        ? advice(
+                                false,
+                                "allow-two-primaries removes DRBD's own guard against a second writer",
+                                "keep the hook enforcing, or set it only for a drain")
+                        : advice(
+                                false,
+                                "a live migration needs two Primaries",
+                                MIGRATION + ", unless your cloud does that"));
+        return all;
+    }
+
+    private Disks.Advice advice(boolean isSerious, String text, String remedy) {
+        return new Disks.Advice(isSerious, "DRBD resource " + status.resource() + ": " + text, remedy);
+    }
+}
