@@ -12,8 +12,10 @@
 #include <unistd.h>
 
 #include "lane_mount.h"
+#include "lane_names.h"
 
 #define FUSE_MAGIC 0x65735546
+#define NFS_MAGIC 0x6969
 
 static int32_t refuse(struct lane_outcome *outcome, int32_t code, const char *what, int error) {
     if (error == 0)
@@ -51,18 +53,20 @@ static int open_path(const char *path, bool *direct) {
 static uint64_t device_of(const struct statx *st) { return makedev(st->stx_dev_major, st->stx_dev_minor); }
 
 /* Asks once for each file system, since the question is a request to the storage. */
-static bool on_fuse(int fd) {
+static long file_system_of(int fd) {
     static uint64_t known_device;
-    static bool fuse;
+    static long type;
     struct statx st;
     struct statfs fs;
     if (statx(fd, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_TYPE, &st) != 0)
-        return false;
+        return 0;
     if (device_of(&st) != known_device) {
-        fuse = fstatfs(fd, &fs) == 0 && fs.f_type == FUSE_MAGIC;
+        if (fstatfs(fd, &fs) != 0)
+            return 0;
+        type = fs.f_type;
         known_device = device_of(&st);
     }
-    return fuse;
+    return type;
 }
 
 /* A FUSE server has just sent the attributes with its answer to the lookup. */
@@ -72,7 +76,9 @@ static bool attributes(int fd, bool fuse, struct statx *st) {
 
 static int32_t measure(struct lane_open *open, struct lane_outcome *outcome) {
     struct statx st;
-    open->fuse = on_fuse(open->fd);
+    long type = file_system_of(open->fd);
+    open->fuse = type == FUSE_MAGIC;
+    open->nfs = type == NFS_MAGIC;
     if (!attributes(open->fd, open->fuse, &st))
         return refuse(outcome, LANE_CANNOT_OPEN, "the size cannot be read", errno);
     open->block_device = S_ISBLK(st.stx_mode);
@@ -101,11 +107,24 @@ static int32_t check_same_mount(int fd, uint64_t pinned, struct lane_outcome *ou
     return 0;
 }
 
+static int32_t refuse_open(const struct lane_target *target, int error, struct lane_outcome *outcome) {
+    struct statfs fs;
+    if (error == EACCES && geteuid() == 0 && statfs(target->mount == NULL ? target->path : target->mount, &fs) == 0 &&
+        fs.f_type == NFS_MAGIC)
+        return refuse(outcome, LANE_CANNOT_OPEN,
+                      "the NFS server denies root access, as with root_squash; export it with no_root_squash", 0);
+    return refuse(outcome, LANE_CANNOT_OPEN, "the storage cannot be opened", error);
+}
+
 static int32_t open_pinned(const struct lane_target *target, const uint64_t *pinned, struct lane_open *open,
                            struct lane_outcome *outcome) {
     open->fd = open_path(target->path, &open->direct);
+    if (open->fd < 0 && errno == ENOENT) {
+        lane_names_search(target);
+        open->fd = open_path(target->path, &open->direct);
+    }
     if (open->fd < 0)
-        return refuse(outcome, LANE_CANNOT_OPEN, "the storage cannot be opened", errno);
+        return refuse_open(target, errno, outcome);
     int32_t error = pinned == NULL ? 0 : check_same_mount(open->fd, *pinned, outcome);
     if (error == 0)
         error = measure(open, outcome);
@@ -142,14 +161,30 @@ bool lane_target_same_mount(const struct lane_target *target, const struct lane_
     return same;
 }
 
-/* NFS and SMB clients revalidate a cached name only for a real open. FUSE and /dev resolve it alike without one. */
-bool lane_target_same_file(const struct lane_target *target, const struct lane_open *kept) {
-    struct statx st;
+/* Without an open, which an NFSv4 server delays for its whole grace period. */
+static int resolve_on_nfs(const struct lane_target *target, struct statx *st) {
+    int error = lane_names_refresh(target);
+    if (error == 0 && statx(AT_FDCWD, target->path, AT_STATX_FORCE_SYNC, STATX_INO | STATX_SIZE, st) != 0)
+        return errno;
+    return error;
+}
+
+/* An SMB client revalidates a cached name only for a real open. FUSE and /dev resolve it alike without one. */
+static int resolve_by_open(const struct lane_target *target, const struct lane_open *kept, struct statx *st) {
     int fd = open(target->path, (kept->fuse || kept->block_device ? O_PATH : O_RDONLY | O_NONBLOCK) | O_CLOEXEC);
     if (fd < 0)
-        return false;
-    bool same = attributes(fd, kept->fuse, &st) && device_of(&st) == kept->device && st.stx_ino == kept->inode &&
-                (kept->block_device || st.stx_size == kept->size);
+        return errno;
+    int error = attributes(fd, kept->fuse, st) ? 0 : errno;
     (void)close(fd); /* nothing was written */
-    return same;
+    return error;
+}
+
+int lane_target_check_path(const struct lane_target *target, const struct lane_open *kept) {
+    struct statx st = {0};
+    int error = kept->nfs ? resolve_on_nfs(target, &st) : resolve_by_open(target, kept, &st);
+    if (error != 0)
+        return error;
+    bool same = device_of(&st) == kept->device && st.stx_ino == kept->inode &&
+                (kept->block_device || st.stx_size == kept->size);
+    return same ? 0 : ESTALE;
 }

@@ -20,6 +20,8 @@ struct lane_open {
     bool direct; /* O_DIRECT was accepted */
     bool block_device;
     bool fuse;
+    bool nfs;
+    unsigned failures; /* ops in a row that failed while the storage answered lookups */
     uint64_t mount_id;
     uint64_t device;
     uint64_t inode;
@@ -33,7 +35,8 @@ int32_t lane_target_open(const struct lane_target *target, struct lane_open *ope
 /* Whether the mount of an open file is still on the mount directory. Sends no request to the storage. */
 bool lane_target_same_mount(const struct lane_target *target, const struct lane_open *kept);
 
-/* Whether the path still leads to the open file, at the same size. Blocks with the storage. */
-bool lane_target_same_file(const struct lane_target *target, const struct lane_open *kept);
+/* 0 if the path still leads to the open file, at the same size; ESTALE if it leads to another; else the errno of the
+ * lookup. Blocks with the storage. */
+int lane_target_check_path(const struct lane_target *target, const struct lane_open *kept);
 
 #endif

@@ -5,6 +5,8 @@ import io.quorumfence.config.StorageSpec;
 import io.quorumfence.wire.Layout;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,8 @@ final class StorageFile {
                 throw problem("there is no such device");
             }
             Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        } catch (FileAlreadyExistsException e) {
+            // Another host has made it, and this NFS client had cached its absence.
         } catch (IOException e) {
             throw problem("cannot be created: " + why(e));
         }
@@ -87,10 +91,24 @@ final class StorageFile {
     }
 
     /** The kernel's word without the path, which stands before it already, and what would help. */
-    private static String why(IOException e) {
+    String why(IOException e) {
+        if (e instanceof AccessDeniedException || String.valueOf(e.getMessage()).endsWith("(Permission denied)")) {
+            return isOnNfs()
+                    ? "permission denied. An NFS export with root_squash denies root access; export it with"
+                            + " no_root_squash, or give the directory to the export's anonymous user"
+                    : "permission denied";
+        }
         String reason = e instanceof FileSystemException f && f.getReason() != null ? f.getReason() : e.getMessage();
         String text = String.valueOf(reason);
         return text.contains("Read-only file system") ? text + "; mount it for writing" : text;
+    }
+
+    private boolean isOnNfs() {
+        try {
+            return Mounts.read().of(storage.path()).type().startsWith("nfs");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private StorageInitException problem(String what) {

@@ -6,6 +6,7 @@ import io.quorumfence.wire.BlockWrite;
 import io.quorumfence.wire.Entry;
 import io.quorumfence.wire.Layout;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +51,11 @@ public final class StorageProbe implements AutoCloseable {
             notes.add("only reads were timed, since a write would change the device");
             return time(storage, LaneOp.read(Layout.standard().last()), 1);
         }
-        return timeScratchFile(Files.isDirectory(path) ? path : path.resolveSibling(""));
+        try {
+            return timeScratchFile(Files.isDirectory(path) ? path : path.resolveSibling(""));
+        } catch (AccessDeniedException e) {
+            throw new IOException(e.getFile() + ": " + new StorageFile(storage).why(e), e);
+        }
     }
 
     private Result timeScratchFile(Path directory) throws IOException {

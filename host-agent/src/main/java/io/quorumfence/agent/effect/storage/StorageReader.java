@@ -56,9 +56,6 @@ public final class StorageReader {
 
     /** Blocks for the limit at most. */
     public StorageReading read(StorageSpec storage, Depth depth) throws InterruptedException {
-        if (storage.remote().isEmpty() && !Files.exists(Path.of(storage.path()))) {
-            return StorageReading.failed(storage, "there is no such file or device");
-        }
         return within(storage, lane -> quietly(lane, storage, depth, true), why -> StorageReading.failed(storage, why));
     }
 
@@ -105,6 +102,13 @@ public final class StorageReader {
 
     private StorageReading quietly(StorageLink lane, StorageSpec storage, Depth depth, boolean measures) {
         try {
+            if (measures && storage.remote().isEmpty()) {
+                // The lane opens the file first, which renews what an NFS client has cached of its name and size.
+                LaneReply opened = lane.run(LaneOp.read());
+                if (!opened.ok() && Files.notExists(Path.of(storage.path()))) {
+                    return StorageReading.failed(storage, "there is no such file or device");
+                }
+            }
             return read(lane, storage, depth, measures ? new StorageFile(storage).size() : Long.MAX_VALUE);
         } catch (LaneGoneException e) {
             return StorageReading.failed(storage, e.line());
