@@ -194,10 +194,24 @@ bool keeper_watchdog_open(struct keeper_watchdog *watchdog, const char **why) {
     return true;
 }
 
+/* A pretimeout panics the host before the timeout, with hpwdt 9 s before. Clearing it feeds some devices, so it takes
+ * the place of a feed that the keeper's rule has allowed. That also covers a device taken over from an older keeper. */
+static bool clears_pretimeout(struct keeper_watchdog *watchdog) {
+    int seconds = 0;
+    if (watchdog->kind != KEEPER_KIND_DEVICE || watchdog->pretimeout_checked)
+        return false;
+    watchdog->pretimeout_checked = true;
+    if (ioctl(watchdog->fd, WDIOC_GETPRETIMEOUT, &seconds) != 0 || seconds == 0)
+        return false;
+    seconds = 0;
+    (void)ioctl(watchdog->fd, WDIOC_SETPRETIMEOUT, &seconds); /* an early reset breaks no proof */
+    return true;
+}
+
 bool keeper_watchdog_feed(struct keeper_watchdog *watchdog) {
     if (watchdog->fd < 0 && watchdog->kind == KEEPER_KIND_FIFO)
         try_fifo(watchdog);
-    if (watchdog->fd < 0)
+    if (watchdog->fd < 0 || clears_pretimeout(watchdog))
         return false;
     if (write(watchdog->fd, &feed_byte, 1) == 1)
         return true;

@@ -15,6 +15,7 @@ struct keeper_watchdog {
     uint64_t running_ms; /* the timeout with which a dead keeper left an armed host; 0 otherwise */
     bool accept_softdog; /* the kernel's software watchdog counts as one */
     bool nowayout;       /* its driver never disarms */
+    bool pretimeout_checked;
     uint64_t boot_status;
     char identity[KEEPER_IDENTITY_SIZE];
     int fd; /* -1: not open */
@@ -23,7 +24,8 @@ struct keeper_watchdog {
 /* Opens a device for good, or tries a FIFO once (no reader yet is no error). False: *why, and nothing is armed. */
 bool keeper_watchdog_open(struct keeper_watchdog *watchdog, const char **why);
 
-/* Writes one byte; opens a FIFO again whose reader has come (back). True: the watchdog got it. */
+/* Writes one byte; opens a FIFO again whose reader has come (back). True: the watchdog got it. The first call clears
+ * a device's pretimeout instead, if it has one. */
 bool keeper_watchdog_feed(struct keeper_watchdog *watchdog);
 
 /* 'V' and close. False: the watchdog did not take it and is still open, it must be fed on. */

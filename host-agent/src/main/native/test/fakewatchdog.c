@@ -7,6 +7,7 @@
  * FAKE_LEAST     the shortest timeout that it accepts
  * FAKE_IDENTITY  what the device calls itself; default: nothing
  * FAKE_BOOT      the bits of WDIOC_GETBOOTSTATUS; without it the driver does not know
+ * FAKE_PRETIMEOUT  a file that exists while the device has a pretimeout
  * FAKE_BUSY      set: opening it fails with EBUSY
  * FAKE_SYSFS     a directory whose files are read in place of those that sysfs has of the device */
 #include <dlfcn.h>
@@ -18,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 static int timeout = 30;
 
@@ -80,6 +82,13 @@ int ioctl(int fd, unsigned long request, ...) {
         *(int *)argument = fixed == 0 ? timeout : fixed;
         return 0;
     }
+    const char *pretimeout = getenv("FAKE_PRETIMEOUT");
+    if (request == WDIOC_GETPRETIMEOUT && pretimeout != NULL) {
+        *(int *)argument = access(pretimeout, F_OK) == 0 ? 9 : 0;
+        return 0;
+    }
+    if (request == WDIOC_SETPRETIMEOUT && pretimeout != NULL && *(int *)argument == 0)
+        return unlink(pretimeout);
     errno = ENOTTY;
     return -1;
 }

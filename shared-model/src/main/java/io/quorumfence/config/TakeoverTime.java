@@ -67,16 +67,22 @@ public final class TakeoverTime {
      * release wait equally long: the keeper's lead shortens it, and it lasts until a third timeout and the flight time
      * are over, because Linux feeds once more when a killed keeper's device closes.
      *
-     * @param watchdogNs the device's real timeout
+     * @param watchdogNs the timeout that the device reports, which bounds the keeper's lead
+     * @param resetNs the longest time from a feed to the reset
      * @param leads whether the running keeper obeys {@link #leadNs}
      */
-    public static long marginNs(CellConfig config, long watchdogNs, boolean leads) {
+    public static long marginNs(CellConfig config, long watchdogNs, long resetNs, boolean leads) {
         long leadNs = leads ? Math.min(watchdogNs, leadNs(config)) : 0;
-        long thirdNs = watchdogNs - leadNs;
+        long thirdNs = resetNs - leadNs;
         long drift = ceilDiv(thirdNs * 2 * config.rhoPpm(), MILLION - config.rhoPpm());
         // In whole milliseconds, because the margin's lowest bit is the idle promise.
         long afterCloseNs = ceilDiv(thirdNs + drift + config.flight().toNanos(), MILLION) * MILLION;
         return Math.max(config.deadlines().margin().toNanos() - leadNs, afterCloseNs);
+    }
+
+    /** The margin for a device that resets at its timeout. */
+    public static long marginNs(CellConfig config, long watchdogNs, boolean leads) {
+        return marginNs(config, watchdogNs, watchdogNs, leads);
     }
 
     private static long actNs(CellConfig config) {

@@ -63,9 +63,9 @@ public final class HostDoctor {
             findings.addAll(MountChecks.ofHost(config.cell(), status));
             findings.add(SharedLinkCheck.ofHost(config.cell()));
             findings.addAll(new PeerChecks(config, pages).all());
-        }
-        if (config.watchdogPath().isPresent()) {
-            findings.add(new WatchdogTrial(config).lastResult());
+            if (config.watchdogPath().isPresent()) {
+                findings.add(new WatchdogTrial(config).lastResult(status));
+            }
         }
         return new HostReport(config.cell().host().value(), findings, SettingsDrift.comparable(read));
     }

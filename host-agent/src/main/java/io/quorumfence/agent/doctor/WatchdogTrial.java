@@ -5,11 +5,11 @@ import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.effect.local.KeeperWords;
 import io.quorumfence.agent.effect.local.ProgramRun;
 import io.quorumfence.agent.effect.local.RunDirectory;
+import io.quorumfence.agent.effect.local.WatchdogMeasurement;
 import io.quorumfence.agent.probe.clock.KernelBoot;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.model.HostId;
 import io.quorumfence.wire.api.StatusMessage;
-import io.quorumfence.yaml.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Shows that the watchdog really resets this host: pauses the keeper, and notes on the local disk how long the host
@@ -33,21 +30,21 @@ public final class WatchdogTrial {
     /** Watchdogs count in whole seconds. */
     private static final long SLACK_MS = 1_000;
 
-    private static final Pattern NOTE = Pattern.compile("(\\S+) (\\d{1,9}) (\\d{1,9}) *\n");
-    private static final String SURVIVED = "survived";
-
     private final AgentConfig config;
     private final Path note;
 
     public WatchdogTrial(AgentConfig config) {
         this.config = config;
-        this.note = config.journal().resolveSibling("watchdog-test");
+        this.note = WatchdogMeasurement.fileBeside(config.journal());
     }
 
     /** Returns only if the host was not reset. */
     public Finding run(Consumer<String> say) throws IOException, InterruptedException {
         try (AgentPages pages = new AgentPages(config)) {
-            requireDispensable(pages.statusMessage());
+            Optional<StatusMessage> status = pages.statusMessage();
+            requireDispensable(status);
+            String identity =
+                    device(status).map(StatusMessage.Watchdog::identity).orElse("");
             KeeperWords keeper = new RunDirectory(config.run())
                     .keeper()
                     .filter(words -> words.watchdogOpen() && words.keeperPid() > 0)
@@ -55,51 +52,53 @@ public final class WatchdogTrial {
             say.accept(
                     "The watchdog should reset this host in " + DurationText.of(Duration.ofMillis(keeper.watchdogMs()))
                             + ". After the boot, qf doctor shows the result.");
-            Files.writeString(note, "");
+            WatchdogMeasurement before = read();
+            Files.writeString(note, before.line());
             ProgramRun.of(List.of("sync", "-f", note.toString(), "/"), "", Duration.ofMinutes(1));
-            Process pause = pause(keeper.keeperPid());
+            Process pause = pause(keeper.keeperPid(), before);
+            long livedMs;
             try {
-                outlive(keeper.watchdogMs(), pages);
+                livedMs = outlive(keeper.watchdogMs(), identity, pages);
             } finally {
                 pause.getOutputStream().close();
                 pause.waitFor();
             }
-            write(SURVIVED, keeper.watchdogMs(), 0);
-            return lastResult();
+            write(new WatchdogMeasurement(WatchdogMeasurement.SURVIVED, keeper.watchdogMs(), livedMs, identity));
+            return lastResult(status);
         }
     }
 
-    /** However this process ends, the shell's input ends with it: the keeper resumes, and the note is void. */
-    private Process pause(long keeperPid) throws IOException {
-        String script =
-                "trap '' HUP INT TERM PIPE; kill -STOP $1 && echo paused && read -r _; kill -CONT $1; rm -f \"$2\"";
-        Process shell = new ProcessBuilder("sh", "-c", script, "sh", Long.toString(keeperPid), note.toString()).start();
+    /** However this process ends, the shell's input ends with it: the keeper resumes, and the old note is back. */
+    private Process pause(long keeperPid, WatchdogMeasurement before) throws IOException {
+        String script = "trap '' HUP INT TERM PIPE; kill -STOP $1 && echo paused && read -r _; kill -CONT $1;"
+                + " printf %s \"$3\" >\"$2\"";
+        Process shell = new ProcessBuilder(
+                        "sh", "-c", script, "sh", Long.toString(keeperPid), note.toString(), before.line())
+                .start();
         if (shell.inputReader().readLine() == null) {
             throw refusal("the keeper cannot be paused; run this as root");
         }
         return shell;
     }
 
-    private void outlive(long timeoutMs, AgentPages pages) throws IOException, InterruptedException {
+    /** Waits long enough to measure a device that counts down twice. Returns how long that was. */
+    private long outlive(long timeoutMs, String identity, AgentPages pages) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         String boot = new KernelBoot().bootId().toString();
-        for (long livedMs = 0;
-                livedMs <= 2 * timeoutMs + SLACK_MS;
-                livedMs = (System.nanoTime() - startNs) / 1_000_000) {
-            write(boot, timeoutMs, livedMs);
+        long livedMs = 0;
+        while (livedMs <= 3 * timeoutMs + SLACK_MS) {
+            write(new WatchdogMeasurement(boot, timeoutMs, livedMs, identity));
             requireDispensable(pages.statusMessage());
             Thread.sleep(STEP_MS);
+            livedMs = (System.nanoTime() - startNs) / 1_000_000;
         }
+        return livedMs;
     }
 
-    /** In place and at one length, so that the reset finds no file half replaced. */
-    private void write(String state, long timeoutMs, long livedMs) throws IOException {
+    /** In place, so that the reset finds no file half replaced. */
+    private void write(WatchdogMeasurement measurement) throws IOException {
         Files.writeString(
-                note,
-                "%-63s\n".formatted(state + " " + timeoutMs + " " + livedMs),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.SYNC);
+                note, measurement.line(), StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     }
 
     static void requireDispensable(Optional<StatusMessage> answer) {
@@ -123,32 +122,64 @@ public final class WatchdogTrial {
         return StartException.unavailable("no watchdog test: " + why);
     }
 
-    Finding lastResult() throws IOException {
+    private WatchdogMeasurement read() throws IOException {
+        return WatchdogMeasurement.read(note, new KernelBoot().bootId());
+    }
+
+    private static Optional<StatusMessage.Watchdog> device(Optional<StatusMessage> status) {
+        return status.map(StatusMessage::keeper)
+                .filter(StatusMessage.Keeper::watchdogOpen)
+                .map(StatusMessage.Keeper::watchdog);
+    }
+
+    Finding lastResult(Optional<StatusMessage> status) throws IOException {
+        WatchdogMeasurement measured = read();
         return judge(
-                Files.exists(note) ? TextFile.read(note) : "",
-                new KernelBoot().bootId(),
+                measured,
+                device(status).map(StatusMessage.Watchdog::identity).orElse(measured.identity()),
+                device(status).map(StatusMessage.Watchdog::timeoutMs).orElse(measured.timeoutMs()),
+                status.map(StatusMessage::terms)
+                        .map(terms -> terms.watchdogMs())
+                        .orElse(0L),
                 config.cell().host());
     }
 
-    static Finding judge(String note, UUID boot, HostId host) {
-        Matcher words = NOTE.matcher(note);
+    /** {@code publishedMs} is the time to a reset that the running agent tells its peers, or 0 if it tells none. */
+    static Finding judge(WatchdogMeasurement measured, String device, long timeoutMs, long publishedMs, HostId host) {
         String command = "qf doctor --test-watchdog " + host;
-        if (!words.matches() || words.group(1).equals(boot.toString())) {
-            return Finding.note(
-                    CHECK,
-                    "no test has shown that the watchdog resets this host",
-                    "while it has no VM, run there: " + command + " (resets the host)");
-        }
         String remedy = "check the firmware's watchdog settings or use another driver; then " + command;
-        if (words.group(1).equals(SURVIVED)) {
+        if (measured.covers(device) && measured.state().equals(WatchdogMeasurement.SURVIVED)) {
+            return Finding.fail(
+                    CHECK, "the watchdog did not reset this host in the test; a VM could run twice", remedy);
+        }
+        long lateMs = measured.lateMs(device, timeoutMs);
+        if (lateMs > 0 && publishedMs > 0 && publishedMs < timeoutMs + lateMs) {
             return Finding.fail(
                     CHECK,
-                    "the watchdog did not reset this host within twice its timeout; a VM could run twice",
-                    remedy);
+                    "the watchdog may reset this host " + lateMs
+                            + " ms late, and the running agent does not allow for that; a VM could run twice",
+                    "systemctl restart quorumfence-agent");
         }
-        long timeoutMs = Long.parseLong(words.group(2));
-        long livedMs = Long.parseLong(words.group(3));
-        String text = "the host was reset after about " + livedMs + " ms, with a timeout of " + timeoutMs + " ms";
-        return livedMs <= timeoutMs + SLACK_MS ? Finding.ok(CHECK, text) : Finding.warn(CHECK, text, remedy);
+        String delay = "the proof by time takes about " + (3 * lateMs + 500) / 1000 + " s longer";
+        if (!measured.covers(device)) {
+            return Finding.note(
+                    CHECK,
+                    "no test has shown that the watchdog resets this host"
+                            + (lateMs > 0 ? "; " + device + " may take twice its timeout, so " + delay : ""),
+                    "while it has no VM, run there: " + command + " (resets the host)");
+        }
+        String text = "the host was reset after about " + measured.livedMs() + " ms, with a timeout of "
+                + measured.timeoutMs() + " ms";
+        if (measured.isEarly()) {
+            Finding.Level level =
+                    2 * measured.livedMs() < measured.timeoutMs() ? Finding.Level.FAIL : Finding.Level.WARN;
+            return new Finding(level, CHECK, text + "; a short outage or stopping its VMs can reset this host", remedy);
+        }
+        if (lateMs == 0) {
+            return Finding.ok(CHECK, text);
+        }
+        return measured.livedMs() <= measured.timeoutMs() + SLACK_MS
+                ? Finding.ok(CHECK, text + ", so " + delay)
+                : Finding.warn(CHECK, text + ", so " + delay, remedy);
     }
 }

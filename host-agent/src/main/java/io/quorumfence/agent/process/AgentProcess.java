@@ -25,6 +25,7 @@ import io.quorumfence.agent.effect.local.SelfFenceFile;
 import io.quorumfence.agent.effect.local.StandInPort;
 import io.quorumfence.agent.effect.local.Syslog;
 import io.quorumfence.agent.effect.local.TmpfsState;
+import io.quorumfence.agent.effect.local.WatchdogMeasurement;
 import io.quorumfence.agent.effect.peer.PeerCalls;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.effect.storage.StorageLanes;
@@ -120,8 +121,7 @@ public final class AgentProcess {
         Consumer<Observation> inbox =
                 latencies.behind(observation -> requireLoop().offer(observation));
         TmpfsState tmpfs = TmpfsState.open(config.run(), boot.bootId(), inbox);
-        KeeperPort keeper = KeeperPort.open(keeperSpec(), clock);
-        keeper.askForLead(TakeoverTime.leadNs(cell));
+        KeeperPort keeper = keeper(boot);
         SelfFenceFile memory = new SelfFenceFile(config.journal(), config.run(), inbox);
         MacKeys keys = Secrets.macKeys(config.security());
         StorageLanes lanes = lanes(keys, inbox);
@@ -323,6 +323,13 @@ public final class AgentProcess {
 
     private AgentLoop requireLoop() {
         return Objects.requireNonNull(loop, "the loop is built before anything observes");
+    }
+
+    private KeeperPort keeper(KernelBoot boot) throws IOException {
+        KeeperPort keeper = KeeperPort.open(keeperSpec(), clock);
+        keeper.askForLead(TakeoverTime.leadNs(cell));
+        keeper.allowFor(WatchdogMeasurement.read(WatchdogMeasurement.fileBeside(config.journal()), boot.bootId()));
+        return keeper;
     }
 
     private KeeperSpec keeperSpec() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
+import io.quorumfence.agent.effect.local.WatchdogMeasurement;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.model.HostId;
 import io.quorumfence.wire.api.StatusMessage;
@@ -118,9 +119,29 @@ class DoctorChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', NOTE", "earlier 5000 4900, OK", "earlier 5000 9900, WARN", "survived 5000 0, FAIL"})
-    void judgesTheLastWatchdogTest(String note, Finding.Level level) {
-        assertThat(WatchdogTrial.judge(note + "\n", new UUID(0, 1), new HostId("h"))
+    @CsvSource({
+        "'', IPMI, 5000, 0, NOTE",
+        "'', iTCO_wdt, 10000, 5000, NOTE",
+        "'', iTCO_wdt, 5000, 5000, FAIL",
+        "earlier 5000 4900, iTCO_wdt, 5000, 0, OK",
+        "earlier 5000 4900 iTCO_wdt, iTCO_wdt, 5000, 0, OK",
+        "earlier 5000 4900 Software Watchdog, iTCO_wdt, 10000, 5000, NOTE",
+        "00000000-0000-0000-0000-000000000001 5000 4900, iTCO_wdt, 10000, 5000, NOTE",
+        "earlier 5000 5300, IPMI, 5800, 800, OK",
+        "earlier 5000 9900, IPMI, 10400, 5400, WARN",
+        "earlier 5000 9900, IPMI, 5000, 5400, FAIL",
+        "earlier 2000 3500, IPMI, 10000, 5000, WARN",
+        "earlier 10000 12500, IPMI, 8000, 3000, WARN",
+        "earlier 5000 3000, iTCO_wdt, 10000, 5000, WARN",
+        "earlier 10000 800, IPMI, 5000, 0, FAIL",
+        "earlier 0 800, IPMI, 5000, 0, NOTE",
+        "survived 5000 0, IPMI, 5000, 0, FAIL"
+    })
+    void judgesTheLastWatchdogTest(String note, String device, long publishedMs, long lateMs, Finding.Level level) {
+        WatchdogMeasurement measured = WatchdogMeasurement.parse(note + "  \n", new UUID(0, 1));
+        assertThat(WatchdogMeasurement.parse(measured.line(), new UUID(0, 1))).isEqualTo(measured);
+        assertThat(measured.lateMs(device, 5000)).isEqualTo(lateMs);
+        assertThat(WatchdogTrial.judge(measured, device, 5000, publishedMs, new HostId("h"))
                         .level())
                 .isEqualTo(level);
     }

@@ -68,6 +68,18 @@ class KeeperDeviceTest {
     }
 
     @Test
+    void clearsAPretimeoutAlsoOfADeviceThatItTakesOver() throws Exception {
+        Path pretimeout = dir.resolve("pretimeout");
+        fake.put("FAKE_PRETIMEOUT", pretimeout.toString());
+        for (String[] more : new String[][] {{}, {"--take-over"}}) {
+            Files.createFile(pretimeout);
+            assertThat(start(GOOD, 0, "10000", more).inputReader().readLine()).startsWith("running pid ");
+            Litter.await("the pretimeout is cleared", () -> Files.notExists(pretimeout));
+        }
+        new KeeperPage(dir.resolve("keeper")).awaitFeeds(1);
+    }
+
+    @Test
     void disarmsInOrderOnRequest() throws Exception {
         Process keeper = start(GOOD, 0, "1000");
         assertThat(keeper.inputReader().readLine()).startsWith("running pid ");

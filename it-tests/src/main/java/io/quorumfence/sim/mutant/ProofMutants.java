@@ -13,6 +13,7 @@ final class ProofMutants {
                 oneWatchdogPeriod(),
                 closeFeedIgnored(),
                 leadAssumed(),
+                lateResetIgnored(),
                 ageNotCapped(),
                 goneWithoutAnAge(),
                 silentBeforeItWasBorn(),
@@ -58,7 +59,7 @@ final class ProofMutants {
 
     private static Mutant closeFeedIgnored() {
         return Mutant.of("close-feed-ignored", "T_takeover")
-                .shared("config/TakeoverTime.java", "long thirdNs = watchdogNs - leadNs;", "long thirdNs = 0;")
+                .shared("config/TakeoverTime.java", "long thirdNs = resetNs - leadNs;", "long thirdNs = 0;")
                 .shownBy("CLOSE");
     }
 
@@ -66,6 +67,12 @@ final class ProofMutants {
         return Mutant.of("lead-assumed", "T_takeover")
                 .core("PublishedTerms.java", "s.watchdog.leads()", "true")
                 .shownBy("CLOSE-OLD");
+    }
+
+    private static Mutant lateResetIgnored() {
+        return Mutant.of("late-reset-ignored", "T_takeover")
+                .core("WatchdogStatus.java", "timeoutNs + lateNs", "timeoutNs")
+                .shownBy("CLOSE-TWICE");
     }
 
     private static Mutant ageNotCapped() {

@@ -11,10 +11,12 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.sim.world.SimKeeper;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** Schedules around the proof by time: how long it waits, on whose terms, and under which counts it asks. */
 final class TimeAttacks {
@@ -27,8 +29,15 @@ final class TimeAttacks {
         return List.of(
                 new Attack("FEED", "the keeper feeds once more, late, and the reset takes its time", TimeAttacks::feed),
                 new Attack("DRIFT", "the same, with the clocks at the two edges of their rates", TimeAttacks::drift),
-                new Attack("CLOSE", "the keeper feeds late, and is then killed", () -> killedLate(true)),
-                new Attack("CLOSE-OLD", "the same with a keeper of an earlier release", () -> killedLate(false)),
+                new Attack("CLOSE", "the keeper feeds late, and is then killed", () -> killedLate(keeper -> {})),
+                new Attack(
+                        "CLOSE-OLD",
+                        "the same with a keeper of an earlier release",
+                        () -> killedLate(SimKeeper::ignoreLead)),
+                new Attack(
+                        "CLOSE-TWICE",
+                        "the same with a device that counts down twice",
+                        () -> killedLate(SimKeeper::countTwice)),
                 new Attack("COUNTDOWN", "an outage ends while the watchdog counts down", TimeAttacks::countdown),
                 new Attack("TERMS", "nobody knows the terms of a new life, only those of the last", TimeAttacks::terms),
                 new Attack("OLDTERMS", "a storage that the dead host had lost shows its first beat", TimeAttacks::old),
@@ -68,7 +77,7 @@ final class TimeAttacks {
     }
 
     /** The close of the device feeds too, so the reset comes three timeouts after the last timely feed. */
-    private static String killedLate(boolean leads) {
+    private static String killedLate(Consumer<SimKeeper> change) {
         Deadlines fast = Profile.FAST.deadlines();
         Deadlines slowDevice = new Deadlines(
                 fast.beat(), fast.suspect(), fast.self(), fast.act(), Duration.ofSeconds(5), fast.margin());
@@ -77,16 +86,14 @@ final class TimeAttacks {
             Deadlines deadlines = all.get(seed % all.size());
             Stage stage = new Stage(Schedule.configs(3, 1, 1, deadlines, REBOOT, 3, false), seed);
             SimHost late = stage.h(3);
-            if (!leads) {
-                late.keeper.ignoreLead();
-                stage.restartAgent(3, 500); // the next agent reads what the keeper does
-            }
+            change.accept(late.keeper);
+            stage.restartAgent(3, 500); // the next agent reads what the keeper does
             stage.run(8_000);
             stage.vmOn(3);
             stage.isolate(3, 1);
             stage.run(3_000);
             long endNs = late.clock.trueAt(late.keeper.feedEndNs());
-            long pauseNs = deadlines.watchdog().toNanos() * 99 / 100 - SOON_NS;
+            long pauseNs = (late.keeper.watchdogNs() + late.keeper.lateNs()) * 99 / 100 - SOON_NS;
             stage.cell.time.at(endNs - SOON_NS, () -> late.keeper.stop(true));
             stage.cell.time.at(endNs + pauseNs, late.keeper::resume);
             stage.cell.time.at(endNs + 2 * pauseNs, late.keeper::die);

@@ -193,7 +193,11 @@ public final class SimAgent {
         toldFeeding = host.keeper.isFeeding();
         toldLatched = host.keeper.latched();
         offer(new LocalObservation.KeeperSeen(
-                host.keeper.isFeeding(), host.keeper.latched(), host.keeper.watchdogNs(), host.keeper.leads()));
+                host.keeper.isFeeding(),
+                host.keeper.latched(),
+                host.keeper.watchdogNs(),
+                host.keeper.leads(),
+                Optional.of(host.keeper.lateNs())));
     }
 
     /** Pauses at once, or after some commands of a step to come. */

@@ -200,7 +200,7 @@ public final class SimCell {
         long span = self
                 + d.act().toNanos()
                 - host.keeper.leadNs()
-                + 3 * d.watchdog().toNanos();
+                + 3 * (d.watchdog().toNanos() + host.keeper.lateNs());
         long afterNs = Math.max(
                 d.margin().minus(d.watchdog()).toNanos(), host.config.flight().toNanos());
         return span + span * host.config.rhoPpm() / MILLION + afterNs;
@@ -220,7 +220,7 @@ public final class SimCell {
     long resetNs(SimHost host) {
         long longest = host.config.deadlines().margin().toNanos()
                 - host.config.flight().toNanos()
-                - (host.keeper.fedTwiceLate() ? host.keeper.watchdogNs() : 0);
+                - (host.keeper.fedTwiceLate() ? host.keeper.watchdogNs() + host.keeper.lateNs() : 0);
         return edgy(Math.max(1, longest * 99 / 100));
     }
 

@@ -17,6 +17,7 @@ public final class SimKeeper {
 
     private long expiryNs = LocalCommand.NO_EXPIRY;
     private boolean leads = true;
+    private long lateNs;
     private long counter;
     private long latched;
     private boolean feeding = true;
@@ -47,6 +48,15 @@ public final class SimKeeper {
     /** Makes it a keeper of an earlier release, which feeds until the expiry. */
     public void ignoreLead() {
         leads = false;
+    }
+
+    /** Makes the device count down twice before it resets, as Intel's does on some boards. */
+    public void countTwice() {
+        lateNs = watchdogNs;
+    }
+
+    public long lateNs() {
+        return lateNs;
     }
 
     boolean leads() {
@@ -185,7 +195,7 @@ public final class SimKeeper {
         if (!real) {
             return;
         }
-        long at = host.clock.trueAt(host.clock.read(lastFeedNs) + watchdogNs);
+        long at = host.clock.trueAt(host.clock.read(lastFeedNs) + watchdogNs + lateNs);
         long mine = ++resets;
         host.cell.time.at(at, () -> {
             if (mine == resets && !over) {

@@ -7,6 +7,7 @@ import io.quorumfence.model.VmSeen;
 import io.quorumfence.model.VmTraits;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What the host itself shows. */
 public sealed interface LocalObservation extends Observation {
@@ -125,11 +126,16 @@ public sealed interface LocalObservation extends Observation {
      *
      * @param feeding the keeper is alive and its watchdog is open
      * @param latchedCounter highest incarnation counter it has latched, 0 if none
-     * @param watchdogNs the watchdog's real timeout
+     * @param watchdogNs the timeout that the device reports
      * @param leads the keeper stops feeding before the expiry, by the lead of this agent's configuration
+     * @param lateNs how long after that timeout the device may reset the host; empty in older journals
      */
-    record KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs, boolean leads)
+    record KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs, boolean leads, Optional<Long> lateNs)
             implements LocalObservation {
+        public KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs, boolean leads) {
+            this(feeding, latchedCounter, watchdogNs, leads, Optional.empty());
+        }
+
         public KeeperSeen(boolean feeding, long latchedCounter, long watchdogNs) {
             this(feeding, latchedCounter, watchdogNs, false);
         }

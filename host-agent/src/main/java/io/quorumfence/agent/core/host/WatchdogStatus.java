@@ -13,6 +13,7 @@ public final class WatchdogStatus {
     private WatchdogReported reported = WatchdogReported.NOTHING;
     private boolean fed;
     private long timeoutNs;
+    private long lateNs;
     private boolean leads;
 
     public WatchdogStatus(AgentContext context) {
@@ -24,6 +25,7 @@ public final class WatchdogStatus {
         twin.reported = reported;
         twin.fed = fed;
         twin.timeoutNs = timeoutNs;
+        twin.lateNs = lateNs;
         twin.leads = leads;
         return twin;
     }
@@ -41,6 +43,11 @@ public final class WatchdogStatus {
         return timeoutNs;
     }
 
+    /** The longest time from a feed to the reset. Some devices take longer than their timeout. */
+    public long resetNs() {
+        return timeoutNs + lateNs;
+    }
+
     /** Whether the keeper stops feeding before the expiry. */
     public boolean leads() {
         return leads;
@@ -49,6 +56,7 @@ public final class WatchdogStatus {
     public void keeperSeen(LocalObservation.KeeperSeen seen) {
         fed = seen.feeding();
         timeoutNs = seen.watchdogNs();
+        lateNs = seen.lateNs().orElse(0L);
         leads = seen.leads();
     }
 

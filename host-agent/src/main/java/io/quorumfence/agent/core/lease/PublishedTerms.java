@@ -26,7 +26,7 @@ final class PublishedTerms {
                 promised ? s.config.action() : s.policy.inForce(),
                 s.timing.selfNs(),
                 s.timing.actNs(),
-                counted ? Math.max(s.watchdog.timeoutNs(), s.timing.watchdogNs()) : 0,
+                counted ? Math.max(s.watchdog.resetNs(), s.timing.watchdogNs()) : 0,
                 counted ? s.config.watchdog() : WatchdogKind.NONE,
                 counted && promised,
                 suspectNs(s),
@@ -40,7 +40,7 @@ final class PublishedTerms {
      */
     private static long marginNs(LeaseState s, boolean counted) {
         return counted
-                ? TakeoverTime.marginNs(s.config, s.watchdog.timeoutNs(), s.watchdog.leads())
+                ? TakeoverTime.marginNs(s.config, s.watchdog.timeoutNs(), s.watchdog.resetNs(), s.watchdog.leads())
                 : TakeoverTime.marginNs(s.config, s.timing.watchdogNs(), true);
     }
 

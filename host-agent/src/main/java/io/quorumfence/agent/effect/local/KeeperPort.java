@@ -8,6 +8,7 @@ import io.quorumfence.model.observation.LocalObservation.KeeperSeen;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ public final class KeeperPort {
     private long lastStartNs;
     private boolean stopping;
     private boolean leadAsked;
+    private WatchdogMeasurement measured = WatchdogMeasurement.NONE;
 
     private KeeperPort(KeeperSpec spec, NanoClock clock, KeeperPage page, KeeperStarter starter) {
         this.spec = spec;
@@ -77,6 +79,11 @@ public final class KeeperPort {
     public void askForLead(long leadNs) {
         page.store(KeeperPage.LEAD_NS, leadNs);
         leadAsked = true;
+    }
+
+    /** Makes {@link #poll} report how late the device was in its last test. Call before the first poll. */
+    public void allowFor(WatchdogMeasurement measurement) {
+        measured = measurement;
     }
 
     /** What an earlier agent of this boot left, as it stood when the page was opened. */
@@ -143,11 +150,13 @@ public final class KeeperPort {
         KeeperWords words = page.read();
         startIfDead(words);
         boolean feeding = isAlive(words) && words.watchdogOpen();
+        long lateMs = measured.lateMs(page.identity(), words.watchdogMs());
         return new KeeperSeen(
                 feeding,
                 words.keeperLatched(),
                 Duration.ofMillis(words.watchdogMs()).toNanos(),
-                leadAsked && page.has(KeeperPage.FLAG_LEADS));
+                leadAsked && page.has(KeeperPage.FLAG_LEADS),
+                Optional.of(Duration.ofMillis(lateMs).toNanos()));
     }
 
     /** What is known of the watchdog itself. */
