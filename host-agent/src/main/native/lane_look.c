@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <mntent.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <stdbool.h>
@@ -10,6 +11,7 @@
 #include <string.h>
 #include <sys/fsuid.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <unistd.h>
 
 #include "exits.h"
@@ -49,15 +51,58 @@ static bool is_loss(int error) {
     }
 }
 
+struct mount {
+    struct mount *earlier;
+    bool soft_nfs;
+    char point[];
+};
+
+static struct mount *mounts;
+
+/* Call it before the first thread starts. Without the table, a look at a soft mount only takes longer. */
+static void read_mounts(void) {
+    FILE *table = setmntent("/proc/self/mounts", "r");
+    if (table == NULL)
+        return;
+    for (struct mntent *line; (line = getmntent(table)) != NULL;) {
+        struct mount *mount = malloc(sizeof *mount + strlen(line->mnt_dir) + 1);
+        if (mount == NULL)
+            break;
+        mount->earlier = mounts;
+        mount->soft_nfs =
+            strncmp(line->mnt_type, "nfs", 3) == 0 && (hasmntopt(line, "soft") || hasmntopt(line, "softerr"));
+        strcpy(mount->point, line->mnt_dir);
+        mounts = mount;
+    }
+    (void)endmntent(table); /* only read from */
+}
+
+/* On a soft NFS mount, statfs times out once, as a request of qemu does. A lookup times out several times in a row,
+ * and an NFSv4 open waits for the server without end. Returns 0 or an errno. */
+static int ask_soft_mount(const char *path) {
+    struct statfs unused;
+    const struct mount *nearest = NULL;
+    for (const struct mount *mount = mounts; mount != NULL; mount = mount->earlier) {
+        size_t length = strlen(mount->point);
+        if (strncmp(path, mount->point, length) == 0 && path[length] == '/' &&
+            (nearest == NULL || length > strlen(nearest->point)))
+            nearest = mount;
+    }
+    return nearest != NULL && nearest->soft_nfs && statfs(nearest->point, &unused) != 0 ? errno : 0;
+}
+
 /* Opening anything but a disk may have effects, as with a watchdog. An NFS server may not trust root, and the file's
  * owner applies to the calling thread alone. */
 static int look(const char *path) {
     struct stat st;
+    int error = ask_soft_mount(path);
+    if (is_loss(error))
+        return error;
     if (stat(path, &st) != 0)
         return errno;
     if (!S_ISREG(st.st_mode) && !S_ISBLK(st.st_mode))
         return ENOTBLK;
-    int error = first_block(path);
+    error = first_block(path);
     if (error == EACCES && geteuid() == 0) {
         (void)setfsgid(st.st_gid); /* the second try shows whether these worked */
         (void)setfsuid(st.st_uid);
@@ -76,7 +121,10 @@ static bool tell(const char *head, int error) {
     return write(STDOUT_FILENO, line, (size_t)length) == length;
 }
 
-int lane_look(const char *path) { return tell("", look(path)) ? EXIT_OK : EXIT_UNAVAILABLE; }
+int lane_look(const char *path) {
+    read_mounts();
+    return tell("", look(path)) ? EXIT_OK : EXIT_UNAVAILABLE;
+}
 
 struct job {
     char head[16];
@@ -101,6 +149,7 @@ int lane_look_all(void) {
     if (pthread_attr_init(&detached) != 0 || pthread_attr_setdetachstate(&detached, PTHREAD_CREATE_DETACHED) != 0 ||
         pthread_attr_setstacksize(&detached, STACK_BYTES) != 0 || sem_init(&ended, 0, 0) != 0)
         return EXIT_UNAVAILABLE;
+    read_mounts();
     for (unsigned number = 0;; number++) {
         size_t room = 0;
         struct job *job = calloc(1, sizeof *job);

@@ -40,6 +40,11 @@ public record Mounts(List<Mount> all) {
                     && Collections.disjoint(options, Set.of("nolock", "local_lock=all", "local_lock=posix"));
         }
 
+        /** An NFSv4 server keeps a silent client's locks until that client's lease ends, and may then drop them. */
+        public boolean leasesLocks() {
+            return type.equals("nfs4");
+        }
+
         /** Where a file below this mount is in its file system. */
         public Path inside(Path file) {
             return Path.of(root).resolve(point.relativize(file)).normalize();
@@ -104,7 +109,8 @@ public record Mounts(List<Mount> all) {
                 .orElse(UNKNOWN);
     }
 
-    private static String unescaped(String text) {
+    /** A path as the kernel writes it in its tables of mounts. */
+    public static String unescaped(String text) {
         return ESCAPE.matcher(text)
                 .replaceAll(code -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
     }

@@ -70,10 +70,10 @@ class DoctorChecksTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "rw - nfs4 a rw | nfs4 b vers=4.2 | ''",
-                "rw - nfs4 a ro | nfs4 b vers=4.2 | FAIL mounts",
-                "ro shared:1 - nfs4 a rw | nfs4 b vers=4.2 | FAIL mounts",
-                "rw - ext4 a rw | nfs4 b vers=4.2 | WARN mounts",
+                "rw - nfs4 a rw | nfs4 b vers=4.2 | WARN mounts",
+                "rw - nfs4 a ro | xfs b rw | FAIL mounts",
+                "ro shared:1 - nfs4 a rw | xfs b rw | FAIL mounts",
+                "rw - ext4 a rw | xfs b rw | WARN mounts",
                 "rw - nfs4 a rw | nfs b vers=3 | WARN mounts",
                 "rw - nfs4 a rw | nfs b vers=3,nolock | ''"
             })

@@ -72,7 +72,9 @@ final class DiskPrograms {
         lane("--look-all", disks.stream().map(disk -> disk.path().toString()), line -> {
             String[] words = line.split(" ", 2);
             if (words.length == 2 && open.remove(words[0])) {
-                answer.accept(DiskAnswer.parse(words[1]), Integer.parseInt(words[0]));
+                int index = Integer.parseInt(words[0]);
+                Disk disk = disks.get(index);
+                answer.accept(disk.kind().understand(disk, words[1]), index);
             }
         });
         open.forEach(index -> answer.accept(DiskAnswer.UNKNOWN, Integer.parseInt(index)));

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.host.disk;
 
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.vmdisk.core.ReadResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,14 @@ final class DistributedFile implements StorageKind {
     @Override
     public boolean holds(Disk disk) {
         return TYPES.contains(disk.mount().type());
+    }
+
+    /** A CephFS client that was evicted is denied everything until it mounts again. */
+    @Override
+    public DiskAnswer understand(Disk disk, String line) {
+        return disk.mount().type().equals("ceph") && line.equals("unknown Permission denied")
+                ? new DiskAnswer(ReadResult.FAILED, "CephFS denies access, as it does after it has evicted a client")
+                : DiskAnswer.parse(line);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.List;
 
 /** A file on an NFS server. */
 final class NfsFile implements StorageKind {
+    private static final String FAILING_MOUNT = "softerr,timeo=50,retrans=2";
 
     @Override
     public boolean holds(Disk disk) {
@@ -28,12 +29,26 @@ final class NfsFile implements StorageKind {
                     mount.point() + " holds VM disks on NFSv3, where a dead host keeps its image locks until it boots",
                     "mount it with vers=4, or with nolock once every hook enforces"));
         }
+        if (mount.leasesLocks()) {
+            all.add(lostLocks(mount, cell));
+        }
         if (mount.options().contains("hard") && cell.endsVmsOfLostStorages()) {
             all.add(new Disks.Advice(
                     false,
                     mount.point() + " is a hard mount, so selfFence.scope: lost-storage cannot stop its VMs",
-                    "mount it with softerr"));
+                    "keep it if they should wait for the server; to have them moved, mount it with " + FAILING_MOUNT
+                            + " (docs/nfs.md#a-host-loses-its-path-to-the-server)"));
         }
         return all;
+    }
+
+    private static Disks.Advice lostLocks(Mounts.Mount mount, CellConfig cell) {
+        boolean restarts = cell.endsVmsOfLostStorages();
+        return new Disks.Advice(
+                !restarts,
+                mount.point() + " holds VM disks on NFSv4, where an outage longer than the server's lease can cost"
+                        + " qemu its locks; the guest then gets disk errors until it is restarted",
+                (restarts ? "give the storage network a second link" : "set selfFence.scope: lost-storage")
+                        + " (docs/nfs.md#lost-locks)");
     }
 }

@@ -34,6 +34,11 @@ interface StorageKind {
                         i));
     }
 
+    /** What a line of {@code qf-lane --look} says about this disk. */
+    default DiskAnswer understand(Disk disk, String line) {
+        return DiskAnswer.parse(line);
+    }
+
     /** What makes this host see that the device has grown. */
     default String refresh(Disk disk) {
         return "make that host read its new size";

@@ -3,6 +3,7 @@ package io.quorumfence.agent.host.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.vmdisk.core.ReadResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,14 @@ public class IdentitiesTest {
             })
     void identifiesAFileByItsFileSystem(String inside, String mount, String ids) {
         assertThat(ids(mounts(inside, mount))).hasToString(ids);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ceph admin@f.fs=/ rw, FAILED", "fuse.glusterfs a:gv rw, UNKNOWN", "nfs4 nas:/ rw, UNKNOWN"})
+    void aDeniedReadIsALossOnlyOnCephFs(String mount, ReadResult result) {
+        Disk disk = new Identities(mounts("/", mount), root).locate("/pool/a");
+        assertThat(disk.kind().understand(disk, "unknown Permission denied").result())
+                .isEqualTo(result);
     }
 
     @Test
