@@ -97,6 +97,7 @@ export interface Failover {
     expectedMs: number | null;
     limit: string;
     suspendedForMs?: number;
+    imageLockMs?: number;
 }
 
 export interface HostCondition {

@@ -876,6 +876,9 @@ components:
         storageRoundMs: {type: integer, description: recent peak of one round on a storage majority}
         limit: {type: string, description: why survives is not higher}
         suspendedForMs: {type: integer, description: until the last host's hold ends; absent without a hold}
+        imageLockMs:
+          type: integer
+          description: from a power loss until NFSv4 frees the host's image locks; absent unless above expectedMs
     Risks:
       type: object
       description: Running VMs that would not come back after the loss of their host. All zero where recovery is off

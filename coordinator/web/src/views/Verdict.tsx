@@ -84,13 +84,16 @@ function Summary({ status, inShadow }: { status: CellStatus; inShadow: number })
     );
 }
 
-function outlook({ survives, survivesAtOnce, expectedMs, limit, suspendedForMs }: Failover): string {
+function outlook({ survives, survivesAtOnce, expectedMs, limit, suspendedForMs, imageLockMs }: Failover): string {
     if (suspendedForMs) {
         const end = time(Date.now() + suspendedForMs);
         return `The hold ends at ${end}. qf cell hold --release ends it sooner on the hosts that answer.`;
     }
     if (survives === 0) return `The cell would not recover from another host failure by itself: ${limit}.`;
     const order = survives > 1 ? ` in turn, or ${survivesAtOnce} at once` : "";
-    const takes = expectedMs ? ` A failover takes about ${Math.round(expectedMs / 1_000)} s.` : "";
+    const locked = imageLockMs
+        ? `${Math.round(imageLockMs / 1_000)} s for VMs whose image locks NFS must free, and otherwise `
+        : "";
+    const takes = expectedMs ? ` A failover takes about ${locked}${Math.round(expectedMs / 1_000)} s.` : "";
     return `The cell survives ${count(survives, "more host failure")}${order}.${takes}`;
 }

@@ -91,7 +91,10 @@ public final class StatusReader {
                 new AgentStatus.Keeper(keeper.alive(), keeper.watchdogOpen(), keeper.expiryInMs(), keeper.latched()),
                 status.storages().stream().map(StatusReader::storage).toList(),
                 views,
-                new OwnVms(status.vms().stream().map(StatusReader::vm).toList(), status.vmsComplete()),
+                new OwnVms(
+                        status.vms().stream().map(StatusReader::vm).toList(),
+                        status.vmsComplete(),
+                        status.imageLockMs()),
                 status.record() == null ? null : record(status.record(), lists),
                 cluster(status.cluster()),
                 status.alerts().stream().map(StatusReader::alert).toList());

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** {@code qf status}: the incident first, then what needs an operator, then the next failure. */
 final class StatusScreen {
@@ -175,8 +176,14 @@ final class StatusScreen {
         Long expectedMs = outlook.expectedMs();
         return List.of(Phrases.joined(
                 count + (survives < 2 ? ": " + outlook.limit() + "." : "."),
-                expectedMs == null || survives == 0
+                expectedMs == null || survives == 0 ? "" : duration(expectedMs, outlook.imageLockMs())));
+    }
+
+    private static String duration(long permitMs, @Nullable Long imageLockMs) {
+        return "A failover takes about "
+                + (imageLockMs == null
                         ? ""
-                        : "A failover takes about " + Phrases.roughly(expectedMs) + "."));
+                        : Phrases.roughly(imageLockMs) + " for VMs whose image locks NFS must free, and otherwise ")
+                + Phrases.roughly(permitMs) + ".";
     }
 }

@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,15 @@ public record FailoverOutlook(
         }
         String why = "a VM would find no host after " + (placed == 0 ? "the next failure" : (placed + 1) + " failures");
         return new FailoverOutlook(placed, Math.min(placed, survivesAtOnce), expectedMs, storageRoundMs, why, warnings);
+    }
+
+    /** How long a dead host's image locks would stay, if they would outlast the wait for the permit. */
+    public Optional<Long> imageLockMs(CellView view) {
+        return view.hosts().stream()
+                .flatMap(host -> view.recent(host).stream())
+                .flatMap(status -> Stream.ofNullable(status.own().imageLockMs()))
+                .max(Long::compare)
+                .filter(ms -> expectedMs != null && ms > expectedMs);
     }
 
     /** Observers report it for an armed host. For an unarmed one the margin is not published; half a lease is usual. */

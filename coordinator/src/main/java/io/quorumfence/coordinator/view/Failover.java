@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param expectedMs from a power loss to the permit; null while no agent answers
  * @param limit why {@code survives} is not higher
  * @param suspendedForMs until the last host's hold ends; absent without a hold
+ * @param imageLockMs from a power loss until NFS frees the host's image locks; absent unless that is after the permit
  */
 public record Failover(
         int survives,
@@ -18,7 +19,19 @@ public record Failover(
         @Nullable Long expectedMs,
         long storageRoundMs,
         String limit,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long suspendedForMs) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long suspendedForMs,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long imageLockMs) {
+    /** Without image locks. */
+    public Failover(
+            int survives,
+            int survivesAtOnce,
+            @Nullable Long expectedMs,
+            long storageRoundMs,
+            String limit,
+            @Nullable Long suspendedForMs) {
+        this(survives, survivesAtOnce, expectedMs, storageRoundMs, limit, suspendedForMs, null);
+    }
+
     /** Without a hold. */
     public Failover(int survives, int survivesAtOnce, @Nullable Long expectedMs, long storageRoundMs, String limit) {
         this(survives, survivesAtOnce, expectedMs, storageRoundMs, limit, null);

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** {@code qf status} stays on one screen in a cell of 64 hosts and 5,000 VMs. */
@@ -72,6 +73,10 @@ class StatusScreenTest {
     }
 
     private static List<String> status(String storageState) {
+        return status(storageState, null);
+    }
+
+    private static List<String> status(String storageState, @Nullable Long imageLockMs) {
         RecordView record = record();
         List<HostView> views = HOSTS.stream().map(StatusScreenTest::seen).toList();
         Map<HostId, AgentTrack> agents = new LinkedHashMap<>();
@@ -94,7 +99,8 @@ class StatusScreenTest {
                             vms(host).stream()
                                     .map(vm -> new OwnVms.OwnVm(vm, "app", 1, "running"))
                                     .toList(),
-                            true),
+                            true,
+                            host.equals(HOSTS.get(5)) ? imageLockMs : null),
                     record,
                     new AgentStatus.Cluster(64, "joined"),
                     List.of());
@@ -105,6 +111,13 @@ class StatusScreenTest {
                 CellView.of(new CellState(CELL, agents, Map.of(), false, false, 0, Map.of()), GatePolicy.standard(), 0);
         return StatusScreen.of(
                 new CellConditions().next(view, Optional.empty(), Risks.NONE).status(), false);
+    }
+
+    @Test
+    void theFailoverTimeIncludesAnImageLockThatOutlastsTheProof() {
+        assertThat(String.join(" ", status("ok", 90_000L)))
+                .contains("about 90 s for VMs whose image locks NFS must free, and otherwise 28 s.");
+        assertThat(String.join(" ", status("ok", 15_000L))).contains("A failover takes about 28 s.");
     }
 
     @Test

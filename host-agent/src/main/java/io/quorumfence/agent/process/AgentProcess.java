@@ -29,6 +29,7 @@ import io.quorumfence.agent.effect.local.WatchdogMeasurement;
 import io.quorumfence.agent.effect.peer.PeerCalls;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.effect.storage.StorageLanes;
+import io.quorumfence.agent.host.disk.ImageLocks;
 import io.quorumfence.agent.journal.JournalStart;
 import io.quorumfence.agent.probe.clock.KernelBoot;
 import io.quorumfence.agent.probe.clock.RawClock;
@@ -365,10 +366,13 @@ public final class AgentProcess {
 
     private ApiSources apiSources(HookServer hook, LocalEffects local) {
         HookPlace place = hookPlace();
+        ImageLocks locks = new ImageLocks();
+        locks.start();
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
-                () -> new JsonObject(Messages.toMap(StatusReport.message(
-                        requireLoop().state(), local.clusterStatus(), alerts::with, clock.nowNs()))),
+                () -> new JsonObject(Messages.toMap(
+                        StatusReport.message(requireLoop().state(), local.clusterStatus(), alerts::with, clock.nowNs())
+                                .withImageLock(locks.keptMs()))),
                 meters::scrape,
                 Map.of(
                         "/v1/hook",

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param counter the incarnation counter, 0 before the agent has one
  * @param record the newest cell record that the agent has read
+ * @param imageLockMs how long a storage would keep the image locks of this host's VMs after its death
  */
 public record StatusMessage(
         int v,
@@ -41,8 +42,80 @@ public record StatusMessage(
         boolean vmsComplete,
         @Nullable RecordMessage record,
         List<Alert> alerts,
-        @JsonInclude(NON_NULL) @Nullable Cluster cluster) {
+        @JsonInclude(NON_NULL) @Nullable Cluster cluster,
+        @JsonInclude(NON_NULL) @Nullable Long imageLockMs) {
     public static final int VERSION = 1;
+
+    /** Without image locks. */
+    public StatusMessage(
+            int v,
+            String cell,
+            String host,
+            @Nullable Integer index,
+            long counter,
+            UUID bootId,
+            String phase,
+            @Nullable Long nowNs,
+            Lease lease,
+            @Nullable Terms terms,
+            @Nullable String arming,
+            Keeper keeper,
+            @Nullable SelfFence selfFence,
+            List<Storage> storages,
+            List<Host> hosts,
+            List<Vm> vms,
+            boolean vmsComplete,
+            @Nullable RecordMessage record,
+            List<Alert> alerts,
+            @Nullable Cluster cluster) {
+        this(
+                v,
+                cell,
+                host,
+                index,
+                counter,
+                bootId,
+                phase,
+                nowNs,
+                lease,
+                terms,
+                arming,
+                keeper,
+                selfFence,
+                storages,
+                hosts,
+                vms,
+                vmsComplete,
+                record,
+                alerts,
+                cluster,
+                null);
+    }
+
+    public StatusMessage withImageLock(@Nullable Long keptMs) {
+        return new StatusMessage(
+                v,
+                cell,
+                host,
+                index,
+                counter,
+                bootId,
+                phase,
+                nowNs,
+                lease,
+                terms,
+                arming,
+                keeper,
+                selfFence,
+                storages,
+                hosts,
+                vms,
+                vmsComplete,
+                record,
+                alerts,
+                cluster,
+                keptMs);
+    }
 
     /** The hosts other than the reporting one. */
     public Stream<Peer> peers() {

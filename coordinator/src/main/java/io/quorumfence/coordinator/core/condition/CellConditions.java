@@ -163,6 +163,7 @@ public final class CellConditions {
                 outlook.expectedMs(),
                 outlook.storageRoundMs(),
                 outlook.limit(),
-                view.hold().remainingMs().orElse(null));
+                view.hold().remainingMs().orElse(null),
+                outlook.imageLockMs(view).orElse(null));
     }
 }

@@ -3,15 +3,22 @@ package io.quorumfence.coordinator.core.status;
 import io.quorumfence.model.VmId;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The VMs that a host lists itself.
  *
  * @param complete false when the host could not list them all: it may then have any VM
+ * @param imageLockMs how long a storage would keep their image locks after the host's death; null if none would
  */
-public record OwnVms(List<OwnVm> vms, boolean complete) {
+public record OwnVms(
+        List<OwnVm> vms, boolean complete, @Nullable Long imageLockMs) {
     public OwnVms {
         vms = List.copyOf(vms);
+    }
+
+    public OwnVms(List<OwnVm> vms, boolean complete) {
+        this(vms, complete, null);
     }
 
     public Optional<OwnVm> find(VmId vm) {
