@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends a permit whose VM did not start: takes the wish to the destination's agent, which alone may end it. */
+/** Ends a permit whose VM did not start: passes the request to an agent that can end it. */
 final class PermitEnds {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
 
@@ -34,7 +34,7 @@ final class PermitEnds {
             return;
         }
         String reason = "by " + wish.by();
-        gate.endPermit(view.state().cell(), known.get().destination(), wish.permit(), reason, wish.idle())
+        gate.endPermit(view.state().cell(), view.enderOf(known.get()), wish.permit(), reason, wish.idle())
                 .onSuccess(answer -> {
                     Reply reply = form(wish.permit(), answer);
                     LOG.warn(

@@ -7,7 +7,9 @@ import io.quorumfence.coordinator.core.status.HostTerms;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.core.status.RecordView.PermitView;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -214,5 +216,26 @@ public final class CellView {
         boolean isWorking() {
             return view.work() != null && view.work().isActive();
         }
+    }
+
+    /**
+     * A fit host that has a storage majority, if this host has lost its own. An outage that all hosts share is held
+     * against none of them.
+     */
+    public Optional<HostId> writerInsteadOf(HostId host) {
+        return recent(host)
+                .filter(status -> !status.hasStorageMajority())
+                .flatMap(lacking -> hosts().stream()
+                        .flatMap(other -> recent(other).stream())
+                        .filter(status -> status.isFit() && status.hasStorageMajority())
+                        .map(AgentStatus::host)
+                        .findFirst());
+    }
+
+    /** Whom to ask for the end of a permit. Any host can end one that is not redeemed. */
+    public HostId enderOf(PermitView permit) {
+        return writerInsteadOf(permit.destination())
+                .filter(any -> permit.stage() == PermitStage.GRANTED)
+                .orElse(permit.destination());
     }
 }

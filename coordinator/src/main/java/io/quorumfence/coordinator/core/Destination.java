@@ -28,6 +28,30 @@ final class Destination {
         return unfitByItsWord(host, status.get()).or(() -> unfitByRecord(host, status.get(), record));
     }
 
+    /**
+     * Refuses a destination that has lost its quorum storages or the VM's disk. Storage often returns, so a request
+     * that waits is refused only when its permit is due, and not once the permit may have been written.
+     *
+     * @param next what follows from the last host
+     */
+    static Optional<Finding> withoutStorage(StartRequest request, CellView view, Finding next) {
+        Verdict.Pending pending = request.notes().pending();
+        boolean isDue = pending == null
+                ? !(next instanceof No)
+                : next instanceof Finding.AskPermit && pending.awaited() != Awaited.PERMIT;
+        if (!isDue) {
+            return Optional.empty();
+        }
+        HostId host = request.question().destination();
+        if (view.writerInsteadOf(host).isPresent()) {
+            return no(host, "it has lost the storage majority", host.value());
+        }
+        return view.recent(host)
+                .filter(status ->
+                        status.vmsWithoutStorage().contains(request.question().vm()))
+                .flatMap(status -> no(host, "it has stopped this VM because its disk fails there", host.value()));
+    }
+
     private static Optional<Finding> unfitByItsWord(HostId host, AgentStatus status) {
         if (status.phase() != AgentPhase.JOINED) {
             return no(

@@ -157,7 +157,7 @@ final class Grants {
                     request.id(),
                     turn.nextCall(),
                     cell,
-                    permit.destination(),
+                    turn.view(cell).enderOf(permit),
                     permit.id(),
                     "its request was cancelled"));
         }

@@ -91,7 +91,10 @@ final class Judge {
                 .or(() -> heldElsewhere(request, view, record))
                 .or(() -> notHeardYet(request, view, List.of(question.destination())))
                 .or(() -> Destination.unfit(request, view, record))
-                .orElseGet(() -> new LastHost(policy).judge(request, view, record));
+                .orElseGet(() -> {
+                    Finding next = new LastHost(policy).judge(request, view, record);
+                    return Destination.withoutStorage(request, view, next).orElse(next);
+                });
     }
 
     /** What its host left alone may run on whatever is proven of the host. */

@@ -160,6 +160,7 @@ final class LastHost {
         return order.stream()
                 .distinct()
                 .filter(host -> view.recent(host).filter(AgentStatus::isFit).isPresent())
+                .sorted(Comparator.comparing(host -> view.writerInsteadOf(host).isPresent()))
                 .toList();
     }
 }

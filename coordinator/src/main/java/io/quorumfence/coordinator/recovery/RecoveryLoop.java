@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,7 @@ public final class RecoveryLoop implements GateListener {
     private static final long TICK_MS = 500;
     private static final long BATCH_MS = 25;
     private static final long POLL_PAUSE_MS = 100;
+    private static final long LIMIT_REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int EFFECT_LOOKS = 30;
     private static final String NO_DEFINITION =
             "no agent that answers has a definition of the VM; boot its host, or define it again";
@@ -53,6 +55,7 @@ public final class RecoveryLoop implements GateListener {
     private final CellId cell;
     private final Planner planner;
     private final RecoveryMetrics metrics;
+    private final Map<HostId, Long> limitDueNs = new HashMap<>();
     private List<VmOutlook> outlooks = List.of();
     private Risks risks = Risks.NONE;
     private Map<VmId, String> logged = Map.of();
@@ -201,6 +204,7 @@ public final class RecoveryLoop implements GateListener {
                     }
                     long before = planner.catalog().sequence();
                     planner.reported(host, report.result(), gate.nowNs());
+                    tellMemoryLimit(host, cursor, report.result());
                     if (planner.catalog().sequence() != before) {
                         stepSoon();
                     }
@@ -208,6 +212,19 @@ public final class RecoveryLoop implements GateListener {
                             POLL_PAUSE_MS,
                             id -> poll(host, report.result().feed().next()));
                 });
+    }
+
+    /** The host must not offer its peers room that the planner would not use. Repeated, because a call may fail. */
+    private void tellMemoryLimit(HostId host, Cursor before, RecoveryCalls.Report report) {
+        if (!before.process().equals(report.feed().next().process())) {
+            limitDueNs.remove(host);
+        }
+        long totalMiB = report.capacity().totalMiB();
+        if (totalMiB > 0 && gate.nowNs() >= limitDueNs.getOrDefault(host, Long.MIN_VALUE)) {
+            limitDueNs.put(host, gate.nowNs() + LIMIT_REPEAT_NS);
+            var limit = new RecoveryCalls.MemoryLimit(planner.settings().commitLimitMiB(totalMiB));
+            var unused = call(host, RecoveryCalls.MEMORY, limit, Receipt.class);
+        }
     }
 
     private void stepSoon() {

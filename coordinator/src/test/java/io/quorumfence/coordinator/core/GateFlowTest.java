@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.core.HostAnswer.Word;
 import io.quorumfence.coordinator.core.status.AgentPhase;
+import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PermitStage;
@@ -267,6 +268,38 @@ class GateFlowTest {
         bench.silent.add(bench.h2.id);
         bench.ask();
         assertThat(bench.verdict().code()).isEqualTo("destination-unfit");
+    }
+
+    @Test
+    void aDestinationThatAloneHasLostItsStoragesIsUnfit() {
+        bench.vmEnded().h2.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0));
+        bench.ask();
+        assertThat(bench.verdict().code()).isEqualTo("destination-unfit");
+        assertThat(bench.text()).contains("storage majority");
+    }
+
+    @Test
+    void anOutageOfAllHostsIsNotHeldAgainstTheDestination() {
+        List.of(bench.h1, bench.h2, bench.h3)
+                .forEach(host -> host.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0)));
+        bench.vmEnded().ask().hostSays(Word.ABSENT);
+        assertThat(rungAsked()).isEqualTo("host-says");
+    }
+
+    @Test
+    void aDestinationsStoragesMayReturnWhileTheRequestWaitsForAProof() {
+        bench.suspectedByAll(9_000).ask();
+        bench.h2.alerts.add(new AgentStatus.Alert("storage-majority-lost", "", 0));
+        bench.runMs(2_000);
+        assertThat(bench.verdict().word()).isEqualTo("PENDING");
+    }
+
+    @Test
+    void aDestinationThatHasStoppedTheVmForItsDiskIsUnfit() {
+        bench.vmEnded().h2.alerts.add(new AgentStatus.Alert("vms-without-storage", "", 0, bench.h2.id, List.of(VM)));
+        bench.ask();
+        assertThat(bench.verdict().code()).isEqualTo("destination-unfit");
+        assertThat(bench.text()).contains("its disk fails");
     }
 
     @Test

@@ -27,6 +27,14 @@ public interface DiskFacts {
     /** What this host tells its peers while it has no storage majority. */
     Optional<PeerObservation.VmsReported> report();
 
+    /**
+     * The record, if the reporting host holds a redeemed permit there that its report does not account for. It may have
+     * lost its storages between writing the redemption and reading that it was decided.
+     */
+    default Optional<CellRecord> recordFor(PeerObservation.VmsReported report) {
+        return Optional.empty();
+    }
+
     static DiskFacts of(AgentState s, long nowNs) {
         return new DiskFacts() {
             @Override
@@ -76,6 +84,16 @@ public interface DiskFacts {
             @Override
             public Optional<PeerObservation.VmsReported> report() {
                 return s.permits.report(s.lease.sequence(), nowNs);
+            }
+
+            @Override
+            public Optional<CellRecord> recordFor(PeerObservation.VmsReported report) {
+                return s.replica
+                        .known()
+                        .filter(record -> record.permits().stream()
+                                .anyMatch(permit -> permit.isHeldBy(report.host(), report.life())
+                                        && !report.vms().mayHold(permit.vm())
+                                        && !report.endedPermits().contains(permit.id())));
             }
         };
     }

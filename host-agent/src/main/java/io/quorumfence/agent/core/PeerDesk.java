@@ -28,6 +28,8 @@ final class PeerDesk {
             s.detector.storageSaid(said);
         } else if (observation instanceof PeerObservation.VmsReported report) {
             s.permits.vmsReported(report, nowNs);
+        } else if (observation instanceof PeerObservation.RecordHeard heard) {
+            s.replica.shown(heard.record(), nowNs);
         } else {
             s.fencing.take(observation, nowNs, out); // opinions, promises and delegated SSH fencing
         }

@@ -36,7 +36,11 @@ final class DiskWiring {
                         config.vms().uri(),
                         Natives.directory().resolve("qf-lane"),
                         clock::nowNs,
-                        () -> new DiskSight(DiskFacts.of(loop.get().state(), clock.nowNs()), recovery::mayRestartOn),
+                        () -> new DiskSight(
+                                DiskFacts.of(loop.get().state(), clock.nowNs()),
+                                recovery::mayRestartOn,
+                                vm -> recovery.hasLeft(vm, config.cell().host()),
+                                recovery.commitLimitMiB()),
                         recovery.hostDisks()),
                 PeerSettings.of(config.cell(), config.ports().http(), tls),
                 inbox,

@@ -66,6 +66,7 @@ public final class RecoveryAgent {
     private final Executor threads = Threads.queueing("recovery", Threads.ONE_PER_DISK);
     private final Executor calls = Threads.queueing("recovery-calls", 1);
     private final AtomicBoolean isEnabled = new AtomicBoolean();
+    private volatile long commitLimitMiB = Long.MAX_VALUE;
     private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
     private final CompletableFuture<Boolean> known = new CompletableFuture<>();
     private final CompletableFuture<Boolean> synced = new CompletableFuture<>();
@@ -184,6 +185,16 @@ public final class RecoveryAgent {
         return replica.call(core -> core.catalog().entries().mayRestartOn(vm, host));
     }
 
+    /** Whether the catalog shows that the VM has since started on another host, or shall stay down. */
+    public boolean hasLeft(VmId vm, HostId host) {
+        return replica.call(core -> core.catalog().entries().hasLeft(vm, host));
+    }
+
+    /** The latest {@link RecoveryCalls.MemoryLimit}; unlimited until a coordinator has sent one. */
+    public long commitLimitMiB() {
+        return commitLimitMiB;
+    }
+
     /** Takes the core's replies to recovery and passes the others on. */
     public Consumer<ReplyCommand> before(Consumer<ReplyCommand> others) {
         return permits.before(others);
@@ -224,6 +235,7 @@ public final class RecoveryAgent {
                 immediate(RecoveryCalls.MIGRATE, false, RecoveryCalls.Migrate.class, migrator::migrate),
                 immediate(RecoveryCalls.RESET, false, RecoveryCalls.Run.class, health::reset),
                 immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
+                immediate(RecoveryCalls.MEMORY, false, RecoveryCalls.MemoryLimit.class, this::limit),
                 immediate(RecoveryCalls.RAISE, false, RecoveryCalls.Alerts.class, this::raise),
                 immediate(
                         VmLookup.PATH,
@@ -272,6 +284,11 @@ public final class RecoveryAgent {
         return notices.stream()
                 .map(alert -> new ActiveAlert(alert.code(), alert.text(), AlertSubject.CELL))
                 .toList();
+    }
+
+    private Receipt limit(RecoveryCalls.MemoryLimit limit) {
+        commitLimitMiB = Math.max(0, limit.commitMiB());
+        return Receipt.ACCEPTED;
     }
 
     private Receipt edit(RecoveryCalls.Edit edit) {

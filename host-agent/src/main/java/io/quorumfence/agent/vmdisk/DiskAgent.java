@@ -12,17 +12,25 @@ import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.PeerObservation.VmsReported;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.wire.RecordImage;
+import io.quorumfence.wire.api.PeerMessages;
+import io.quorumfence.wire.api.Size;
 import io.quorumfence.wire.api.StatusMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +38,27 @@ import org.slf4j.LoggerFactory;
 public final class DiskAgent {
     private static final Logger LOG = LoggerFactory.getLogger(DiskAgent.class);
 
-    /** The answer to a report. */
-    public record Heard(boolean heard) {}
+    private static final UUID NO_BOOT = new UUID(0, 0);
+
+    /** The answer to a report, with the image of the cell record if the reporting host needs it. */
+    public record Heard(
+            boolean heard,
+            @Size(max = PeerMessages.RECORD_MAX) @Nullable String record) {
+        public Heard(boolean heard) {
+            this(heard, null);
+        }
+
+        static Heard of(Optional<CellRecord> known) {
+            return new Heard(
+                    true, known.map(one -> RecordImage.write(one, NO_BOOT)).orElse(null));
+        }
+
+        Optional<PeerObservation.RecordHeard> news() {
+            return Optional.ofNullable(record)
+                    .flatMap(image -> RecordImage.read(image, NO_BOOT))
+                    .map(PeerObservation.RecordHeard::new);
+        }
+    }
 
     private final DiskWatch.Spec spec;
     private final DiskWatch watch;
@@ -66,7 +93,8 @@ public final class DiskAgent {
         all.add(new ApiCall<>(DiskPeers.QUESTION, true, DiskCalls.Question.class, calls, this::answer));
         all.add(new ApiCall<>(DiskPeers.REPORT, true, VmsReported.class, calls, report -> {
             inbox.accept(report);
-            return CompletableFuture.completedFuture(new Heard(true));
+            return CompletableFuture.completedFuture(
+                    Heard.of(spec.sight().get().agent().recordFor(report)));
         }));
         return new ApiSources(api.health(), api.status(), api.scrape(), api.pages(), all);
     }
@@ -84,7 +112,12 @@ public final class DiskAgent {
         if (command instanceof DiskCommand.TellAgent tell) {
             inbox.accept(tell.observation());
         } else if (command instanceof DiskCommand.Report report) {
-            peers.call(report.peer(), DiskPeers.REPORT, report.report(), Heard.class, heard -> {});
+            peers.call(
+                    report.peer(),
+                    DiskPeers.REPORT,
+                    report.report(),
+                    Heard.class,
+                    heard -> heard.news().ifPresent(inbox));
         } else if (command instanceof DiskCommand.AskPeer ask) {
             peers.call(
                     ask.peer(),

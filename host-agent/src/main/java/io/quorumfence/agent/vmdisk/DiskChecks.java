@@ -6,11 +6,16 @@ import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.vmdisk.core.DiskCommand.Request;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
+import io.quorumfence.agent.vmdisk.core.Replicas;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -79,7 +84,19 @@ final class DiskChecks {
     }
 
     private void answer(Request request, DiskAnswer state, List<String> ids) {
-        sink.accept(new DiskInput.ReadEnded(request.id(), state.result(), ids));
+        List<String> all = new ArrayList<>(ids);
+        Optional.ofNullable(state.facts().get(VolumeFact.READ_REPLICAS))
+                .ifPresent(nodes -> all.addAll(Replicas.ids(nodes, nodeName())));
+        sink.accept(new DiskInput.ReadEnded(request.id(), state.result(), all));
+    }
+
+    /** Without the name, this host's own replica counts as one more that a peer has to reach. */
+    private static String nodeName() {
+        try {
+            return Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
+        } catch (IOException e) {
+            return "";
+        }
     }
 
     /** The core asks again while the device stays frozen, so a request that finds another under way is dropped. */

@@ -5,6 +5,7 @@ import java.util.List;
 /** What keeps the disk watch from stopping or resuming a VM without need, and rule 20. */
 final class DiskMutants {
     private static final String WATCH = "host-agent/src/main/java/io/quorumfence/agent/vmdisk/core/";
+    private static final String PLANNER = "coordinator/src/main/java/io/quorumfence/coordinator/core/recovery/";
     private static final String RULE = "StopRule.java";
     private static final String STOPS = "DiskStops.java";
 
@@ -24,12 +25,7 @@ final class DiskMutants {
                         "disk-owner-paused"),
                 watch("stops-with-cached-writes", RULE, "if (disk.cached())", "if (false)", "disk-cached"),
                 watch("stops-in-a-block-job", RULE, "if (disk.copying())", "if (false)", "disk-copying"),
-                watch(
-                        "stops-on-an-old-failure",
-                        RULE,
-                        "&& image.endedNs >= dueNs\n                && nowNs - image.endedNs <= JUST_NS",
-                        "",
-                        "disk-late-hang"),
+                watch("stops-on-an-old-failure", RULE, "&& isConfirmed", "", "disk-late-hang"),
                 watch("a-pause-counts-as-loss", "DiskCore.java", "reads.forgetLosses();", "", "disk-unwatched"),
                 watch(
                         "resumes-on-a-failing-disk",
@@ -128,7 +124,12 @@ final class DiskMutants {
                         "!Collections.disjoint(source.ids(), image.ids)",
                         "true",
                         "disk-other-file"),
-                watch("offers-without-memory", "Offers.java", "need.memoryMiB() <= leftMiB", "true", "disk-no-memory"),
+                watch(
+                        "offers-without-memory",
+                        "MemoryBudget.java",
+                        "need.memoryMiB() <= leftMiB",
+                        "true",
+                        "disk-no-memory"),
                 watch("offers-while-unfit", "Offers.java", "if (isFit && ", "if (", "disk-peer-unfit"),
                 Mutant.of("redeems-a-permit-given-up", "20")
                         .core("Redemptions.java", " || permits.isLeftToPeers(asked.permit())", "")
@@ -145,6 +146,43 @@ final class DiskMutants {
                 Mutant.of("a-report-ends-any-permit", "20")
                         .core("Reports.java", "permit.isHeldBy(report.host(), report.life())", "true")
                         .shownBy("report-foreign"));
+    }
+
+    static List<Mutant> ofRestarts() {
+        return List.of(
+                planner(
+                        "returns-to-a-lost-disk",
+                        "Placer.java",
+                        "facts.host(host).lostDisks().contains(entry.vm())",
+                        "lun-lost"),
+                planner(
+                        "places-without-storage",
+                        "Placer.java",
+                        "facts.host(host).lacksStorage()",
+                        "storageless-bystander"),
+                planner(
+                        "ends-a-permit-without-storage",
+                        "Launches.java",
+                        "pass.facts.host(agent).lacksStorage()",
+                        "storageless-granted"),
+                Mutant.of("a-reporter-learns-no-record", "20")
+                        .core("PeerDesk.java", "s.replica.shown(heard.record(), nowNs);", "")
+                        .shownBy("storageless-unaware"),
+                Mutant.of("a-reporters-permit-never-expires", "20")
+                        .core("Reports.java", "heardNs.put(report.host(), nowNs);", "")
+                        .shownBy("storageless-expiry"),
+                watch(
+                        "restarts-without-an-outage",
+                        "Outage.java",
+                        "firstErrorNs - badNs <= QUIET_NS && !hasOtherCause",
+                        "true",
+                        "locks-lost"),
+                watch("restarts-for-a-bad-sector", "Outage.java", "hasOtherCause = true;", "", "bad-sector"));
+    }
+
+    private static Mutant planner(String name, String file, String condition, String script) {
+        return new Mutant(
+                name, "0130", script, 0, List.of(new Mutant.Edit(PLANNER, file, condition, "false")), "", List.of());
     }
 
     private static Mutant watch(String name, String file, String find, String replace, String script) {

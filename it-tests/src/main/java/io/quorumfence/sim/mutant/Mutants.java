@@ -32,6 +32,7 @@ public final class Mutants {
                         DiskMutants.ofOwnHost(),
                         DiskMutants.ofKnowledge(),
                         DiskMutants.ofPeers(),
+                        DiskMutants.ofRestarts(),
                         StorageMutants.ofLastWrites(),
                         CloudStackMutants.all(),
                         MemberMutants.all(),

@@ -69,6 +69,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         StorageChangeAttacks.all(),
                         DiskAttacks.all(),
                         ReportAttacks.all(),
+                        LostStorageAttacks.all(),
                         MemberAttacks.all(),
                         ShutdownAttacks.all(),
                         SlowStorageAttacks.all(),

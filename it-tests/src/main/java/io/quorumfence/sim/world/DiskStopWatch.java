@@ -74,6 +74,7 @@ final class DiskStopWatch {
         SimGuestDisks disks = cell.disks.of(host);
         boolean waits = disks.pauseOf(vm) == RunningVm.Pause.IO_ERROR
                 && disks.pathOf(vm) == Path.WELL
+                && !disks.hasBrokenHandle(vm)
                 && host.agent.isResponsive()
                 && host.holdsLease()
                 && !host.vms.libvirtHangs
@@ -93,9 +94,18 @@ final class DiskStopWatch {
         return nowNs - history.notWorseNs >= lostNs - SLACK_NS && nowNs - history.failedNs <= OWN_LAG_NS;
     }
 
+    private boolean needsNewProcess(SimHost host, VmId vm) {
+        long wellForNs = cell.time.nowNs() - of(host, vm).badNs;
+        return cell.disks.of(host).hasBrokenHandle(vm)
+                && cell.disks
+                        .lostAfter
+                        .filter(after -> wellForNs >= after.toNanos())
+                        .isPresent();
+    }
+
     /** The disk watch asks for a stop. */
     void asked(SimHost host, VmId vm) {
-        if (isWorseOff(host, vm)) {
+        if (isWorseOff(host, vm) || needsNewProcess(host, vm)) {
             justified.add(new Place(host, vm));
         } else {
             justified.remove(new Place(host, vm));

@@ -271,7 +271,7 @@ public final class SimCoordinator {
         cell.network.call(cell.faults.gates(), host.index, () -> {
             AgentState agent = host.agent.state();
             if (agent != null && host.agent.isResponsive()) {
-                StatusMessage status = StatusReport.message(agent, null, host.nowNs());
+                StatusMessage status = StatusReport.message(agent, null, cell.disks.of(host)::withAlerts, host.nowNs());
                 cell.network.answer(host.index, cell.faults.gates(), () -> end.accept(read(host, status, startedNs)));
             }
         });

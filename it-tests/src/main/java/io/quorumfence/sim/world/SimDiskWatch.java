@@ -10,8 +10,10 @@ import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.observation.PeerObservation;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The production disk core in one agent process. It pauses and dies with that process. */
 final class SimDiskWatch {
@@ -77,13 +79,27 @@ final class SimDiskWatch {
             SimHost peer = cell.host(report.peer());
             long delayNs = cell.disks.reportDelayNs;
             cell.network.call(
-                    host.index, peer.index, () -> cell.time.after(delayNs, () -> peer.agent.offer(report.report())));
+                    host.index, peer.index, () -> cell.time.after(delayNs, () -> report(peer, report.report())));
         } else if (command instanceof DiskCommand.TellAgent tell) {
             if (tell.observation() instanceof LocalObservation.DiskLost lost) {
                 cell.disks.oracle.asked(host, lost.vm());
             }
             host.agent.offer(tell.observation());
         }
+    }
+
+    private void report(SimHost peer, PeerObservation.VmsReported report) {
+        peer.agent.offer(report);
+        Optional.ofNullable(cell.disks.of(peer).watch)
+                .ifPresent(its -> its.later(
+                        0,
+                        () -> its.facts()
+                                .recordFor(report)
+                                .ifPresent(record -> cell.network.answer(
+                                        peer.index,
+                                        host.index,
+                                        () -> later(
+                                                0, () -> host.agent.offer(new PeerObservation.RecordHeard(record)))))));
     }
 
     private void resume(DiskCommand.Resume resume) {

@@ -6,15 +6,19 @@ import io.quorumfence.agent.vmdisk.core.DiskSource;
 import io.quorumfence.agent.vmdisk.core.ReadResult;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.sim.world.SimDiskPaths.Path;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One host's path to the VMs' storage, and what its guests make of it. Each guest has one disk and writes often. */
@@ -31,6 +35,8 @@ public final class SimGuestDisks {
         /** The disks' names lead to files of this host's own. */
         OTHER_FILES,
         NO_MEMORY,
+        /** The guest keeps failing on one block, and the first block can be read. */
+        BAD_SECTOR,
         /** Each guest has a second disk, which hangs. */
         SECOND_DISK_HANGS
     }
@@ -42,6 +48,9 @@ public final class SimGuestDisks {
     private final List<Runnable> held = new ArrayList<>();
     /** The runs that are paused on an error. */
     private final Map<VmId, Long> paused = new HashMap<>();
+
+    /** The runs whose handles are broken. */
+    private final Map<VmId, Long> broken = new HashMap<>();
 
     private Path path = Path.WELL;
     private boolean holdsProcess;
@@ -145,7 +154,7 @@ public final class SimGuestDisks {
     void runGuests() {
         paused.entrySet().removeIf(entry -> host.vms.domainId(entry.getKey()) != entry.getValue());
         for (VmId vm : host.vms.all()) {
-            Path now = pathOf(vm);
+            Path now = hasBrokenHandle(vm) || quirks.contains(Quirk.BAD_SECTOR) ? Path.FAILS : pathOf(vm);
             if (host.responds() && pauseOf(vm) == RunningVm.Pause.NONE && (now == Path.FAILS || now == Path.FULL)) {
                 if (now == Path.FULL || quirks.contains(Quirk.PAUSES_ON_ERROR)) {
                     paused.put(vm, host.vms.domainId(vm));
@@ -180,6 +189,27 @@ public final class SimGuestDisks {
         return quirks.contains(Quirk.SECOND_DISK_HANGS)
                 ? List.of(first, new RunningVm.Disk("vdb", List.of(source(HOME + vm + SECOND)), false, false))
                 : List.of(first);
+    }
+
+    /** Adds the disk watch's alerts to those of the agent's core. */
+    List<StatusMessage.Alert> withAlerts(List<StatusMessage.Alert> ofCore) {
+        return Stream.concat(
+                        ofCore.stream(),
+                        alerts().stream()
+                                .map(alert -> StatusMessage.Alert.of(
+                                        alert.code().code(),
+                                        alert.text(),
+                                        AlertSubject.of(host.id, List.of(alert.vm())))))
+                .toList();
+    }
+
+    /** Every request of the present qemu processes fails from now on, as after lost NFS locks. */
+    public void breakHandles() {
+        host.vms.all().forEach(vm -> broken.put(vm, host.vms.domainId(vm)));
+    }
+
+    boolean hasBrokenHandle(VmId vm) {
+        return Objects.equals(broken.get(vm), host.vms.domainId(vm));
     }
 
     /** Those that the running agent has raised. */

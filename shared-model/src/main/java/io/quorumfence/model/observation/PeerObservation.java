@@ -10,6 +10,7 @@ import io.quorumfence.model.PromiseAnswer;
 import io.quorumfence.model.ShellAnswer;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmList;
+import io.quorumfence.record.CellRecord;
 import java.util.List;
 
 /** What peers sent; datagrams arrive verified (MAC, cell) and HTTP answers authenticated. */
@@ -40,6 +41,9 @@ public sealed interface PeerObservation extends Observation {
             endedPermits = List.copyOf(endedPermits);
         }
     }
+
+    /** A peer has answered this host's {@link VmsReported report} with the newest record that it knows. */
+    record RecordHeard(CellRecord record) implements PeerObservation {}
 
     /** How far the peer's shell has come, by the attempt it was asked for. */
     record ShellAnswered(HostId peer, long work, long attempt, ShellAnswer answer) implements PeerObservation {}

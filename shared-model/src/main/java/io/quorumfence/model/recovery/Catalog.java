@@ -275,16 +275,22 @@ public final class Catalog {
         return policies.find(entry.vm()).map(set -> set.policy().over(declared)).orElse(declared);
     }
 
-    /** Whether nothing in the catalog keeps the VM from a restart on this other host. */
+    /** Whether nothing in the catalog keeps the VM from a restart on this host. */
     public boolean mayRestartOn(VmId vm, HostId host) {
         return !isDrained(host)
                 && vm(vm).stream().allMatch(entry -> {
                     VmPolicy policy = policy(entry);
                     return policy.restartOrDefault()
-                            && entry.tie(policy).isEmpty()
+                            && (entry.tie(policy).isEmpty() || entry.home().equals(host))
                             && (policy.hostsOrDefault().isEmpty()
                                     || policy.hostsOrDefault().contains(host));
                 });
+    }
+
+    /** Whether a VM that ran on this host has since started on another, or shall stay down. */
+    public boolean hasLeft(VmId vm, HostId host) {
+        return vm(vm).filter(entry -> !entry.at().host().equals(host) || entry.state() == VmEntry.State.STOPPED)
+                .isPresent();
     }
 
     public Optional<Drain> drain(HostId host) {

@@ -16,6 +16,9 @@ public final class RecoveryCalls {
     /** Takes a {@link Run} that {@link Vitals#ailing} lists. The agent checks the guest again. May be repeated. */
     public static final String RESET = "/v1/recovery/reset";
 
+    /** Takes a {@link MemoryLimit}. An older agent answers 404. */
+    public static final String MEMORY = "/v1/recovery/memory";
+
     /** Takes {@link Alerts}, also where recovery is off. */
     public static final String RAISE = "/v1/recovery/alerts";
 
@@ -45,6 +48,9 @@ public final class RecoveryCalls {
 
     /** Alerts that the agent raises for the cell until 5 s after the last call that names them. */
     public record Alerts(List<Notice> alerts) {}
+
+    /** Recovery places VMs on the host only while their configured memory adds up to no more than this. */
+    public record MemoryLimit(long commitMiB) {}
 
     /** One alert. */
     public record Notice(String code, String text) {}

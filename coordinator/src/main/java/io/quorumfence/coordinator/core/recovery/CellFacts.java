@@ -67,8 +67,21 @@ public record CellFacts(
      * @param bootId of its newest incarnation in the record
      * @param answers whether its agent answers
      * @param vms by its own list if it answers, else by its last heartbeat
+     * @param lacksStorage whether it has lost the storage majority while another host has one
+     * @param lostDisks the VMs whose disks its disk watch has given up
      */
-    public record Host(Health health, @Nullable UUID bootId, boolean answers, Set<VmId> vms) {}
+    public record Host(
+            Health health,
+            @Nullable UUID bootId,
+            boolean answers,
+            Set<VmId> vms,
+            boolean lacksStorage,
+            Set<VmId> lostDisks) {
+        /** A host whose storage works. */
+        public Host(Health health, @Nullable UUID bootId, boolean answers, Set<VmId> vms) {
+            this(health, bootId, answers, vms, false, Set.of());
+        }
+    }
 
     /** Empty while no agent shows the record. */
     public static Optional<CellFacts> of(CellView view) {
@@ -158,7 +171,9 @@ public record CellFacts(
                 health(view.assessment(host)),
                 record.host(host).map(RecordView.RecordHost::bootId).orElse(null),
                 own.isPresent(),
-                vms.collect(Collectors.toSet()));
+                vms.collect(Collectors.toSet()),
+                view.writerInsteadOf(host).isPresent(),
+                own.map(AgentStatus::vmsWithoutStorage).orElse(Set.of()));
     }
 
     private static Health health(HostAssessment host) {

@@ -84,6 +84,7 @@ final class Launches {
             // Only its destination can end a redeemed permit, and does so by itself.
             pass.facts.having(CellFacts.Health.FIT).stream()
                     .filter(any -> permit.stage() == PermitStage.GRANTED)
+                    .filter(agent -> !pass.facts.host(agent).lacksStorage())
                     .findFirst()
                     .ifPresent(agent -> pass.commands.add(new RecoveryCommand.DropPermit(agent, permit.id())));
             dropped.accept(permit);

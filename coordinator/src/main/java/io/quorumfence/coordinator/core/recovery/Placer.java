@@ -179,6 +179,9 @@ final class Placer {
         if (health != CellFacts.Health.FIT) {
             return Optional.of(health == CellFacts.Health.UNFIT ? "is not ready for VMs" : "has failed");
         }
+        if (facts.host(host).lacksStorage()) {
+            return Optional.of("has lost the storage majority");
+        }
         if (catalog.isDrained(host)) {
             return Optional.of("is drained");
         }
@@ -227,6 +230,9 @@ final class Placer {
     }
 
     private Optional<String> unequipped(VmEntry entry, Kind move, HostId host) {
+        if (facts.host(host).lostDisks().contains(entry.vm())) {
+            return Optional.of("cannot use one of its disks");
+        }
         Optional<String> conflict = move == Kind.START && traits(entry).isContested()
                 ? catalog.diskUsers().conflict(entry, host, other -> active.contains(other.vm()))
                 : Optional.empty();
@@ -261,8 +267,7 @@ final class Placer {
     }
 
     private long uncommittedMiB(HostId host) {
-        return (capacity(host).totalMiB() - settings.reserveMemoryMiB()) * settings.memoryCommitPercent() / 100
-                - load(host).committedMiB;
+        return settings.commitLimitMiB(capacity(host).totalMiB()) - load(host).committedMiB;
     }
 
     private boolean count(VmEntry entry, HostId host) {

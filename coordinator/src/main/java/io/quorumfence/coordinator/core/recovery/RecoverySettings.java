@@ -27,6 +27,11 @@ public record RecoverySettings(
         RESTART
     }
 
+    /** What the configured memory of a host's VMs may add up to. */
+    public long commitLimitMiB(long totalMiB) {
+        return (totalMiB - reserveMemoryMiB) * memoryCommitPercent / 100;
+    }
+
     public static RecoverySettings standard(Mode mode) {
         return new RecoverySettings(mode, 512, 100, Duration.ofMillis(500), RecoveryCalls.Transport.SSH, "", false);
     }

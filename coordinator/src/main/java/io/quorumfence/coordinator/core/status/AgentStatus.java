@@ -3,9 +3,12 @@ package io.quorumfence.coordinator.core.status;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.AlertCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +48,19 @@ public record AgentStatus(
     /** Whether the agent may carry work for the cell: joined, with a live lease, not latched. */
     public boolean isFit() {
         return phase == AgentPhase.JOINED && lease.live() && !keeper.latched();
+    }
+
+    /** False once the agent alerts that too few quorum storages answer it. It then cannot change the cell record. */
+    public boolean hasStorageMajority() {
+        return alerts.stream().noneMatch(alert -> AlertCode.STORAGE_MAJORITY_LOST.is(alert.code()));
+    }
+
+    /** The VMs whose disks have been unusable on this host for {@code lostAfter}, and still are. */
+    public Set<VmId> vmsWithoutStorage() {
+        return alerts.stream()
+                .filter(alert -> AlertCode.VMS_WITHOUT_STORAGE.is(alert.code()))
+                .flatMap(alert -> alert.vms().stream())
+                .collect(Collectors.toSet());
     }
 
     /** The right to keep VMs running, as the host itself reckons it. */

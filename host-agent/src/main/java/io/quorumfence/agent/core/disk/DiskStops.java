@@ -88,7 +88,9 @@ final class DiskStops {
                 || whyNot(s, vm, nowNs).isPresent()) {
             return;
         }
-        String why = "its disk fails here, and host " + lost.better() + " can use it";
+        String why = lost.better().equals(s.self())
+                ? "its disk works again, but not for its qemu"
+                : "its disk fails here, and host " + lost.better() + " can use it";
         if (s.policy.inForce() == SelfFenceAction.SHADOW) {
             out.event(new JournalEvent.WouldHave(s.self(), "stop VM " + vm, why));
             return;

@@ -2,6 +2,7 @@ package io.quorumfence.agent.core.permit;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.command.LocalCommand;
@@ -12,9 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A permit that nobody came to use ends on its destination's clock, or on that of whoever suspects the destination; a
- * redemption meanwhile wins in the record. One that was redeemed too late for whoever asked ends in the same way, for
- * he may not come back.
+ * A permit that nobody came to use ends on its destination's clock. Peers end it if they suspect the destination, or if
+ * it reports that it has no storage majority; a redemption meanwhile wins in the record. One that was redeemed too late
+ * for its caller ends on the destination's clock too, because the caller may not come back.
  */
 final class PermitExpiry {
     private final PermitContext agent;
@@ -27,8 +28,8 @@ final class PermitExpiry {
         this.redemptions = redemptions;
     }
 
-    void progress(long nowNs, Out out) {
-        List<Permit> unused = unused();
+    void progress(Set<HostId> storageless, long nowNs, Out out) {
+        List<Permit> unused = unused(storageless);
         Set<Long> ids =
                 unused.isEmpty() ? Set.of() : unused.stream().map(Permit::id).collect(Collectors.toSet());
         for (LocalPermit local : permits.all()) {
@@ -88,11 +89,13 @@ final class PermitExpiry {
         }
     }
 
-    private List<Permit> unused() {
+    private List<Permit> unused(Set<HostId> storageless) {
         List<Permit> found = List.of();
-        for (Permit permit :
-                agent.detector.suspects().isEmpty() ? agent.replica.ownPermits() : agent.replica.permits()) {
-            if (isUnused(permit)) {
+        for (Permit permit : agent.detector.suspects().isEmpty() && storageless.isEmpty()
+                ? agent.replica.ownPermits()
+                : agent.replica.permits()) {
+            if (isUnused(permit)
+                    || (permit.stage() == PermitStage.GRANTED && storageless.contains(permit.destination()))) {
                 found = found.isEmpty() ? new ArrayList<>() : found;
                 found.add(permit);
             }

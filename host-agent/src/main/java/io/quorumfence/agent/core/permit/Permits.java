@@ -137,7 +137,7 @@ public final class Permits implements PermitsView {
     }
 
     public void progress(long nowNs, Out out) {
-        expiry.progress(nowNs, out);
+        expiry.progress(reports.reporters(nowNs), nowNs, out);
         expiry.endUnfounded(nowNs);
         if (isGateWaiting()) {
             absences.progress(nowNs, out);

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.core.permit;
 
 import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.core.permit.LocalPermit.Handover;
 import io.quorumfence.model.Beat;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -21,11 +23,16 @@ import java.util.UUID;
  * to its peers, which end the permit for it and prefer the report to its older beats.
  */
 final class Reports {
+    /** A host repeats its report every 2 s. */
+    private static final long LATELY_NS = 10_000 * Timing.MILLI;
+
     private final PermitContext agent;
     private final LocalPermits permits;
 
     /** The newest report of each host that has had no storage majority. */
     private final Map<HostId, VmsReported> reports = new HashMap<>();
+
+    private final Map<HostId, Long> heardNs = new HashMap<>();
 
     Reports(PermitContext agent, LocalPermits permits) {
         this.agent = agent;
@@ -34,6 +41,7 @@ final class Reports {
 
     void copyFrom(Reports other) {
         reports.putAll(other.reports);
+        heardNs.putAll(other.heardNs);
     }
 
     /** Takes over what an earlier agent may have reported. */
@@ -85,9 +93,11 @@ final class Reports {
 
     /** @param sequence no beat of this incarnation has a higher one yet */
     Optional<VmsReported> own(long sequence, long nowNs) {
+        // A newer record may hold a permit for this host, which it cannot read.
+        boolean isBehind = agent.replica.heardVersion() > agent.replica.knownVersion();
         if (!agent.lease.lives(nowNs)
                 || agent.disks.hasStorageMajority(nowNs)
-                || agent.barriers.vms().isEmpty()) {
+                || (agent.barriers.vms().isEmpty() && !isBehind && !holdsUnredeemed())) {
             return Optional.empty();
         }
         List<Long> ended = agent.replica.ownRedeemed().stream()
@@ -98,6 +108,16 @@ final class Reports {
                 new VmsReported(agent.self(), agent.local.requireLife(), sequence, agent.inventory.published(), ended));
     }
 
+    private boolean holdsUnredeemed() {
+        return agent.replica.ownPermits().size() > agent.replica.ownRedeemed().size();
+    }
+
+    /** The hosts that have lately reported that they have no storage majority. */
+    Set<HostId> reporters(long nowNs) {
+        heardNs.values().removeIf(atNs -> nowNs - atNs > LATELY_NS);
+        return heardNs.keySet();
+    }
+
     void heard(VmsReported report, long nowNs) {
         if (!agent.lease.lives(nowNs)
                 || agent.record()
@@ -105,6 +125,7 @@ final class Reports {
                         .isEmpty()) {
             return;
         }
+        heardNs.put(report.host(), nowNs);
         reports.merge(
                 report.host(),
                 report,

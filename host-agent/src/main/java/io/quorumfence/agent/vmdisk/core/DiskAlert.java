@@ -30,7 +30,7 @@ public record DiskAlert(AlertCode code, VmId vm, String name, String disk, Strin
     }
 
     private static Optional<DiskAlert> ofDisk(Guest guest, RunningVm.Disk disk, Reads reads, long nowNs) {
-        List<Reads.Image> images = disk.chain().stream().map(reads::of).toList();
+        List<Reads.Image> images = reads.of(disk);
         Optional<Guest.Failure> failure = guest.failure(disk);
         AlertCode code = AlertCode.VM_DISK_FAILED;
         String what;
@@ -38,13 +38,19 @@ public record DiskAlert(AlertCode code, VmId vm, String name, String disk, Strin
             what = "has lost its DRBD quorum or all current replicas";
         } else if (images.stream().anyMatch(Reads.Image::isLost)
                 || failure.filter(known -> !known.full()).isPresent()) {
-            what = "returns I/O errors";
+            what = guest.outage(disk.target()).failsOnlyForGuest(images, Reads.HANG_NS)
+                    ? "returns I/O errors although this host can read it. Unless the storage is damaged or read-only,"
+                            + " restart the VM: power it off and start it, because a reboot of the guest keeps qemu"
+                    : "returns I/O errors";
         } else if (failure.isPresent()) {
             code = AlertCode.VM_DISK_FULL;
             what = "has no space left";
         } else if (images.stream().anyMatch(image -> image.hangs(nowNs))) {
             code = AlertCode.VM_DISK_HANGS;
             what = "has not answered a read for " + Reads.HANG_NS / Reads.SECOND + " s";
+        } else if (guest.outage(disk.target()).mayHaveHarmedGuest(nowNs)) {
+            what = "works again, but the guest got I/O errors while DRBD had no quorum. Restart the VM if its file"
+                    + " systems have become read-only";
         } else {
             return Optional.empty();
         }

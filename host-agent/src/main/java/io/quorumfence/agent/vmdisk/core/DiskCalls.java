@@ -14,7 +14,7 @@ public final class DiskCalls {
         }
     }
 
-    /** What one VM needs. */
+    /** What one VM needs. A yes reserves the memory while the question is repeated; 0 asks only about the disks. */
     public record Need(VmId vm, long memoryMiB, List<DiskSource> sources) {
         public Need {
             sources = List.copyOf(sources);

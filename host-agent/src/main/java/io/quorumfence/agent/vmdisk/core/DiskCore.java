@@ -2,6 +2,7 @@ package io.quorumfence.agent.vmdisk.core;
 
 import io.quorumfence.agent.core.DiskFacts;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.LocalObservation;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -26,11 +28,15 @@ public final class DiskCore {
     private static final long STOP_NS = 5 * Reads.SECOND;
 
     /** A VM that is stopped here, until its disk works again. */
-    private record Stopped(RunningVm vm, String disk, DiskSource source, long askedNs) {}
+    private record Stopped(Guest guest, String disk, DiskSource source, boolean moves, long askedNs) {
+        RunningVm vm() {
+            return guest.vm;
+        }
+    }
 
     private final DiskSettings settings;
     private final Reads reads = new Reads(false);
-    private final Offers offers = new Offers();
+    private final Offers offers = new Offers(reads);
     private final StopRule rule;
     private final PeerRounds rounds;
     private final Map<VmId, Guest> guests = new LinkedHashMap<>();
@@ -62,9 +68,13 @@ public final class DiskCore {
         } else if (input instanceof DiskInput.PeerAnswered said) {
             for (DiskCalls.Need need : said.question().vms()) {
                 boolean isUsable = said.answer().usable().contains(need.vm());
-                guest(need.vm()).stream()
-                        .filter(guest -> guest.vm.sources().equals(need.sources()))
-                        .forEach(guest -> guest.offered(said.peer(), isUsable, nowNs));
+                List<DiskSource> sources =
+                        need.sources().stream().map(Replicas::plain).toList();
+                Optional.ofNullable(stopped.get(need.vm()))
+                        .map(Stopped::guest)
+                        .or(() -> Optional.ofNullable(guests.get(need.vm()))
+                                .filter(guest -> guest.vm.sources().equals(sources)))
+                        .ifPresent(guest -> guest.offered(said.peer(), need.memoryMiB(), isUsable, nowNs));
             }
         }
     }
@@ -80,6 +90,7 @@ public final class DiskCore {
     }
 
     private void listed(DiskInput.Listed listed, long nowNs) {
+        offers.memory.listed(listed.vms(), nowNs);
         Set<VmId> active = new HashSet<>();
         for (RunningVm vm : listed.vms()) {
             active.add(vm.vm());
@@ -100,6 +111,7 @@ public final class DiskCore {
             reads.forgetLosses();
         }
         tickedNs = nowNs;
+        offers.memory.limit(sight.commitLimitMiB());
         List<DiskCommand> out = new ArrayList<>();
         List<DiskAlert> standing = new ArrayList<>();
         List<Guest> troubled = troubled(nowNs);
@@ -108,7 +120,7 @@ public final class DiskCore {
         }
         followStopped(sight.agent(), standing, out, nowNs);
         alerts = List.copyOf(standing);
-        rounds.tick(troubled.stream().filter(this::wantsOffers).toList(), sight.agent(), nowNs, out);
+        rounds.tick(peer -> needs(peer, troubled, sight, nowNs), sight.agent(), nowNs, out);
         read(troubled, nowNs, out);
         return out;
     }
@@ -125,7 +137,11 @@ public final class DiskCore {
             } else if (guest.badSinceNs == Timing.NEVER) {
                 guest.badSinceNs = nowNs;
             }
-            if (isBad || guest.hasErrors()) {
+            if (isBad || guest.hasErrors() || guest.mayBeHarmed(nowNs)) {
+                guest.vm
+                        .disks()
+                        .forEach(disk ->
+                                guest.outage(disk.target()).observe(reads.of(disk), guest.isPausedForError(), nowNs));
                 troubled.add(guest);
             }
         }
@@ -134,6 +150,25 @@ public final class DiskCore {
 
     private boolean isBad(DiskSource source, long nowNs) {
         return reads.of(source).isLost() || reads.of(source).hangs(nowNs);
+    }
+
+    /** A VM that was stopped keeps its reservation until it has started, or the next VMs would be offered its place. */
+    private List<DiskCalls.Need> needs(HostId peer, List<Guest> troubled, DiskSight sight, long nowNs) {
+        List<DiskCalls.Need> needs = new ArrayList<>();
+        stopped.forEach((vm, known) -> {
+            if (known.moves() && !guests.containsKey(vm) && !sight.hasLeft().test(vm)) {
+                needs.add(new DiskCalls.Need(vm, known.guest().wantedMiB(peer, nowNs), List.of()));
+            }
+        });
+        troubled.stream().filter(this::wantsOffers).forEach(guest -> {
+            VmId vm = guest.vm.vm();
+            boolean mayGo = rule.mayMove(guest, sight) && sight.mayRestartOn().test(vm, peer);
+            List<DiskSource> sources = guest.vm.sources().stream()
+                    .map(source -> Replicas.named(source, reads.of(source)))
+                    .toList();
+            needs.add(new DiskCalls.Need(vm, mayGo ? guest.wantedMiB(peer, nowNs) : 0, sources));
+        });
+        return needs;
     }
 
     private boolean wantsOffers(Guest guest) {
@@ -150,7 +185,20 @@ public final class DiskCore {
         if (!settings.cell().reaction().shadow() && sight.agent().mayResume(guest.vm.vm())) {
             guest.resume(reads, nowNs, out);
         }
-        if (settings.lostAfter().isEmpty() || guest.badSinceNs == Timing.NEVER) {
+        if (settings.lostAfter().isEmpty()) {
+            return;
+        }
+        if (guest.badSinceNs == Timing.NEVER) {
+            rule.brokenHandle(guest)
+                    .ifPresent(disk -> rule.whyNoRestart(guest, sight, nowNs)
+                            .ifPresentOrElse(
+                                    why -> standing.add(
+                                            DiskAlert.outcome(guest.vm, disk.target(), "is not restarted: " + why)),
+                                    () -> stop(
+                                            guest,
+                                            new StopRule.Stop(disk, disk.chain().get(0), settings.self()),
+                                            out,
+                                            nowNs)));
             return;
         }
         StopRule.Verdict verdict = rule.judge(guest, sight, nowNs);
@@ -194,7 +242,8 @@ public final class DiskCore {
             guest.forgetOffers();
         } else {
             guest.stopAskedNs = nowNs;
-            stopped.put(vm.vm(), new Stopped(vm, stop.disk().target(), source, nowNs));
+            boolean moves = !stop.better().equals(settings.self());
+            stopped.put(vm.vm(), new Stopped(guest, stop.disk().target(), source, moves, nowNs));
             haveSourcesChanged = true;
         }
     }
@@ -212,7 +261,7 @@ public final class DiskCore {
                     known.disk(),
                     agent.mayStillWrite(vm)
                             ? "is being stopped; it may restart when the kernel has ended its last writes"
-                            : "was stopped here, to restart on another host"));
+                            : "was stopped here, to restart" + (known.moves() ? " on another host" : "")));
             if (reads.of(known.source()).begunNs > known.askedNs() && !isBad(known.source(), nowNs)) {
                 out.add(new DiskCommand.TellAgent(new LocalObservation.DiskBack(vm)));
             }

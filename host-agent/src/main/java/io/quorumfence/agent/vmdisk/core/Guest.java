@@ -2,6 +2,7 @@ package io.quorumfence.agent.vmdisk.core;
 
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.HostId;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,10 @@ final class Guest {
 
     private final Map<String, Failure> failures = new LinkedHashMap<>();
     private final Map<HostId, Offer> offers = new TreeMap<>();
+    private final Map<String, Outage> outages = new HashMap<>();
+
+    /** The one peer that keeps memory for it, so that the others have theirs for other VMs. */
+    private Optional<HostId> reservedOn = Optional.empty();
     /** When the present pause for an error was first listed. */
     private long pausedNs = Timing.NEVER;
 
@@ -64,6 +69,17 @@ final class Guest {
 
     void failed(String target, boolean full, long nowNs) {
         failures.put(target, new Failure(full, nowNs));
+        if (!full) {
+            outage(target).failed(nowNs);
+        }
+    }
+
+    Outage outage(String target) {
+        return outages.computeIfAbsent(target, any -> new Outage());
+    }
+
+    boolean mayBeHarmed(long nowNs) {
+        return outages.values().stream().anyMatch(outage -> outage.mayHaveHarmedGuest(nowNs));
     }
 
     Optional<Failure> failure(RunningVm.Disk disk) {
@@ -134,7 +150,20 @@ final class Guest {
         pausedNs = Timing.NEVER;
     }
 
-    void offered(HostId peer, boolean isUsable, long nowNs) {
+    /** The peer that has its disks and has reserved its memory. */
+    Optional<HostId> refuge(long nowNs) {
+        return reservedOn.filter(offers(nowNs)::containsKey);
+    }
+
+    /** How much memory to ask of the peer. */
+    long wantedMiB(HostId peer, long nowNs) {
+        return refuge(nowNs).orElse(peer).equals(peer) ? vm.memoryMiB() : 0;
+    }
+
+    void offered(HostId peer, long askedMiB, boolean isUsable, long nowNs) {
+        if (refuge(nowNs).orElse(peer).equals(peer)) {
+            reservedOn = Optional.of(peer).filter(any -> isUsable && askedMiB >= vm.memoryMiB());
+        }
         Offer old = offers.remove(peer);
         if (isUsable) {
             boolean goesOn = old != null && nowNs - old.lastNs() <= OFFER_NS;

@@ -8,33 +8,48 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Tells other hosts which of their VMs this host could run. It checks their disks for as long as they ask. */
 final class Offers {
-    private static final long KEPT_NS = 15 * Reads.SECOND;
+    static final long KEPT_NS = 15 * Reads.SECOND;
 
     final Reads reads = new Reads(true);
+    final MemoryBudget memory = new MemoryBudget();
+    private final Reads own;
     private final Map<DiskSource, Long> askedNs = new LinkedHashMap<>();
+
+    /** @param own the checks of this host's own VMs */
+    Offers(Reads own) {
+        this.own = own;
+    }
 
     /** Answers from the latest checks, so the first answer about a disk is no. */
     DiskCalls.Answer answer(DiskCalls.Question question, boolean isFit, long availableMiB, long nowNs) {
         List<VmId> usable = new ArrayList<>();
-        long leftMiB = availableMiB;
+        memory.measured(availableMiB, nowNs);
+        Set<String> reached =
+                Stream.concat(own.workingIds(nowNs), reads.workingIds(nowNs)).collect(Collectors.toSet());
         for (DiskCalls.Need need : question.vms()) {
-            need.sources().forEach(source -> askedNs.put(source, nowNs));
-            boolean hasDisks = need.sources().stream().allMatch(source -> isUsable(source, nowNs));
-            if (isFit && hasDisks && need.memoryMiB() <= leftMiB) {
+            need.sources().forEach(source -> askedNs.put(Replicas.plain(source), nowNs));
+            boolean hasDisks = need.sources().stream().allMatch(source -> isUsable(source, reached, nowNs));
+            if (isFit && hasDisks && memory.reserve(need, nowNs)) {
                 usable.add(need.vm());
-                leftMiB -= need.memoryMiB();
+            } else {
+                memory.release(need.vm());
             }
         }
         return new DiskCalls.Answer(usable);
     }
 
-    private boolean isUsable(DiskSource source, long nowNs) {
+    private boolean isUsable(DiskSource asked, Set<String> reached, long nowNs) {
+        DiskSource source = Replicas.plain(asked);
         Reads.Image image = reads.of(source);
         boolean isSame = !source.written() || !Collections.disjoint(source.ids(), image.ids);
-        return image.result == ReadResult.READ && nowNs - image.begunNs < reads.freshNs(source) && isSame;
+        boolean isAbsent = image.result == ReadResult.UNKNOWN && image.ids.isEmpty();
+        return nowNs - image.begunNs < reads.freshNs(source)
+                && (isAbsent ? Replicas.canAttach(asked, reached) : image.result == ReadResult.READ && isSame);
     }
 
     void tick(long nowNs, List<DiskCommand.Request> requests) {

@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.PeerObservation.VmsReported;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** The calls that a host in trouble repeats to all its peers. */
 final class PeerRounds {
@@ -21,31 +22,31 @@ final class PeerRounds {
         this.peers = peers;
     }
 
-    /** @param lost the VMs that look for another host */
-    void tick(List<Guest> lost, DiskFacts agent, long nowNs, List<DiskCommand> out) {
+    /** @param needs what to ask of each peer for the VMs that look for another host */
+    void tick(Function<HostId, List<DiskCalls.Need>> needs, DiskFacts agent, long nowNs, List<DiskCommand> out) {
         if (nowNs - roundNs < ROUND_NS || peers.isEmpty()) {
             return;
         }
         roundNs = nowNs;
-        for (DiskCalls.Question question : questions(lost)) {
-            peers.forEach(peer -> out.add(new DiskCommand.AskPeer(peer, question)));
+        for (HostId peer : peers) {
+            questions(needs.apply(peer)).forEach(question -> out.add(new DiskCommand.AskPeer(peer, question)));
         }
         agent.report().ifPresent(report -> report(report, out));
     }
 
-    private static List<DiskCalls.Question> questions(List<Guest> lost) {
+    private static List<DiskCalls.Question> questions(List<DiskCalls.Need> all) {
         List<DiskCalls.Question> questions = new ArrayList<>();
         List<DiskCalls.Need> needs = new ArrayList<>();
         int size = 0;
-        for (Guest guest : lost) {
-            List<DiskSource> sources = guest.vm.sources();
-            if (!needs.isEmpty() && size + sources.size() > SOURCES_PER_CALL) {
+        for (DiskCalls.Need need : all) {
+            int sources = Math.max(1, need.sources().size());
+            if (!needs.isEmpty() && size + sources > SOURCES_PER_CALL) {
                 questions.add(new DiskCalls.Question(needs));
                 needs.clear();
                 size = 0;
             }
-            needs.add(new DiskCalls.Need(guest.vm.vm(), guest.vm.memoryMiB(), sources));
-            size += sources.size();
+            needs.add(need);
+            size += sources;
         }
         if (!needs.isEmpty()) {
             questions.add(new DiskCalls.Question(needs));

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Schedules the checks of images and keeps their results. Each has one at a time, so hangs do not pile up. */
 final class Reads {
@@ -30,6 +31,12 @@ final class Reads {
     static final class Image {
         ReadResult result = ReadResult.UNKNOWN;
         List<String> ids = List.of();
+        /** Of the last check that worked. */
+        List<String> workedIds = List.of();
+
+        /** The longest time that a check took to fail since the last one that did not. */
+        private long failingNs;
+
         /** Of the last check that ended. */
         long begunNs = Timing.NEVER;
 
@@ -71,6 +78,10 @@ final class Reads {
         return images.getOrDefault(source, UNREAD);
     }
 
+    List<Image> of(RunningVm.Disk disk) {
+        return disk.chain().stream().map(source -> of(source)).toList();
+    }
+
     void watch(Set<DiskSource> sources) {
         watched = sources;
         images.entrySet()
@@ -84,6 +95,13 @@ final class Reads {
     /** Whether some image is lost or hangs. */
     boolean isAnyBad(long nowNs) {
         return images.values().stream().anyMatch(image -> image.isLost() || image.hangs(nowNs));
+    }
+
+    /** The ids of the images that have just worked. */
+    Stream<String> workingIds(long nowNs) {
+        return images.values().stream()
+                .filter(image -> image.result == ReadResult.READ && nowNs - image.begunNs < 2 * ROUTINE_NS)
+                .flatMap(image -> image.ids.stream());
     }
 
     /** How old the last result of an urgent image may be while all is well. */
@@ -109,7 +127,9 @@ final class Reads {
         image.flightNs = Timing.NEVER;
         if (image.result == ReadResult.READ) {
             image.workedNs = image.begunNs;
+            image.workedIds = image.ids;
         }
+        image.failingNs = image.isLost() ? Math.max(image.failingNs, nowNs - image.begunNs) : 0;
         if (image.isLost() && image.lostSinceNs == Timing.NEVER) {
             image.lostSinceNs = nowNs;
         } else if (!image.isLost() && image.result != ReadResult.HUNG) {
@@ -132,7 +152,7 @@ final class Reads {
         List<DiskSource> urgentRbd = new ArrayList<>();
         List<DiskSource> otherRbd = new ArrayList<>();
         images.forEach((source, image) -> {
-            if (image.isInFlight()) {
+            if (image.isInFlight() || waitsForOthers(image, nowNs)) {
                 return;
             }
             boolean isUrgent = nowNs - image.endedNs >= URGENT_NS && urgent.contains(source);
@@ -149,6 +169,19 @@ final class Reads {
             rbdRoutineNs = nowNs;
             beginRbd(otherRbd, 1, nowNs, requests);
         }
+    }
+
+    /**
+     * A check that takes minutes to fail looks like a hang until it ends, and no VM is stopped while one of its images
+     * hangs. Such checks therefore run in rounds, with a moment between them in which none is under way. A check that
+     * really hangs delays only one round.
+     */
+    private boolean waitsForOthers(Image image, long nowNs) {
+        return !isForeign
+                && image.failingNs >= HANG_NS
+                && inFlight.values().stream()
+                        .map(entry -> entry.getValue().flightNs)
+                        .anyMatch(flightNs -> flightNs < image.endedNs && nowNs - flightNs < 2 * image.failingNs);
     }
 
     private void beginRbd(List<DiskSource> due, int most, long nowNs, List<DiskCommand.Request> requests) {

@@ -25,6 +25,8 @@ final class StopRule {
 
     private record Loss(RunningVm.Disk disk, DiskSource source, Reads.Image image) {}
 
+    private static final Keep NO_HOST = new Keep("no other host is known to have its disks and the memory for it");
+
     private final DiskSettings settings;
     private final Reads reads;
 
@@ -37,32 +39,28 @@ final class StopRule {
         if (guest.vm.sources().stream().anyMatch(source -> reads.of(source).hangs(nowNs))) {
             return new Keep("requests to its disk hang, so old writes may still land");
         }
-        List<Loss> losses = guest.vm.disks().stream()
-                .flatMap(disk -> disk.chain().stream().map(source -> new Loss(disk, source, reads.of(source))))
-                .filter(loss -> loss.image().isLost() && isFelt(guest, loss))
-                .filter(loss -> !settings.isInMaintenance(loss.source()))
-                .toList();
+        List<Loss> losses = losses(guest);
         if (losses.isEmpty()) {
             return new Keep(
                     guest.vm.sources().stream().anyMatch(settings::isInMaintenance)
                             ? "its storage is in maintenance"
                             : "the guest has had no error from it, other than lack of space");
         }
-        Optional<String> obstacle = obstacle(guest.vm).or(() -> sight.agent().whyNoStop(guest.vm.vm()));
-        if (obstacle.isPresent()) {
-            return new Keep(obstacle.get());
-        }
-        // The disk may have been detached since, and the host could not report the VM absent either.
-        if (nowNs - guest.listedNs > LISTED_NS) {
-            return new Keep("libvirt does not answer");
+        Optional<String> objection = objection(guest, sight, nowNs);
+        if (objection.isPresent()) {
+            return new Keep(objection.get());
         }
         Map<HostId, Long> offers = guest.offers(nowNs);
         if (offers.isEmpty()) {
-            return new Keep("no other host is known to have its disks and the memory for it");
+            return NO_HOST;
         }
         offers.keySet().removeIf(peer -> !sight.mayRestartOn().test(guest.vm.vm(), peer));
         if (offers.isEmpty()) {
             return new Keep("recovery would not restart it on any host that has its disks");
+        }
+        offers.keySet().retainAll(guest.refuge(nowNs).stream().toList());
+        if (offers.isEmpty()) {
+            return NO_HOST;
         }
         for (Loss loss : losses) {
             for (Map.Entry<HostId, Long> offer : offers.entrySet()) {
@@ -72,6 +70,57 @@ final class StopRule {
             }
         }
         return new Wait();
+    }
+
+    /** Whether peers shall reserve memory for the VM. One that stays anyway must not take another's place. */
+    boolean mayMove(Guest guest, DiskSight sight) {
+        return !losses(guest).isEmpty()
+                && sight.agent().whyNoStop(guest.vm.vm()).isEmpty();
+    }
+
+    /** A disk that has worked here again for {@code lostAfter}, but not for the VM's qemu. */
+    Optional<RunningVm.Disk> brokenHandle(Guest guest) {
+        return guest.vm.disks().stream()
+                .filter(disk -> !disk.chain().isEmpty()
+                        && guest.failure(disk).filter(last -> !last.full()).isPresent())
+                .filter(disk -> guest.outage(disk.target()).explainsErrors())
+                .filter(disk -> guest.outage(disk.target())
+                        .failsOnlyForGuest(
+                                reads.of(disk),
+                                settings.lostAfterNs(disk.chain().get(0))))
+                .findFirst();
+    }
+
+    /** Why a VM with such a disk is not restarted. It needs no peer, because this host could start it again. */
+    Optional<String> whyNoRestart(Guest guest, DiskSight sight, long nowNs) {
+        if (guest.vm.sources().stream().anyMatch(settings::isInMaintenance)) {
+            return Optional.of("its storage is in maintenance");
+        }
+        if (!sight.mayRestartOn().test(guest.vm.vm(), settings.self())) {
+            return Optional.of("recovery would not restart it on this host");
+        }
+        if (settings.cell().reaction().shadow()) {
+            return Optional.of("this host is in shadow mode");
+        }
+        return objection(guest, sight, nowNs)
+                .or(() -> Optional.of("this host could not start it again now")
+                        .filter(any -> !sight.agent().takesVms()));
+    }
+
+    private static Optional<String> objection(Guest guest, DiskSight sight, long nowNs) {
+        // The disk may have been detached since, and the host could not report the VM absent either.
+        boolean isListOld = nowNs - guest.listedNs > LISTED_NS;
+        return obstacle(guest.vm)
+                .or(() -> sight.agent().whyNoStop(guest.vm.vm()))
+                .or(() -> Optional.of("libvirt does not answer").filter(any -> isListOld));
+    }
+
+    private List<Loss> losses(Guest guest) {
+        return guest.vm.disks().stream()
+                .flatMap(disk -> disk.chain().stream().map(source -> new Loss(disk, source, reads.of(source))))
+                .filter(loss -> loss.image().isLost() && isFelt(guest, loss))
+                .filter(loss -> !settings.isInMaintenance(loss.source()))
+                .toList();
     }
 
     /** A check goes by the disk's name, and qemu's own handle may still work when the name does not. */
@@ -107,9 +156,11 @@ final class StopRule {
     private boolean isDue(Guest guest, Loss loss, HostId peer, long offeredNs, long nowNs) {
         Reads.Image image = loss.image();
         long dueNs = Math.max(image.lostSinceNs, offeredNs) + settings.lostAfterNs(loss.source());
-        return image.lostSinceNs != Timing.NEVER
-                && guest.hasOfferedAfter(peer, dueNs)
-                && image.endedNs >= dueNs
-                && nowNs - image.endedNs <= JUST_NS;
+        // The last check of a slow round may be that of a disk which the guest does not use.
+        boolean hasJustFailed = guest.vm.sources().stream()
+                .map(reads::of)
+                .anyMatch(any -> any.isLost() && nowNs - any.endedNs <= JUST_NS);
+        boolean isConfirmed = image.endedNs >= dueNs && hasJustFailed;
+        return image.lostSinceNs != Timing.NEVER && guest.hasOfferedAfter(peer, dueNs) && isConfirmed;
     }
 }
