@@ -31,7 +31,8 @@ class KernelWatchdogTest {
         host.run("""
                 echo 'blacklist softdog' >%s
                 printf '[Service]\\nExecStartPre=/sbin/modprobe softdog\\n' >%s
-                systemd-run sh -c 'for try in 1 2 3 4; do qf doctor --test-watchdog kvm3; sleep 15; done'""".formatted(BLACKLIST, DROP_IN));
+                systemd-run sh -c 'for try in 1 2 3 4; do qf doctor --test-watchdog kvm3; sleep 15; done'
+                """.formatted(BLACKLIST, DROP_IN));
         LiveCell.await(() -> !host.isOn(), Duration.ofMinutes(4), "the watchdog does not reset kvm3");
         host.powerOff();
         host.powerOn();

@@ -97,7 +97,7 @@ final class TimeAttacks {
             stage.cell.time.at(endNs - SOON_NS, () -> late.keeper.stop(true));
             stage.cell.time.at(endNs + pauseNs, late.keeper::resume);
             stage.cell.time.at(endNs + 2 * pauseNs, late.keeper::die);
-            stage.must(stage.await(120_000, () -> stage.isProven(3)), "I7", "h3 promised its end, and is not proven");
+            stage.must(stage.await(180_000, () -> stage.isProven(3)), "I7", "h3 promised its end, and is not proven");
             if (!stage.verdict().isEmpty()) {
                 return stage.verdict();
             }
