@@ -61,7 +61,7 @@ public sealed interface LocalObservation extends Observation {
      * The disk watch asks to stop a VM whose disk has failed here for long enough.
      *
      * @param path of the disk; empty if no read through the kernel can show that its writes have ended
-     * @param better a host that can use the disk
+     * @param better a host that can use the disk; this host itself if the VM only needs a new qemu
      */
     record DiskLost(VmId vm, String path, HostId better, long judgedNs) implements LocalObservation {}
 
