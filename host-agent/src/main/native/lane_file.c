@@ -64,8 +64,8 @@ static bool run_kept(const struct lane_target *target, const struct lane_request
     (void)pthread_join(thread, NULL);
     if (outcome->error == 0 && is_nfs_timeout(check.error))
         lane_fail(outcome, check.error, request->count, "the path cannot be checked");
-    /* The server may be restarting. The descriptor is at fault only if it fails again while the server answers. */
-    storage.failures = outcome->error == 0 || is_nfs_timeout(check.error) ? 0 : storage.failures + 1;
+    /* The server may be restarting. The descriptor is at fault only if EIO repeats while the server answers. */
+    storage.failures = outcome->error == EIO && !is_nfs_timeout(check.error) ? storage.failures + 1 : 0;
     if (outcome->error != 0)
         return is_nfs_timeout(outcome->error) && storage.failures < 2;
     if (check.error == 0)

@@ -21,7 +21,7 @@ struct lane_open {
     bool block_device;
     bool fuse;
     bool nfs;
-    unsigned failures; /* ops in a row that failed while the storage answered lookups */
+    unsigned failures; /* ops in a row that got EIO while the storage answered lookups */
     uint64_t mount_id;
     uint64_t device;
     uint64_t inode;

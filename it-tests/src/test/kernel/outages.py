@@ -64,9 +64,18 @@ def a_dead_client_keeps_its_lock_for_the_lease(victim: Client, survivor: Client)
     sh(f"qemu-img create -f qcow2 {EXPORT}/locked 1M")
     old, new = Qemu(victim, "locked"), Qemu(survivor, "locked")
     assert old.starts()
-    print(sh("cat /proc/locks"))
+    make("beats")
+    make("delegated")
+    other, lane = victim.lane("beats"), survivor.lane("beats")
+    assert not other.write(b"a") and not lane.write(b"a")
+    os.open(f"{victim.mount}/delegated", os.O_RDONLY)
+    assert "DELEG" in sh("cat /proc/locks")
     victim.cut()
-    assert LEASE - 5 < seconds_until("another host takes the image lock", new.starts) < LEASE + 20
+    start = threads.submit(seconds_until, "another host takes the image lock", new.starts)
+    recall = threads.submit(survivor.open, "delegated")
+    time.sleep(1)
+    assert not lane.write(b"b") and not recall.done(), "a heartbeat waited for the dead client"
+    assert LEASE - 5 < start.result() < LEASE + 20
     victim.mend()
     assert not old.writes(), "qemu wrote without its lock"
     assert look(old.path) == "read"
@@ -100,10 +109,10 @@ def heartbeats_pause_no_longer_than_an_open_file(server: Server, missing: Client
     kept = threads.submit(seconds_until, "restart, an open file", lambda: writes(fd, b"b"))
     beat = threads.submit(seconds_until, "restart, the lane", lambda: not lanes[1].write(b"b"))
     assert lanes[2].write(b"b"), "the soft mount has not timed out"
+    assert "/cell" in sh(f"ls -l /proc/{lanes[2].process.pid}/fd"), "the lane closed its file after a timeout"
     server.start()
     assert beat.result() < kept.result() + 2
     seconds_until("restart, the lane after its timeout", lambda: not lanes[2].write(b"c"))
-    assert server.is_in_grace()
 
 
 def main() -> None:

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class LaneProcess implements StorageLink {
     private static final int ERROR_TEXT_MAX = 300;
     private static final long EXIT_MS = 2_000;
-    /** A storage that opens faster is closed after each operation, so that it can be unmounted. */
+    /** Except on NFS, a file that opens faster is closed after each operation, so that it can be unmounted. */
     private static final long SLOW_OPEN_MS = 10;
 
     private final StorageSpec storage;
