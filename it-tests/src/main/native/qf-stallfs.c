@@ -19,6 +19,7 @@
  *   release [drop] [PREFIX]             land (or drop) what is withheld and hang no more
  *   fail EIO|EROFS|ENOSPC|... [all|writes] [PREFIX]
  *   slow MS[/TAIL_MS/N] [all|writes] [PREFIX]   a random one in N requests takes TAIL_MS instead
+ *   lose-locks [PREFIX]                 as NFSv4 after a long outage: open files get EIO, and new opens work
  *   ok [PREFIX]                         forget the rules for PREFIX (all without it) and land what is withheld
  *   status                              one JSON line
  * Several rules may stand; the longest matching prefix wins, the later one among equals.
@@ -146,7 +147,7 @@ static int open_backing(const char *path, struct fuse_file_info *fi, int flags, 
     int fd = openat(backing, below(path), flags, mode);
     if (fd < 0 && errno == EINVAL && (flags & O_DIRECT)) fd = openat(backing, below(path), flags & ~O_DIRECT, mode);
     if (fd < 0) return -errno;
-    fi->fh = (uint64_t)fd;
+    fi->fh = (uint64_t)gate_next_open() << 32 | (uint64_t)fd;
     return 0;
 }
 static int fs_open(const char *path, struct fuse_file_info *fi) {
@@ -168,6 +169,7 @@ static char *aligned(size_t size) {
 
 static int fs_read(const char *path, char *buf, size_t size, off_t off, struct fuse_file_info *fi) {
     GATE(path, OP_READ, off, size);
+    if (gate_lost_locks(path, (int)(fi->fh >> 32))) return -EIO;
     char *block = aligned(size);
     if (!block) return -ENOMEM;
     ssize_t n = pread((int)fi->fh, block, size, off);
@@ -181,7 +183,7 @@ static int fs_write(const char *path, const char *buf, size_t size, off_t off, s
     char *block = aligned(size);
     if (!block) return -ENOMEM;
     memcpy(block, buf, size);
-    int refused = gate_pass(path, OP_WRITE, off, size);
+    int refused = gate_lost_locks(path, (int)(fi->fh >> 32)) ? EIO : gate_pass(path, OP_WRITE, off, size);
     int answer = -refused;
     if (!refused) {
         ssize_t n = pwrite((int)fi->fh, block, size, off);

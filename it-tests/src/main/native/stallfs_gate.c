@@ -12,13 +12,13 @@
 #include <time.h>
 #include <unistd.h>
 
-enum mode { HANG, FAIL, SLOW };
+enum mode { HANG, FAIL, SLOW, LOST_LOCKS };
 enum fate { WITHHELD, LAND, DROP };
 
 struct rule {
     struct rule *next;
     enum mode mode;
-    int writes_only, number; /* errno or milliseconds */
+    int writes_only, number; /* errno, milliseconds, or the last open that has lost its locks */
     int tail_ms, one_in;     /* SLOW: a random one in so many requests takes tail_ms instead; 0 for none */
     char prefix[512];
 };
@@ -35,6 +35,7 @@ static struct held *waiting;
 static unsigned long reads, writes, others, withheld_total, landed, dropped;
 static FILE *log_file;
 static unsigned tail_seed;
+static int opens;
 
 static void note(const char *format, ...) {
     if (!log_file) return;
@@ -92,6 +93,21 @@ int gate_pass(const char *path, enum gate_op op, off_t off, size_t len) {
     return answer;
 }
 
+int gate_next_open(void) {
+    pthread_mutex_lock(&lock);
+    int number = ++opens;
+    pthread_mutex_unlock(&lock);
+    return number;
+}
+
+int gate_lost_locks(const char *path, int open_number) {
+    pthread_mutex_lock(&lock);
+    struct rule *r = ruling(path, OP_READ);
+    int lost = r && r->mode == LOST_LOCKS && open_number <= r->number;
+    pthread_mutex_unlock(&lock);
+    return lost;
+}
+
 static void decide(enum fate fate, const char *prefix) {
     for (struct held *h = waiting; h; h = h->next)
         if (h->fate == WITHHELD && under(h->path, prefix)) h->fate = fate;
@@ -131,7 +147,7 @@ static int error_named(const char *name) {
 }
 
 static void status(char *out, size_t size) {
-    static const char *names[] = {"hang", "fail", "slow"};
+    static const char *names[] = {"hang", "fail", "slow", "lose-locks"};
     unsigned held = 0;
     for (struct held *h = waiting; h; h = h->next) held++;
     int n = snprintf(out, size,
@@ -187,6 +203,7 @@ static void obey(char *line, char *out, size_t size) {
     if (!strcmp(verb, "hang")) add(HANG, 0, writes_only, arg, 0, 0);
     else if (!strcmp(verb, "fail")) add(FAIL, number, writes_only, arg, 0, 0);
     else if (!strcmp(verb, "slow")) add(SLOW, number, writes_only, arg, tail_ms, one_in);
+    else if (!strcmp(verb, "lose-locks")) add(LOST_LOCKS, opens, 0, arg, 0, 0), decide(DROP, arg);
     else if (!strcmp(verb, "land")) decide(LAND, arg);
     else if (!strcmp(verb, "drop")) decide(DROP, arg);
     else if (!strcmp(verb, "release")) forget(HANG, arg), decide(dropping ? DROP : LAND, arg);

@@ -33,6 +33,10 @@ public final class StorageFaults {
         send("fail " + errno + " " + (writesOnly ? "writes" : "all") + " " + path);
     }
 
+    public void loseLocks(String path) {
+        send("lose-locks " + path);
+    }
+
     public void slow(long millis, boolean writesOnly, String path) {
         send("slow " + millis + " " + (writesOnly ? "writes" : "all") + " " + path);
     }

@@ -40,6 +40,7 @@ final class StorageVerbs {
         verbs.put(
                 "fill",
                 (value, cast) -> faulty(value.keys("fill"), cast, (faults, path) -> faults.fail("ENOSPC", true, path)));
+        verbs.put("lose-locks", (value, cast) -> faulty(value.keys("lose-locks"), cast, StorageFaults::loseLocks));
         verbs.put("slow", StorageVerbs::slow);
         verbs.put("mend", StorageVerbs::mend);
         verbs.put("unmount", StorageVerbs::unmount);
