@@ -164,9 +164,11 @@ bool lane_target_same_mount(const struct lane_target *target, const struct lane_
 /* Without an open, which an NFSv4 server delays for its whole grace period. */
 static int resolve_on_nfs(const struct lane_target *target, struct statx *st) {
     int error = lane_names_refresh(target);
-    if (error == 0 && statx(AT_FDCWD, target->path, AT_STATX_FORCE_SYNC, STATX_INO | STATX_SIZE, st) != 0)
+    if (error != 0)
+        return error;
+    if (statx(AT_FDCWD, target->path, AT_STATX_FORCE_SYNC, STATX_INO | STATX_SIZE | STATX_NLINK, st) != 0)
         return errno;
-    return error;
+    return st->stx_nlink == 0 ? ESTALE : 0; /* under a directory delegation, a deleted name may linger */
 }
 
 /* An SMB client revalidates a cached name only for a real open. FUSE and /dev resolve it alike without one. */

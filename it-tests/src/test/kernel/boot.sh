@@ -23,7 +23,8 @@ mkfs.ext4 -q "$scratch/export" 256M >/dev/null
 truncate -s 1M "$scratch/device"
 # Each system call is a switch between two processes of this machine, which is much cheaper on one processor.
 read -r -a self </proc/self/stat
-TMPDIR=$scratch timeout -s KILL 900 taskset --cpu-list "${self[38]}" unshare --net --pid --kill-child sh -c '"$@"; exit' - \
+TMPDIR=$scratch taskset --cpu-list "${self[38]}" setpriv --pdeathsig KILL \
+    unshare --net --pid --kill-child sh -c '"$@"; exit' - \
     "$kernel/usr/bin/linux.uml" mem=384M seccomp=on noreboot quiet "uml_dir=$scratch" rootfstype=hostfs ro \
     "ubd0=$scratch/export" "ubd1=$scratch/device" root=/dev/root con=null ssl=null con0=null,fd:1 pty.legacy_count=0 \
     "KERNEL=$kernel" "QF_NATIVE=\"${QF_NATIVE:-$here/../../../../host-agent/target/native}\"" \

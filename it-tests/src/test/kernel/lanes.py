@@ -2,6 +2,7 @@
 grace period all last an hour, so what waits for one of them never returns."""
 import faulthandler
 import os
+import time
 
 from rig import EXPORT, Client, Lane, Server, look, make, sh, stored
 
@@ -10,10 +11,16 @@ def expect(found: object, wanted: object) -> None:
     assert found == wanted, f"found {found!r} instead of {wanted!r}"
 
 
+def next_tick() -> None:
+    """NFSv3 knows a changed directory only by its time stamp, which advances every 10 ms here."""
+    time.sleep(0.03)
+
+
 def finds_a_file_that_was_missing(client: Client) -> None:
     name = f"{client.name}/cell"
     os.mkdir(f"{EXPORT}/{client.name}")
     assert not os.path.exists(f"{client.mount}/{name}")
+    next_tick()
     make(name, b"n")
     assert not os.path.exists(f"{client.mount}/{name}"), "the client has not cached the absence"
     lane = client.lane(name)
@@ -26,6 +33,7 @@ def notices_a_replaced_file(client: Client) -> None:
     lane = client.lane(name)
     for moved, fill in (name, b"f"), (client.name, b"d"):
         expect(lane.write(b"o"), "")
+        next_tick()
         os.rename(f"{EXPORT}/{moved}", f"{EXPORT}/{moved}.old")
         os.makedirs(f"{EXPORT}/{client.name}", exist_ok=True)
         make(name, fill)
