@@ -34,6 +34,14 @@ stay_logged_in() {
     done
 }
 
+# The kernel makes a session of its own, and this machine shares processors by session, so box.sh's priority is lost.
+keep_priority() {
+    local pid
+    while sleep 5; do
+        for pid in $(pgrep --oldest --exact linux.uml); do echo -10 >"/proc/$pid/autogroup" || true; done
+    done
+}
+
 # Each system call is a switch between two processes of this machine, which is much cheaper on one processor.
 # The built-in harddog would own /dev/watchdog.
 boot() {
@@ -53,8 +61,10 @@ until [ -e "$BOX/ctl/plugged" ]; do sleep 0.01; done
 plug_cards
 echo yes >"$BOX/ctl/storage-up"
 mkdir -p "$BOX/disk"
-[ -e "$BOX/disk/data.img" ] || { cp --sparse=always "$IMAGE" "$BOX/disk/root.img" && truncate -s 2G "$BOX/disk/data.img"; }
+[ -e "$BOX/disk/data.img" ] ||
+    { cp --sparse=always "$IMAGE" "$BOX/disk/root.img" && truncate -s 2G "$BOX/disk/data.img"; }
 stay_logged_in &
+keep_priority &
 
 # As in the other boxes, the watchdog leaves a host off.
 while boot && tail -n 5 "$BOX/log/console.log" | grep -q 'Restarting system'; do :; done

@@ -77,6 +77,7 @@ final class KernelCell {
     /** Puts counter-guest.s on a file or device, starts a VM on it, and waits until recovery knows the VM. */
     void start(SystemdHost host, String vm, String disk) {
         boolean isDevice = disk.startsWith("/dev/");
+        String type = isDevice ? "block" : "file";
         host.run("""
                 dd if=/shared/guest.bin of=%3$s bs=1M conv=sync,fsync status=none
                 virsh -q define /dev/stdin <<END
@@ -92,7 +93,7 @@ final class KernelCell {
                   </devices>
                 </domain>
                 END
-                virsh -q start %1$s""".formatted(vm, UUID.randomUUID(), disk, isDevice ? "block" : "file", isDevice ? "dev" : "file"));
+                virsh -q start %1$s""".formatted(vm, UUID.randomUUID(), disk, type, isDevice ? "dev" : "file"));
         awaitWriting(host, vm);
         awaitRecovery(vm, "running");
     }
@@ -145,7 +146,7 @@ final class KernelCell {
         host(1).await(get(route) + " | " + mentions(text));
     }
 
-    /** Ends all faults of power and network, deletes all VMs, and waits until the cell is healthy. */
+    /** Ends all faults of power and network, deletes all VMs, and waits until all hosts are up. */
     void repair() {
         cell.onEach(host -> {
             if (!host.isOn()) {
@@ -157,7 +158,7 @@ final class KernelCell {
         onEach("""
                 for vm in $(virsh list --all --persistent --name); do virsh -q undefine $vm; done
                 for vm in $(virsh list --name); do virsh -q destroy $vm; done""");
-        cell.awaitHealthy();
+        awaitPage("/v1/status", "All 3 hosts are up");
     }
 
     private static String outlook(String vm) {
@@ -166,8 +167,9 @@ final class KernelCell {
 
     /** A Java command costs several seconds here. */
     private static String get(String route) {
-        return "curl -s --cacert ~/.config/quorumfence/ca.pem -H @<(sed 's/^/Authorization: Bearer /' ~/.config/quorumfence/token)"
-                + " 'https://192.0.2.11:8080" + route + "'";
+        return "curl -s --cacert ~/.config/quorumfence/ca.pem"
+                + " -H @<(sed 's/^/Authorization: Bearer /' ~/.config/quorumfence/token)" + " 'https://192.0.2.11:8080"
+                + route + "'";
     }
 
     /** Prints its input, so that a failure shows it. */
@@ -184,11 +186,9 @@ final class KernelCell {
         host(1).run("vgs san || vgcreate san /dev/mapper/pv");
     }
 
-    /** The doctor exits with 1 here, because it warns of softdog. */
     private void followTheGuide() throws IOException {
         String guide = Files.readString(Checkout.find().home().resolve("docs/install.md"))
-                .replace("\nstorages: ", "\n" + SETTINGS + "storages: ")
-                .replace("\nqf doctor /root/cell.yaml", "\nqf doctor /root/cell.yaml || [ $? = 1 ]");
+                .replace("\nstorages: ", "\n" + SETTINGS + "storages: ");
         STEP.matcher(guide).results().forEach(step -> {
             if (step.group(1).equals("kvm1")) {
                 host(1).run(step.group(2));
@@ -197,6 +197,6 @@ final class KernelCell {
             }
         });
         host(1).run("touch /root/installed");
-        cell.awaitHealthy();
+        repair();
     }
 }

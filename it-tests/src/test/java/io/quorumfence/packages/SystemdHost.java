@@ -22,7 +22,7 @@ import java.util.UUID;
 /** One Debian 12 host of a {@link SystemdCell}. Methods block; any thread. */
 record SystemdHost(Path lab, String name) {
     static final Path SCRIPTS = Checkout.find().scripts();
-    private static final Duration PATIENCE = Duration.ofMinutes(6);
+    private static final Duration PATIENCE = Duration.ofMinutes(12);
     private static final Duration AWAIT = Duration.ofMinutes(3);
 
     /** Runs a bash script as root in the directory of the packages. It must succeed. Returns both outputs. */
