@@ -1,6 +1,5 @@
 package io.quorumfence.wire;
 
-import io.quorumfence.model.Sha256;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

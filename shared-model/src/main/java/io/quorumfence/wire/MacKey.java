@@ -1,6 +1,5 @@
 package io.quorumfence.wire;
 
-import io.quorumfence.model.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;

@@ -1,6 +1,6 @@
 package io.quorumfence.coordinator.access;
 
-import io.quorumfence.model.Sha256;
+import io.quorumfence.wire.Sha256;
 import java.time.Instant;
 import java.util.regex.Pattern;
 

@@ -1,6 +1,6 @@
 package io.quorumfence.agent.journal;
 
-import io.quorumfence.model.Sha256;
+import io.quorumfence.wire.Sha256;
 
 /**
  * Where the chain stands: the number of the last line and its hash, which the next line carries.

@@ -1,7 +1,7 @@
 package io.quorumfence.agent.setup;
 
 import io.quorumfence.cause.Causes;
-import io.quorumfence.model.Sha256;
+import io.quorumfence.wire.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Promise;
-import io.quorumfence.model.Sha256;
+import io.quorumfence.wire.Sha256;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package io.quorumfence.agent.effect.ssh;
 
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.Sha256;
+import io.quorumfence.wire.Sha256;
 import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.Base64;

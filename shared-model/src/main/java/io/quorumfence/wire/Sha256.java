@@ -1,4 +1,4 @@
-package io.quorumfence.model;
+package io.quorumfence.wire;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
