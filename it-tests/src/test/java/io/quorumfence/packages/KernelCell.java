@@ -162,7 +162,7 @@ final class KernelCell {
     }
 
     private static String outlook(String vm) {
-        return get("/v1/recovery") + " | jq -c '.vms[] | select(.name == \"" + vm + "\")'";
+        return get("/v1/recovery") + " | jq -c '.cells[].vms[] | select(.name == \"" + vm + "\")'";
     }
 
     /** A Java command costs several seconds here. */
