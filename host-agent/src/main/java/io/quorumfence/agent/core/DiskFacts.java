@@ -88,13 +88,15 @@ public interface DiskFacts {
 
             @Override
             public Optional<CellRecord> recordFor(PeerObservation.VmsReported report) {
-                return s.replica
-                        .known()
-                        .filter(record -> record.permits().stream()
-                                .anyMatch(permit -> permit.isHeldBy(report.host(), report.life())
-                                        && !report.vms().mayHold(permit.vm())
-                                        && !report.endedPermits().contains(permit.id())));
+                return s.replica.known().filter(record -> hasUnreportedPermit(record, report));
             }
         };
+    }
+
+    private static boolean hasUnreportedPermit(CellRecord record, PeerObservation.VmsReported report) {
+        return record.permits().stream()
+                .anyMatch(permit -> permit.isHeldBy(report.host(), report.life())
+                        && !report.vms().mayHold(permit.vm())
+                        && !report.endedPermits().contains(permit.id()));
     }
 }
