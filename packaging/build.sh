@@ -110,7 +110,7 @@ agent() {
   mkdir -p "$root/usr/libexec/quorumfence" "$root/usr/bin" "$root/usr/sbin" \
     "$root/usr/share/doc/$package/examples" "$root/etc/libvirt/hooks/qemu.d"
   natives "$root/usr/libexec/quorumfence"
-  strip "$root/usr/libexec/quorumfence"/*
+  find "$root/usr/libexec/quorumfence" -type f ! -name qf-drbd-demote -exec strip {} +
   # AppArmor lets libvirtd run what is in /usr/sbin, and nothing of ours elsewhere. One file with two names: an upgrade
   # leaves no moment in which either of them leads nowhere.
   ln "$root/usr/libexec/quorumfence/qf-hook" "$root/usr/sbin/qf-hook"

@@ -22,8 +22,8 @@ LANE = lane.c lane_file.c lane_frames.c lane_target.c lane_steps.c lane_lock.c l
 KEEPER = keeper.c keeper_handover.c keeper_shm.c keeper_watchdog.c keeper_holder.c keeper_loop.c keeper_realtime.c \
 	descriptors.c words.c
 HELPER = helper.c helper_line.c helper_incarnation.c helper_run.c helper_list.c helper_identity.c helper_proc.c \
-	helper_targets.c helper_virsh.c helper_verdict.c helper_found.c helper_blows.c helper_disks.c helper_late.c \
-	helper_reader.c helper_sockets.c helper_report.c helper_kernel.c pidfd.c descriptors.c words.c
+	helper_targets.c helper_spawn.c helper_verdict.c helper_found.c helper_blows.c helper_disks.c helper_late.c \
+	helper_reader.c helper_drbd.c helper_sockets.c helper_report.c helper_kernel.c pidfd.c descriptors.c words.c
 POWER = power.c descriptors.c words.c
 HOOK = hook.c hook_files.c hook_ask.c hook_mark.c hook_start.c hook_ticket.c helper_list.c helper_identity.c \
 	helper_proc.c pidfd.c descriptors.c words.c
@@ -37,7 +37,7 @@ FENCE_SHELL = fence_shell.c descriptors.c words.c
 HEADERS = $(wildcard *.h)
 
 PROGRAMS = $(OUT)/qf-lane $(OUT)/qf-keeper $(OUT)/qf-fence-helper $(OUT)/qf-fence-shell $(OUT)/qf-hook $(OUT)/qf-power \
-	$(OUT)/qf-stand-in $(OUT)/qf-freeze
+	$(OUT)/qf-stand-in $(OUT)/qf-freeze $(OUT)/qf-drbd-demote
 # For the simulator; no package has it.
 CORE_LIBRARY = $(OUT)/libstand-in-core.so
 
@@ -81,6 +81,9 @@ $(OUT)/qf-power: $(POWER) $(HEADERS) Makefile
 
 $(OUT)/qf-hook: $(HOOK) $(HEADERS) Makefile
 	$(program)
+
+$(OUT)/qf-drbd-demote: drbd_demote.sh
+	install -D -m 755 $< $@
 
 clean:
 	rm -f $(PROGRAMS) $(CORE_LIBRARY)

@@ -168,6 +168,17 @@ bool late_left(const char *run, const struct fence_request *request) {
     return left;
 }
 
+bool late_is_noted(const char *run, const struct identity *vm) {
+    char name[NAME_CHARS];
+    int notes = open_notes(run, false);
+    if (notes < 0)
+        return false;
+    name_of(vm, name);
+    bool noted = faccessat(notes, name, F_OK, 0) == 0;
+    (void)close(notes); /* only opened through */
+    return noted;
+}
+
 /* Closes the note, and so lets go of it: no blow comes any more. */
 static void describe(int notes, const char *name, char *detail, size_t room) {
     char word[64] = "";

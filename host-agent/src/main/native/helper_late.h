@@ -13,6 +13,9 @@ bool late_watch(const char *run, const struct targets *targets, unsigned first);
 /* Is there a note of a VM that was asked for? Also when that cannot be told. */
 bool late_left(const char *run, const struct fence_request *request);
 
+/* Is there a note of this process? */
+bool late_is_noted(const char *run, const struct identity *vm);
+
 /* Makes a survivor of each VM that was asked for and has a note. */
 void late_judge(const char *run, const struct fence_request *request, struct fence_report *report);
 

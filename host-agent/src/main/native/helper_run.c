@@ -1,18 +1,18 @@
 #include "helper_run.h"
 
-#include <string.h>
 #include <time.h>
 
 #include "helper_blows.h"
+#include "helper_drbd.h"
 #include "helper_found.h"
 #include "helper_incarnation.h"
 #include "helper_late.h"
 #include "helper_list.h"
 #include "helper_proc.h"
 #include "helper_sockets.h"
+#include "helper_spawn.h"
 #include "helper_targets.h"
 #include "helper_verdict.h"
-#include "helper_virsh.h"
 #include "rawclock.h"
 
 #define VIRSH_NS (1 * QF_NS_PER_S)
@@ -23,7 +23,6 @@
 
 static struct listing listings[2];
 static struct targets targets;
-static char victims[LISTING_MAX][UUID_CHARS + 1];
 
 static int64_t earlier(int64_t a, int64_t b) { return a < b ? a : b; }
 
@@ -80,11 +79,22 @@ static bool may_begin(const struct fence_plan *plan, struct fence_report *report
     return true;
 }
 
+/* Not for long, because libvirt's daemon may hang, and SIGKILL needs no libvirt. */
 static void ask_libvirt(const struct fence_plan *plan) {
+    static const char *victims[LISTING_MAX];
+    const struct command destroy = {plan->virsh, {"virsh", "-c", plan->uri, "destroy"}, -1};
     for (unsigned i = 0; i < targets.count; i++)
-        memcpy(victims[i], targets.items[i].identity.uuid, sizeof victims[i]);
-    virsh_destroy(plan->virsh, plan->uri, (const char(*)[UUID_CHARS + 1])victims, targets.count,
-                  earlier(raw_now() + VIRSH_NS, plan->deadline_ns));
+        victims[i] = targets.items[i].identity.uuid;
+    spawn_each(&destroy, victims, targets.count, earlier(raw_now() + VIRSH_NS, plan->deadline_ns));
+}
+
+/* DRBD may notice only during this wait that it has lost its peers, so it is asked again and again. */
+static void await_deaths(const struct fence_plan *plan, int64_t until) {
+    bool ended = false;
+    do {
+        ended = targets_await(&targets, earlier(raw_now() + SETTLE_NS, until));
+        drbd_fail_requests(plan->run, &plan->request, plan->deadline_ns - CLOSING_NS);
+    } while (!ended && raw_now() < until);
 }
 
 /* One look and one blow. False: the run is over, and the report says why. */
@@ -102,6 +112,7 @@ static bool strike(const struct fence_plan *plan, bool first, int64_t *until, st
     if (!late_watch(plan->run, &targets, known))
         return give_up(report, "late-unknown");
     sockets_discard(&targets, known);
+    drbd_note(plan->run, &targets, known);
     for (unsigned i = known; i < targets.count; i++)
         blows_mark(plan->run, targets.items[i].identity.uuid, targets.items[i].identity.pid);
     if (targets.count > known)
@@ -115,7 +126,7 @@ static bool strike(const struct fence_plan *plan, bool first, int64_t *until, st
     if (raw_now() >= plan->deadline_ns)
         return give_up(report, "timeout");
     targets_kill(&targets);
-    targets_await(&targets, *until);
+    await_deaths(plan, *until);
     return true;
 }
 

@@ -56,13 +56,12 @@ void targets_kill(struct targets *targets) {
     }
 }
 
-void targets_await(struct targets *targets, int64_t deadline_ns) {
+bool targets_await(struct targets *targets, int64_t deadline_ns) {
     for (unsigned i = 0; i < targets->count; i++) {
         /* One after the other: their deaths run side by side, and the last one's is what we wait for anyway. */
         int64_t left = deadline_ns - raw_now();
-        if (left <= 0)
-            return;
-        /* Whether it ended is for the listing to say. */
-        (void)pidfd_await(targets->items[i].pidfd, (int)(left / QF_NS_PER_MS) + 1);
+        if (left <= 0 || !pidfd_await(targets->items[i].pidfd, (int)(left / QF_NS_PER_MS) + 1))
+            return false;
     }
+    return true;
 }

@@ -21,8 +21,8 @@ bool targets_add(struct targets *targets, const struct listing *listing);
 /* SIGKILL to each that has not ended and still is what it was when it was found. */
 void targets_kill(struct targets *targets);
 
-/* Waits until all have ended with all their threads, or until the deadline (RAW). */
-void targets_await(struct targets *targets, int64_t deadline_ns);
+/* Waits until all have ended with all their threads, or until the deadline (RAW). True: they have ended. */
+bool targets_await(struct targets *targets, int64_t deadline_ns);
 
 /* The target that this process is, or NULL. */
 const struct target *targets_find(const struct targets *targets, pid_t pid, uint64_t start);

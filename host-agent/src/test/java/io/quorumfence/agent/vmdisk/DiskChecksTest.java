@@ -160,8 +160,11 @@ class DiskChecksTest {
     void demotesOnlyADeviceThatIsStillFrozen() throws IOException {
         Path drbdsetup =
                 script("drbdsetup", "echo \"$*\" >>\"$0.calls\"; cat \"$0.out\"; printf 'resource cs-1 {\\n}\\n'");
-        DiskChecks checks =
-                new DiskChecks(new Disks(Map.of("drbdsetup", drbdsetup)), secret -> "", Runnable::run, answers::add);
+        DiskChecks checks = new DiskChecks(
+                new Disks(Map.of("drbdsetup", drbdsetup, "qf-drbd-demote", drbdsetup)),
+                secret -> "",
+                Runnable::run,
+                answers::add);
         Path output = dir.resolve("drbdsetup.out");
 
         Files.writeString(output, DrbdStatusTest.output("suspended:no", "disk:UpToDate quorum:yes", "UpToDate"));
@@ -174,7 +177,6 @@ class DiskChecksTest {
 
         assertThat(next()).isEqualTo(ReadResult.FROZEN);
         assertThat(dir.resolve("drbdsetup.calls"))
-                .hasContent(
-                        "events2 --now all\nshow all\n" + "events2 --now all\n".repeat(2) + "secondary --force cs-1");
+                .hasContent("events2 --now all\nshow all\n" + "events2 --now all\n".repeat(2) + "cs-1");
     }
 }

@@ -96,7 +96,7 @@ final class DiskPrograms {
         Path given = paths.get(name);
         return given != null
                 ? given.toString()
-                : name.equals(LANE) ? Natives.directory().resolve(LANE).toString() : name;
+                : name.startsWith("qf-") ? Natives.directory().resolve(name).toString() : name;
     }
 
     void complain(String trouble) {

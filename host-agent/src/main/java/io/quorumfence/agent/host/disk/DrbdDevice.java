@@ -49,7 +49,11 @@ final class DrbdDevice implements StorageKind {
 
     @Override
     public List<Disks.Advice> advice(Disk disk, CellConfig cell, DiskPrograms programs) {
-        return volumes(programs).apply(disk).map(DrbdVolume::advice).orElse(List.of());
+        String version = Disk.text(disk.host().root().resolve("sys/module/drbd/version"));
+        return volumes(programs)
+                .apply(disk)
+                .map(volume -> volume.advice(version))
+                .orElse(List.of());
     }
 
     private static Function<Disk, Optional<DrbdVolume>> volumes(DiskPrograms programs) {
@@ -69,7 +73,7 @@ final class DrbdDevice implements StorageKind {
         if (status.of(minor) == ReadResult.FROZEN) {
             String resource = status.resourceOf(minor).orElseThrow();
             LOG.warn("Demoting a DRBD resource without quorum, so that its writes fail. resource={}", resource);
-            programs.output("drbdsetup", "secondary", "--force", resource);
+            programs.output("qf-drbd-demote", resource);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions options, String host) {
     private static final String PROMOTION = "install the hook and name the VM's hosts as in docs/drbd.md#promotion";
     private static final String MIGRATION = "set allow-two-primaries as in docs/drbd.md#live-migration";
+    private static final Pattern CANNOT_FAIL_WRITES = Pattern.compile("9\\.(0\\.\\d+|1\\.1?\\d|2\\.[0-8])(\\D.*)?");
 
     DiskAnswer state() {
         Optional<String> whyNot = whyNot();
@@ -85,8 +87,16 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
         return status.isVersion9() ? "set auto-promote yes, or " + PROMOTION : PROMOTION;
     }
 
-    List<Disks.Advice> advice() {
+    List<Disks.Advice> advice(String moduleVersion) {
         List<Disks.Advice> all = new ArrayList<>();
+        if (options.hasQuorum()
+                && !options.has("on-no-quorum io-error")
+                && CANNOT_FAIL_WRITES.matcher(moduleVersion).matches()) {
+            all.add(advice(
+                    true,
+                    "DRBD " + moduleVersion + " cannot fail suspended writes, so only a reset ends the VM",
+                    "upgrade to DRBD 9.2.9, 9.1.20 or later"));
+        }
         if (options.isAsynchronous()) {
             all.add(advice(true, "with protocol A no other replica counts as current", "set protocol C"));
         }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The output is written after the manual and source of drbd-utils 9.34. No real DRBD produced it. */
+/** The output is written after the manual and source of drbd-utils 9.34. DrbdVolumeTest has real output. */
 public class DrbdStatusTest {
     public static String output(String resource, String device, String peerDisk) {
         return """

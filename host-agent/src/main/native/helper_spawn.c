@@ -1,4 +1,4 @@
-#include "helper_virsh.h"
+#include "helper_spawn.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -12,25 +12,29 @@
 #include "rawclock.h"
 
 /* In the child. Never returns. */
-static void become_virsh(const char *virsh, const char *uri, const char *vm, pid_t parent) {
-    /* A known environment: what sshd took over from its client must not steer virsh. */
+static void become(const struct command *command, const char *last, pid_t parent) {
+    /* A known environment: what sshd took over from its client must not steer the program. */
     static char *const environment[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "HOME=/", NULL};
-    char *const arguments[] = {"virsh", "-c", (char *)uri, "destroy", (char *)vm, NULL};
-    /* Should the helper be killed, virsh goes with it. Race closed by the look at the parent: it may have died before
-     * the wish was registered. */
+    char *arguments[SPAWN_WORDS + 2] = {NULL};
+    unsigned count = 0;
+    for (; count < SPAWN_WORDS && command->words[count] != NULL; count++)
+        arguments[count] = (char *)command->words[count];
+    arguments[count] = (char *)last;
+    /* Should the helper be killed, the program goes with it. Race closed by the look at the parent: it may have died
+     * before the wish was registered. */
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent || setpgid(0, 0) != 0 || !descriptors_detach() ||
-        signal(SIGPIPE, SIG_DFL) == SIG_ERR)
+        signal(SIGPIPE, SIG_DFL) == SIG_ERR || (command->output >= 0 && dup2(command->output, STDOUT_FILENO) < 0))
         _exit(126);
-    (void)execve(virsh, arguments, environment); /* returns only if it failed */
+    (void)execve(command->path, arguments, environment); /* returns only if it failed */
     _exit(127);
 }
 
-static pid_t start(const char *virsh, const char *uri, const char *vm) {
+static pid_t start(const struct command *command, const char *last) {
     pid_t parent = getpid();
     pid_t child = fork();
     if (child == 0)
-        become_virsh(virsh, uri, vm, parent);
-    /* Both sides set the group, so that it exists before either goes on; once the child has done so and runs virsh,
+        become(command, last, parent);
+    /* Both sides set the group, so that it exists before either goes on; once the child runs the program,
      * this one fails, rightly. */
     if (child > 0)
         (void)setpgid(child, child);
@@ -38,9 +42,9 @@ static pid_t start(const char *virsh, const char *uri, const char *vm) {
 }
 
 /* 0 in a place means free. */
-static unsigned reap(pid_t running[VIRSH_AT_ONCE]) {
+static unsigned reap(pid_t running[SPAWN_AT_ONCE]) {
     unsigned left = 0;
-    for (unsigned i = 0; i < VIRSH_AT_ONCE; i++) {
+    for (unsigned i = 0; i < SPAWN_AT_ONCE; i++) {
         if (running[i] != 0 && waitpid(running[i], NULL, WNOHANG) != 0)
             running[i] = 0; /* ended, or (an error) not ours to wait for */
         left += running[i] != 0 ? 1 : 0;
@@ -54,9 +58,9 @@ static void nap(void) {
 }
 
 /* By number: they are our children and not reaped, so their pids, and the groups named after them, are still theirs.
- * The group, for a virsh that is a wrapper has children of its own. */
-static void kill_rest(pid_t running[VIRSH_AT_ONCE]) {
-    for (unsigned i = 0; i < VIRSH_AT_ONCE; i++) {
+ * The group, for a program that is a wrapper has children of its own. */
+static void kill_rest(pid_t running[SPAWN_AT_ONCE]) {
+    for (unsigned i = 0; i < SPAWN_AT_ONCE; i++) {
         if (running[i] == 0)
             continue;
         (void)kill(-running[i], SIGKILL); /* no such group: the child died before it made one */
@@ -66,20 +70,19 @@ static void kill_rest(pid_t running[VIRSH_AT_ONCE]) {
         nap();
 }
 
-void virsh_destroy(const char *virsh, const char *uri, const char vms[][UUID_CHARS + 1], unsigned count,
-                   int64_t deadline_ns) {
-    pid_t running[VIRSH_AT_ONCE] = {0};
+void spawn_each(const struct command *command, const char *const last[], unsigned count, int64_t deadline_ns) {
+    pid_t running[SPAWN_AT_ONCE] = {0};
     unsigned next = 0;
-    if (access(virsh, X_OK) != 0)
-        return; /* SIGKILL needs no libvirt */
+    if (access(command->path, X_OK) != 0)
+        return;
     while (raw_now() < deadline_ns) {
         unsigned left = reap(running);
         if (left == 0 && next == count)
             return;
-        for (unsigned i = 0; i < VIRSH_AT_ONCE && next < count; i++) {
+        for (unsigned i = 0; i < SPAWN_AT_ONCE && next < count; i++) {
             if (running[i] != 0)
                 continue;
-            pid_t child = start(virsh, uri, vms[next++]);
+            pid_t child = start(command, last[next++]);
             running[i] = child > 0 ? child : 0;
         }
         nap();
