@@ -136,6 +136,35 @@ class DiskWatchesTest {
         assertThat(first.stopped).isEmpty();
     }
 
+    @Test
+    void aStorageThatComesBackReadOnlyCostsOneVm() {
+        errorsOutlastAnOutage();
+
+        run(1_300);
+
+        assertThat(first.stopped).hasSize(1);
+    }
+
+    @Test
+    void eachRestartedVmThatComesBackLetsTwoMoreGo() {
+        errorsOutlastAnOutage();
+
+        for (int stops : List.of(1, 3, 7, 9)) {
+            assertThat(first.stopped).hasSize(stops);
+            second.vms.clear();
+            second.vms.addAll(first.stopped);
+            run(20);
+        }
+    }
+
+    private void errorsOutlastAnOutage() {
+        first.loses(9, 1);
+        run(10);
+        first.result = ReadResult.READ;
+        first.failsWrites = true;
+        run(60);
+    }
+
     private void run(int duration) {
         for (int i = 0; i < duration; i++) {
             seconds++;
@@ -154,6 +183,7 @@ class DiskWatchesTest {
         LongSupplier checkSeconds = () -> 1;
         Predicate<DiskSource> hasDevice = source -> true;
         String replicas = "";
+        boolean failsWrites;
         long availableMiB;
         long limitMiB = Long.MAX_VALUE;
 
@@ -185,7 +215,7 @@ class DiskWatchesTest {
 
         void tick() {
             take(new DiskInput.Listed(List.copyOf(vms), seconds * SECOND));
-            if (result != ReadResult.READ) {
+            if (failsWrites || result != ReadResult.READ) {
                 vms.forEach(vm -> take(new DiskInput.GuestError(vm.vm(), "vd0", false)));
             }
             Predicate<VmId> runs = vm -> hosts.stream()

@@ -2,11 +2,13 @@ package io.quorumfence.agent.core;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
+import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What the disk watch asks of the agent's core, as of one moment. Any thread; changes nothing. */
 public interface DiskFacts {
@@ -35,6 +37,11 @@ public interface DiskFacts {
         return Optional.empty();
     }
 
+    /** Whether another living host has redeemed a permit for the VM. */
+    default boolean isOnAnotherHost(VmId vm) {
+        return false;
+    }
+
     static DiskFacts of(AgentState s, long nowNs) {
         return new DiskFacts() {
             @Override
@@ -57,16 +64,16 @@ public interface DiskFacts {
                 return s.lease.lives(nowNs)
                         && s.replica.permits().stream()
                                 .filter(permit -> permit.vm().equals(vm) && permit.isOpen() && !permit.isMove())
-                                .filter(permit -> !isOver(permit.destination()))
+                                .filter(permit -> !isOver(s, permit.destination()))
                                 // After a migration, the source's older permit stays open until it can end it.
                                 .max(Comparator.comparingLong(Permit::id))
                                 .map(permit -> permit.destination().equals(s.context.self()))
                                 .orElse(true);
             }
 
-            private boolean isOver(HostId host) {
-                CellRecord record = AgentFacts.record(s);
-                return record.host(host).filter(record::isOver).isPresent();
+            @Override
+            public boolean isOnAnotherHost(VmId vm) {
+                return redeemers(s, vm).anyMatch(host -> !host.equals(s.context.self()) && !isOver(s, host));
             }
 
             @Override
@@ -91,6 +98,17 @@ public interface DiskFacts {
                 return s.replica.known().filter(record -> hasUnreportedPermit(record, report));
             }
         };
+    }
+
+    private static boolean isOver(AgentState s, HostId host) {
+        CellRecord record = AgentFacts.record(s);
+        return record.host(host).filter(record::isOver).isPresent();
+    }
+
+    private static Stream<HostId> redeemers(AgentState s, VmId vm) {
+        return s.replica.permits().stream()
+                .filter(permit -> permit.vm().equals(vm) && permit.stage() == PermitStage.REDEEMED)
+                .map(Permit::destination);
     }
 
     private static boolean hasUnreportedPermit(CellRecord record, PeerObservation.VmsReported report) {

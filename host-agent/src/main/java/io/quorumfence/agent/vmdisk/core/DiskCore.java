@@ -37,6 +37,7 @@ public final class DiskCore {
     private final DiskSettings settings;
     private final Reads reads = new Reads(false);
     private final Offers offers = new Offers(reads);
+    private final Restarts restarts = new Restarts();
     private final StopRule rule;
     private final PeerRounds rounds;
     private final Map<VmId, Guest> guests = new LinkedHashMap<>();
@@ -115,6 +116,7 @@ public final class DiskCore {
         List<DiskCommand> out = new ArrayList<>();
         List<DiskAlert> standing = new ArrayList<>();
         List<Guest> troubled = troubled(nowNs);
+        restarts.follow(vm -> works(vm, sight), nowNs);
         for (Guest guest : troubled) {
             attend(guest, sight, standing, out, nowNs);
         }
@@ -146,6 +148,14 @@ public final class DiskCore {
             }
         }
         return troubled;
+    }
+
+    /** This host cannot see the errors of a VM on another one. Under a cloud there may be no catalog. */
+    private boolean works(VmId vm, DiskSight sight) {
+        Guest guest = guests.get(vm);
+        return guest == null
+                ? sight.hasLeft().test(vm) || sight.agent().isOnAnotherHost(vm)
+                : !guest.hasErrors() && !sight.agent().isStopped(vm);
     }
 
     private boolean isBad(DiskSource source, long nowNs) {
@@ -189,16 +199,7 @@ public final class DiskCore {
             return;
         }
         if (guest.badSinceNs == Timing.NEVER) {
-            rule.brokenHandle(guest)
-                    .ifPresent(disk -> rule.whyNoRestart(guest, sight, nowNs)
-                            .ifPresentOrElse(
-                                    why -> standing.add(
-                                            DiskAlert.outcome(guest.vm, disk.target(), "is not restarted: " + why)),
-                                    () -> stop(
-                                            guest,
-                                            new StopRule.Stop(disk, disk.chain().get(0), settings.self()),
-                                            out,
-                                            nowNs)));
+            rule.brokenHandle(guest).ifPresent(disk -> restart(guest, disk, sight, standing, out, nowNs));
             return;
         }
         StopRule.Verdict verdict = rule.judge(guest, sight, nowNs);
@@ -211,6 +212,23 @@ public final class DiskCore {
         }
         if (verdict instanceof StopRule.Stop stop) {
             stop(guest, stop, out, nowNs);
+        }
+    }
+
+    private void restart(
+            Guest guest,
+            RunningVm.Disk disk,
+            DiskSight sight,
+            List<DiskAlert> standing,
+            List<DiskCommand> out,
+            long nowNs) {
+        Optional<String> whyNot =
+                rule.whyNoRestart(guest, sight, nowNs).or(() -> restarts.whyNot(guest.vm.vm(), nowNs));
+        if (whyNot.isPresent()) {
+            standing.add(DiskAlert.outcome(guest.vm, disk.target(), "is not restarted: " + whyNot.get()));
+        } else {
+            restarts.stopped(guest.vm.vm(), nowNs);
+            stop(guest, new StopRule.Stop(disk, disk.chain().get(0), settings.self()), out, nowNs);
         }
     }
 
