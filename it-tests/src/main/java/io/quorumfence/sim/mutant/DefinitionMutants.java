@@ -45,6 +45,12 @@ final class DefinitionMutants {
                         .shownBy("recovery-after-pivot"),
                 agent("block-job-holds-for-ever", "OwnerActs", "isNewer || settlesHold", "isNewer")
                         .shownBy("recovery-during-block-job"),
+                model("old-replica-ignored", "VolumeFact", "outdated(part, here.facts())", "Optional.<String>empty()")
+                        .shownBy("recovery-on-old-replica"),
+                model("short-volume-ignored", "VolumeFact", ".or(() -> truncated(part, here.facts()))", "")
+                        .shownBy("recovery-on-short-volume"),
+                agent("busy-volume-ignored", "VmStarter", "sight.facts().get(VolumeFact.BUSY)", "null")
+                        .shownBy("recovery-on-busy-volume"),
                 agent("overlay-ignored", "VmStarter", "overlay.isPresent() &&", "false &&")
                         .shownBy("recovery-after-snapshot"),
                 agent("leftover-is-an-overlay", "VmStarter", "machine.leftovers().stream()", "Stream.empty()")
@@ -53,7 +59,11 @@ final class DefinitionMutants {
                         .shownBy("recovery-after-unseen-commit"),
                 model("local-disk-is-no-tie", "VmEntry", "? machine.tie()", "? Optional.empty()")
                         .shownBy("recovery-of-local-disk"),
-                agent("start-checks-no-identity", "VmStarter", "part.objection(found, isNamed)", "Optional.empty()")
+                agent(
+                                "start-checks-no-identity",
+                                "VmStarter",
+                                "part.objection(found, isNamed, sight.why())",
+                                "Optional.<String>empty()")
                         .shownBy("recovery-on-other-export"),
                 model("disk-in-use-ignored", "DiskUsers", " || mine.use() == Part.Use.DISK", "")
                         .shownBy("recovery-of-reused-disk"),

@@ -29,9 +29,9 @@ public final class SimDomains implements VmEvents {
     /** VMs that leave this host without their stored definition, as with a plain virsh migrate --live. */
     public final Set<VmId> leavesDefinition = new TreeSet<>();
 
-    /** Since when another export is mounted in place of the share. */
     final Map<VolumeFact, String> facts = new EnumMap<>(VolumeFact.class);
 
+    /** Since when another export is mounted in place of the share. */
     long otherExportNs = Long.MAX_VALUE;
 
     /** When the host last shut down without a hook, so that libvirt-guests may start its VMs at the next boot. */

@@ -10,9 +10,12 @@ import io.quorumfence.agent.recovery.host.Definition.Extras;
 import io.quorumfence.agent.recovery.host.Definition.SealedFile;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.model.recovery.VolumeFact;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +66,31 @@ class OwnerActsTest {
         other.follow(host);
         assertThat(other.core.firmwareFor(VM, other.cell())).containsExactly(VARIABLES, TPM);
         assertThat(host.core.firmwareFor(VM, host.cell())).isEmpty();
+    }
+
+    @Test
+    void aForcedRetryAcceptsAnOldReplicaOnlyForAVmThatIsNotHeld() {
+        host.crash();
+        Part disk = VolumeFact.published(
+                new Part("path /dev/drbd0", Part.Use.DISK, List.of("drbd r0/0")),
+                Map.of(VolumeFact.CURRENT_REPLICAS, "h1", VolumeFact.SIZE, "512"),
+                List.of());
+        Machine held = requireNonNull(host.entry().machine())
+                .madeOf(List.of(disk))
+                .held(new Machine.Hold(Machine.Hold.BLOCK_JOB, "a copy"));
+        host.core.catalog().publishEdit(host.entry().described(host.entry().profile(), held), host.definition);
+
+        assertThat(force()).isEqualTo(held.released(false));
+
+        Part accepted = force().parts().get(0);
+        assertThat(VolumeFact.CURRENT_REPLICAS.of(accepted)).isEmpty();
+        assertThat(VolumeFact.SIZE.of(accepted)).contains("512");
+    }
+
+    private Machine force() {
+        RecoveryCalls.Run run = new RecoveryCalls.Run(VM, host.entry().run());
+        host.core.edit(new RecoveryCalls.Edit(List.of(), List.of(), List.of(), run, null), host.cell());
+        return requireNonNull(host.entry().machine());
     }
 
     @Test
