@@ -91,6 +91,7 @@ class KernelDrbdTest {
         long written = cell.counts(second, DISK).writes();
 
         second.powerOff();
+        cell.awaitPage("/v1/status", "\"state\":\"fenced\"");
         cell.awaitRecovery("alone", "blocked");
         assertThat(third.run("drbdadm dstate r0; drbdadm role r0")).contains("UpToDate/DUnknown", "Secondary/");
         third.run("drbdadm outdate r0");

@@ -57,6 +57,23 @@ final class HostFindings {
      * @param isNamed the VM's policy names this host
      */
     Optional<String> objection(VmEntry entry, Kind move, boolean isNamed) {
+        return uncheckedReplica(entry).or(() -> unmetNeed(entry, move, isNamed));
+    }
+
+    /** Agents that report no obstacles do not check replicas either. */
+    private Optional<String> uncheckedReplica(VmEntry entry) {
+        Machine machine = entry.machine();
+        if (machine == null || (capacity.survey() != null && capacity.survey().obstacles() != null)) {
+            return Optional.empty();
+        }
+        return machine.parts().stream()
+                .flatMap(part -> VolumeFact.outdatedOn(host, part)
+                        .map(why -> "has an older agent, which cannot check " + part.need() + ": " + why)
+                        .stream())
+                .findFirst();
+    }
+
+    private Optional<String> unmetNeed(VmEntry entry, Kind move, boolean isNamed) {
         Machine machine = entry.machine();
         if (machine != null && !isOlder()) {
             for (Part part : machine.partsOn(host)) {

@@ -23,6 +23,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.model.recovery.VolumeFact;
 import io.quorumfence.wire.api.Messages;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +109,13 @@ class MachinePlacementTest {
         assertThat(rig.outlook(vm).detail()).contains(reason);
         rig.policy(vm.vm(), ON_H2);
         assertThat(rig.asks(1)).hasSize(asksOnceNamed);
+    }
+
+    @Test
+    void anAgentThatChecksNoReplicaGetsOnlyAVmWhoseWritesReachedIt() {
+        rig.machine(H1, VolumeFact.published(DISK, Map.of(VolumeFact.CURRENT_REPLICAS, "h1,h3"), List.of()));
+        List.of(H2, H3).forEach(host -> rig.survey(host, Map.of()));
+        assertThat(rig.destinations(1)).containsExactly(H3);
     }
 
     @Test

@@ -78,7 +78,8 @@ final class DrbdStatus {
      *
      * @param isVersion9 false for DRBD 8.4, which has neither quorum nor automatic promotion
      * @param disk DRBD's word for the state of the local replica
-     * @param peers the names of the connected peers whose replica is up to date; DRBD 8.4 does not know them
+     * @param peers the names of the connected peers whose replica is up to date; DRBD 8.4 does not know them. A
+     *     Secondary leaves the Primary out, because that is the host which a failover has to do without
      */
     record Volume(
             String resource,
@@ -97,12 +98,26 @@ final class DrbdStatus {
                 .map(resource -> new Volume(
                         device.getOrDefault("name", ""),
                         device.containsKey("client") || device.containsKey("quorum"),
-                        "Primary".equals(resource.fields.get("role")),
-                        resource.connections.stream().anyMatch(peer -> "Primary".equals(peer.get("role"))),
+                        isPrimary(resource.fields),
+                        !primaryPeers(resource).isEmpty(),
                         !"no".equals(resource.fields.get("may_promote")),
                         !"no".equals(device.get("quorum")),
                         device.getOrDefault("disk", ""),
-                        currentPeers(resource, device)));
+                        currentPeers(resource, device).stream()
+                                .filter(peer -> isPrimary(resource.fields)
+                                        || !primaryPeers(resource).contains(peer))
+                                .toList()));
+    }
+
+    private static boolean isPrimary(Map<String, String> node) {
+        return "Primary".equals(node.get("role"));
+    }
+
+    private static List<String> primaryPeers(Resource resource) {
+        return resource.connections.stream()
+                .filter(DrbdStatus::isPrimary)
+                .map(peer -> peer.getOrDefault("conn-name", ""))
+                .toList();
     }
 
     private static List<String> currentPeers(Resource resource, Map<String, String> device) {

@@ -51,8 +51,10 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
             return Optional.of("DRBD has no quorum there; connect the replicas");
         }
         if (replicas(true).isEmpty()) {
-            return Optional.of(
-                    "its DRBD replica is " + status.disk() + " and reaches no current one; connect the replicas");
+            return Optional.of("its DRBD replica is " + status.disk()
+                    + (status.hasPrimaryPeer()
+                            ? ", and only the Primary has current data; wait for the resync, or add a replica"
+                            : " and reaches no current one; connect the replicas"));
         }
         if (result != ReadResult.READ) {
             return Optional.of("DRBD suspends or fails its requests; see drbdsetup status " + status.resource());

@@ -261,6 +261,7 @@ public final class RecoveryCore {
                 findings,
                 catalog.entries().isDrained(self) ? shutOff : List.of(),
                 guests.vitals(checks.all(nowNs), nowNs),
-                hookEnforces);
+                hookEnforces,
+                List.of());
     }
 }

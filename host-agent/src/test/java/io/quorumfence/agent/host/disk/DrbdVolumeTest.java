@@ -45,11 +45,11 @@ class DrbdVolumeTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             healthy/kvm1                  | READ      | kvm1,kvm2 | ''
-            healthy/kvm2                  | READ      | kvm1,kvm2 |
+            healthy/kvm2                  | READ      | kvm2      |
             diskless-primary/kvm3         | READ      | kvm1,kvm2 | ''
-            resync-paused/kvm2            | READ      | kvm1      |
+            resync-paused/kvm2            | READ      |           |
             one-link-cut/kvm2             | NO_QUORUM |           |
-            one-link-cut/kvm3             | READ      | kvm1      |
+            one-link-cut/kvm3             | READ      |           |
             cut-off-without-quorum/kvm1   | READ      | kvm1      | kvm1
             cut-off-without-quorum/kvm2   | READ      | kvm2      |
             suspend-io/kvm1               | FROZEN    |           |
