@@ -47,7 +47,7 @@ class DrbdVolumeTest {
             healthy/kvm1                  | READ      | kvm1,kvm2 | ''
             healthy/kvm2                  | READ      | kvm2      |
             diskless-primary/kvm3         | READ      | kvm1,kvm2 | ''
-            resync-paused/kvm2            | READ      |           |
+            resync-paused/kvm2            | READ      | kvm1      |
             one-link-cut/kvm2             | NO_QUORUM |           |
             one-link-cut/kvm3             | READ      |           |
             cut-off-without-quorum/kvm1   | READ      | kvm1      | kvm1
