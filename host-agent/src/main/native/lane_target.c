@@ -74,6 +74,15 @@ static bool attributes(int fd, bool fuse, struct statx *st) {
     return statx(fd, "", AT_EMPTY_PATH | (fuse ? AT_STATX_DONT_SYNC : 0), STATX_TYPE | STATX_INO | STATX_SIZE, st) == 0;
 }
 
+/* A restarted Linux server gives the first host that reclaims the file a write delegation, and the others then wait
+ * until its grace period ends. It delegates no file that has the setuid bit, which means nothing without an execute
+ * bit. The setgid bit would do too, but other servers take that for mandatory locking. */
+static void avoid_delegations(int fd) {
+    struct statx st;
+    if (statx(fd, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_MODE, &st) == 0 && st.stx_mode == (S_IFREG | 0600))
+        (void)fchmod(fd, S_ISUID | 0600); /* the file works without it */
+}
+
 static int32_t measure(struct lane_open *open, struct lane_outcome *outcome) {
     struct statx st;
     long type = file_system_of(open->fd);
@@ -128,6 +137,8 @@ static int32_t open_pinned(const struct lane_target *target, const uint64_t *pin
     int32_t error = pinned == NULL ? 0 : check_same_mount(open->fd, *pinned, outcome);
     if (error == 0)
         error = measure(open, outcome);
+    if (error == 0 && open->nfs && target->keep_open)
+        avoid_delegations(open->fd);
     if (error != 0) {
         (void)close(open->fd); /* nothing was written */
         open->fd = -1;

@@ -55,17 +55,23 @@ def names_root_squash() -> None:
 
 def outlasts_a_dead_client_and_a_grace_period(server: Server, survivor: Client) -> None:
     make("cell")
+    os.chmod(f"{EXPORT}/cell", 0o600)
     victim = Client(3)
     lane, other = survivor.lane("cell"), victim.lane("cell")
     expect(lane.write(b"a"), "")
     # The server would now give the victim a delegation, if the survivor had closed the file.
     expect(other.read(), "a")
     victim.cut()
+    second = Client(4).lane("cell")
+    expect(second.read(), "a")
     expect(lane.write(b"b"), "")
     server.stop()
     server.start()
     expect(lane.write(b"c"), "")
     expect(stored("cell"), b"c")
+    # Linux 7.2 would have delegated the file to the first survivor, if it lacked this bit.
+    expect(second.read(), "c")
+    assert os.stat(f"{EXPORT}/cell").st_mode & 0o4000
     assert server.is_in_grace()
 
 

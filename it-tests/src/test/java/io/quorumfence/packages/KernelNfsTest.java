@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,12 +43,13 @@ class KernelNfsTest {
         home.cut("storage");
         cell.nas().run("""
                 systemctl restart nfs-server
-                sleep 10
-                touch /run/restarted
-                for share in quorum1 quorum2 quorum3; do
-                    until find /srv/$share -type f -newer /run/restarted | grep .; do sleep 1; done
-                done
-                grep N /proc/fs/nfsd/v4_end_grace""");
+                sleep 30""");
+        for (int survivor : List.of(1, 2)) {
+            cell.host(survivor)
+                    .run("! journalctl -u quorumfence-agent --since -30s | grep 'lost the storage majority'");
+        }
+        cell.nas().run("grep N /proc/fs/nfsd/v4_end_grace");
+
         home.run("while pgrep qemu-system >/dev/null; do sleep 5; done");
         cell.awaitWriting(cell.host(1), "nfs-soft");
         assertThat(cell.counts(cell.host(1), disk).boots()).isEqualTo(2);
