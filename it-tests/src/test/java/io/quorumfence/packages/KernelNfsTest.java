@@ -71,7 +71,8 @@ class KernelNfsTest {
         String disk = PAIR + "/" + vm + ".raw";
         mount(home, "vms", options);
         mount(cell.host(1), "vms", options);
-        cell.start(home, vm, disk);
+        home.run("install -o libvirt-qemu -m 600 /dev/null " + disk);
+        cell.start(home, vm, disk, "<seclabel model='dac' relabel='no'/>");
         cell.awaitProtected(vm);
         return disk;
     }

@@ -27,9 +27,12 @@ public final class ImageLocks {
     private static final long INTERVAL_S = 10;
     /** Linux shows a mount's lease from 5.3 on. This is the default of its server. */
     private static final long USUAL_LEASE_S = 90;
-    /** qemu locks byte 101 of an image that it writes, and the kernel joins that lock with the one on byte 100. */
+    /**
+     * qemu locks byte 101 of an image that it writes, and the kernel joins that lock with the one on byte 100. Under a
+     * write delegation, the kernel lists it as a POSIX lock.
+     */
     private static final Pattern WRITER =
-            Pattern.compile("(?m)^\\d+: OFDLCK .* (\\p{XDigit}+):(\\p{XDigit}+):\\d+ 10[01] 10[1-9]$");
+            Pattern.compile("(?m)^\\d+: (?:OFDLCK|POSIX) .* (\\p{XDigit}+):(\\p{XDigit}+):\\d+ 10[01] 10[1-9]$");
 
     private static final Pattern LEASE =
             Pattern.compile(" mounted on (\\S+) with fstype nfs4.*(?:\n\t.*)*?lease_time=([1-9]\\d{0,8})");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The lines are shortened from those of Linux 6.1. */
+/** The lines are shortened from those of Linux 6.1 and 7.2. */
 class ImageLocksTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -20,6 +20,7 @@ class ImageLocksTest {
             nfs4 | OFDLCK ADVISORY  READ -1 00:16:14 100 101  | ''                             | 90
             nfs4 | OFDLCK ADVISORY  READ -1 00:16:14 100 100  | ,lease_time=20                 |
             nfs4 | OFDLCK ADVISORY  READ -1 62:00:14 100 101  | ,lease_time=20                 |
+            nfs4 | POSIX  ADVISORY  READ 85 00:16:14 100 101  | ,lease_time=20                 | 20
             nfs4 | FLOCK  ADVISORY  WRITE 208 00:16:6 0 EOF   | ,lease_time=20                 |
             nfs  | OFDLCK ADVISORY  READ -1 00:16:14 100 101  | ''                             |
             """)
