@@ -67,9 +67,18 @@ class ReleasedApiTest {
     private static Stream<String> breaks(JApiClass type) {
         return Stream.of(List.of(type), type.getConstructors(), type.getMethods(), type.getFields())
                 .<JApiCompatibility>flatMap(List::stream)
+                .filter(part -> !(part instanceof JApiBehavior member && wasHidden(member)))
                 .flatMap(part -> part.getCompatibilityChanges().stream()
                         .filter(change -> !change.isBinaryCompatible())
                         .map(change -> type.getFullyQualifiedName() + ": " + change.getType() + name(part)));
+    }
+
+    /** japicmp can report a changed constructor that no other package could call. */
+    private static boolean wasHidden(JApiBehavior member) {
+        return member.getAccessModifier()
+                .getOldModifier()
+                .filter(old -> old == AccessModifier.PRIVATE || old == AccessModifier.PACKAGE_PROTECTED)
+                .isPresent();
     }
 
     private static String name(JApiCompatibility part) {
