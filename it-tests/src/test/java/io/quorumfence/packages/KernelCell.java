@@ -76,14 +76,8 @@ final class KernelCell {
 
     /** Puts counter-guest.s on a file or device, starts a VM on it, and waits until recovery knows the VM. */
     void start(SystemdHost host, String vm, String disk) {
-        start(host, vm, disk, "");
-    }
-
-    /** The same, with XML for the inside of the disk's source element. */
-    void start(SystemdHost host, String vm, String disk, String inSource) {
         boolean isDevice = disk.startsWith("/dev/");
         String type = isDevice ? "block" : "file";
-        String source = isDevice ? "dev" : "file";
         host.run("""
                 dd if=/shared/guest.bin of=%3$s bs=1M conv=sync,fsync status=none
                 virsh -q define /dev/stdin <<END
@@ -93,13 +87,13 @@ final class KernelCell {
                   <devices>
                     <disk type='%4$s' device='disk'>
                       <driver name='qemu' type='raw' cache='none'/>
-                      <source %5$s='%3$s'>%6$s</source><target dev='vda' bus='virtio'/>
+                      <source %5$s='%3$s'/><target dev='vda' bus='virtio'/>
                     </disk>
                     <controller type='usb' model='none'/><memballoon model='none'/>
                   </devices>
                 </domain>
                 END
-                virsh -q start %1$s""".formatted(vm, UUID.randomUUID(), disk, type, source, inSource));
+                virsh -q start %1$s""".formatted(vm, UUID.randomUUID(), disk, type, isDevice ? "dev" : "file"));
         awaitWriting(host, vm);
         awaitRecovery(vm, "running");
     }

@@ -25,6 +25,7 @@ class KernelNfsTest {
     @AfterEach
     void repair() {
         cell.repair();
+        cell.host(3).run("sed -i '/^[a-z_]*owner[a-z]* = 0/d' /etc/libvirt/qemu.conf; systemctl restart libvirtd");
         cell.onEach("! mountpoint -q %1$s || umount --lazy %1$s".formatted(PAIR));
     }
 
@@ -39,6 +40,9 @@ class KernelNfsTest {
     @Test
     void heartbeatsOutlastAGracePeriodAndTheMissingClientsVmMoves() {
         SystemdHost home = cell.host(3);
+        home.run("""
+                printf '%s = 0\\n' dynamic_ownership remember_owner >>/etc/libvirt/qemu.conf
+                systemctl restart libvirtd""");
         String disk = start(home, "nfs-soft", "softerr,timeo=50,retrans=2");
         home.cut("storage");
         cell.nas().run("""
@@ -72,7 +76,7 @@ class KernelNfsTest {
         mount(home, "vms", options);
         mount(cell.host(1), "vms", options);
         home.run("install -o libvirt-qemu -m 600 /dev/null " + disk);
-        cell.start(home, vm, disk, "<seclabel model='dac' relabel='no'/>");
+        cell.start(home, vm, disk);
         cell.awaitProtected(vm);
         return disk;
     }
