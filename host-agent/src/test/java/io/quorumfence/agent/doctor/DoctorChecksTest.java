@@ -8,6 +8,9 @@ import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.effect.local.WatchdogMeasurement;
 import io.quorumfence.agent.host.Mounts;
+import io.quorumfence.agent.host.disk.Disks;
+import io.quorumfence.agent.host.disk.Identities;
+import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.json.JsonObject;
@@ -81,6 +84,22 @@ class DoctorChecksTest {
         Mounts table = Mounts.parse("2 1 0:2 / /srv/quorum1 " + quorum + "\n3 1 0:3 / /vm\\040disks rw - " + disks);
         assertThat(problems(MountChecks.of(CONFIG.cell(), table, List.of(Path.of("/vm disks/a")))))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"#dynamic_ownership = 0, true", "dynamic_ownership = 1, true", "dynamic_ownership=0 # NFS, false"})
+    void warnsOfASoftMountWhoseOwnersLibvirtChanges(String line, boolean warns, @TempDir Path root) throws IOException {
+        Files.writeString(
+                Files.createDirectories(root.resolve("etc/libvirt")).resolve("qemu.conf"),
+                "remember_owner = 0\n" + line);
+        String yaml = Files.readString(SAMPLE) + "selfFence: {scope: lost-storage}";
+        CellConfig cell = AgentConfigFile.parse("f", yaml, named -> AgentProperties.none())
+                .config()
+                .cell();
+        Identities host = new Identities(Mounts.parse("3 1 0:3 / /vms rw - nfs4 nas:/ softerr"), root);
+
+        assertThat(new Disks().advice(host, "/vms/a", cell).stream().anyMatch(Disks.Advice::isSerious))
+                .isEqualTo(warns);
     }
 
     @ParameterizedTest

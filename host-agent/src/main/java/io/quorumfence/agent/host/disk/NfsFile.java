@@ -8,6 +8,8 @@ import java.util.List;
 /** A file on an NFS server. */
 final class NfsFile implements StorageKind {
     private static final String FAILING_MOUNT = "softerr,timeo=50,retrans=2";
+    private static final String NO_OWNERS = "set dynamic_ownership = 0 and remember_owner = 0 in /etc/libvirt/qemu.conf"
+            + " (docs/nfs.md#a-host-loses-its-path-to-the-server)";
 
     @Override
     public boolean holds(Disk disk) {
@@ -37,9 +39,26 @@ final class NfsFile implements StorageKind {
                     false,
                     mount.point() + " is a hard mount, so selfFence.scope: lost-storage cannot stop its VMs",
                     "keep it if they should wait for the server; to have them moved, mount it with " + FAILING_MOUNT
-                            + " (docs/nfs.md#a-host-loses-its-path-to-the-server)"));
+                            + ", and " + NO_OWNERS));
+        }
+        boolean isSoft = mount.options().contains("soft") || mount.options().contains("softerr");
+        if (isSoft && cell.endsVmsOfLostStorages() && changesOwners(disk)) {
+            all.add(new Disks.Advice(
+                    true,
+                    "libvirt changes the owners of the disks on " + mount.point()
+                            + ", so a VM that is stopped for a lost path can stay down until the path returns",
+                    NO_OWNERS));
         }
         return all;
+    }
+
+    /** libvirt then touches each disk of a VM that has ended, and lists no VMs until that is done. */
+    private static boolean changesOwners(Disk disk) {
+        List<String> lines = Disk.text(disk.host().root().resolve("etc/libvirt/qemu.conf"))
+                .lines()
+                .map(line -> line.replaceAll("#.*|\\s", ""))
+                .toList();
+        return !lines.containsAll(List.of("dynamic_ownership=0", "remember_owner=0"));
     }
 
     private static Disks.Advice lostLocks(Mounts.Mount mount, CellConfig cell) {
