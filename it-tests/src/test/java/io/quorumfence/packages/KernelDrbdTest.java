@@ -70,7 +70,7 @@ class KernelDrbdTest {
 
         cell.host(1).attempt("qf host drain kvm2 --wait 1s");
         cell.awaitRecovery("mover", "set allow-two-primaries");
-        onBoth(recipe(1).replace("NAME", "r0"));
+        onBoth(recipe("Live migration").replace("NAME", "r0"));
         cell.awaitWriting(third, "mover");
         second.await("drbdadm role r0 | grep Secondary/Primary");
         onBoth("drbdadm adjust r0");
@@ -108,7 +108,7 @@ class KernelDrbdTest {
     }
 
     private void promoteByHook(String vm) throws IOException {
-        onBoth(recipe(0));
+        onBoth(recipe("Promotion"));
         cell.host(1).run("qf vm policy " + vm + " --hosts kvm2,kvm3");
         cell.awaitProtected(vm);
     }
@@ -117,13 +117,13 @@ class KernelDrbdTest {
         LabBoot.together(List.of(() -> second.run(script), () -> third.run(script)));
     }
 
-    private static String recipe(int number) throws IOException {
+    private static String recipe(String heading) throws IOException {
         String page = Files.readString(Checkout.find().home().resolve("docs/drbd.md"));
-        return Pattern.compile("(?s)```sh\n(.*?)```")
+        return Pattern.compile("(?s)## " + heading + ".*?```sh\n(.*?)```")
                 .matcher(page)
                 .results()
                 .toList()
-                .get(number)
+                .get(0)
                 .group(1);
     }
 }

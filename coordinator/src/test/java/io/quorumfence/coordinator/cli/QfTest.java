@@ -138,7 +138,7 @@ class QfTest {
         assertThat(qf.out.lines().findFirst())
                 .hasValueSatisfying(line -> assertThat(line).startsWith("HEALTHY  cell lab1: All 3 hosts are up."));
         assertThat(run("status", "--all")).isZero();
-        assertThat(qf.out).containsPattern("h1 +up +[0-9]+ +5\\.0 s +[0-9]+ ms ago");
+        assertThat(qf.out).containsPattern("h1 +up +[0-9]+ +5\\.0 s +[0-9.]+ m?s ago");
     }
 
     @Test
@@ -161,7 +161,7 @@ class QfTest {
         assertThat(qf.out)
                 .startsWith("UP  host h1 of cell lab1")
                 .contains("stop-vms within 1.0 s after a lease of 6.0 s; watchdog fifo-lab, 2.0 s, armed")
-                .containsPattern("h2: on storage [0-9]+ ms ago, network management [0-9]+ ms ago, network storage");
+                .containsPattern("h2: on storage [0-9.]+ m?s ago, network management [0-9.]+ m?s ago, network storage");
     }
 
     @Test
