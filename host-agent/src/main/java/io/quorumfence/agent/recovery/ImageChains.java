@@ -113,8 +113,7 @@ final class ImageChains {
         }
         return Stream.concat(
                         chain.leftovers.stream(),
-                        inBackup.stream()
-                                .map(path -> new Machine.Leftover(path, Machine.Leftover.IN_BACKUP)))
+                        inBackup.stream().map(path -> new Machine.Leftover(path, Machine.Leftover.IN_BACKUP)))
                 .toList();
     }
 

@@ -1,16 +1,18 @@
 package io.quorumfence.agent.recovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.model.VmId;
-import io.quorumfence.agent.recovery.host.Hypervisor;
-import org.junit.jupiter.api.Test;
 import io.quorumfence.agent.recovery.host.HostResources;
+import io.quorumfence.agent.recovery.host.Hypervisor;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.quorumfence.model.recovery.Machine;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
 class ImageChainsTest {
     private final ImageChains chains = new ImageChains(new HostResources(Runnable::run), work -> {}, () -> {});
 

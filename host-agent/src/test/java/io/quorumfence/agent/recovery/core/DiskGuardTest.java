@@ -64,7 +64,8 @@ class DiskGuardTest {
         guard.givesUp("That VM runs on h1", 10 * second, 13 * second);
         guard.givesUp("That VM runs on h1", 13 * second, 16 * second);
 
-        assertThat(guard.givesUp("That VM runs on h1", 16 * second, 16 * second)).isTrue();
+        assertThat(guard.givesUp("That VM runs on h1", 16 * second, 16 * second))
+                .isTrue();
         assertThat(guard.givesUp("That VM is not yet known to have stopped on h1; try again", 16 * second, 16 * second))
                 .isFalse();
     }
