@@ -310,8 +310,9 @@ power:
   # Longest time that a device may still act on a command after the fence agent has exited; from `flight` to 1m. ipmitool
   # repeats a request for about 4s, and a controller may act a second later; add the off-delay of a PDU. Too low: a late
   # command can power off a host that is booting again. Too high: power fencing takes that much longer.
-  # Default: 5s, or `flight` if that is longer.
-  flight: 5s
+  # The two statuses that prove a host off are also this far apart. While the key is not set, they are only `flight` apart
+  # for an IPMI or Redfish BMC that was sent no command. Default: 5s, or `flight` if that is longer.
+  # flight: 5s
   # Limit for one call to a host's devices, 1s to 1m. Too low: a slow device fails. Too high: a dead device is waited for,
   # though fencing by time is never delayed. Default: 8s.
   timeout: 8s

@@ -126,6 +126,19 @@ ClaimTakenOver(c, k) ==
     /\ claims' = [claims EXCEPT ![k].claimer = c, ![k].claimerLife = boot[c]]
     /\ UNCHANGED <<machine, joined, gone, permits, flight>>
 
+(* An intent stays with its holder and keeps barring the suspect. A peer goes on under a new claim, at any moment. *)
+Superseded(k) == \E j \in Claims :
+    j > k /\ Standing(j) /\ claims[j].suspect = claims[k].suspect /\ claims[j].life = claims[k].life
+IntentSuperseded(c, k) ==
+    /\ Len(claims) < MaxClaims /\ claims[k].stage = "POWER_INTENT" /\ ~Superseded(k)
+    /\ claims[k].claimer # c /\ Fit(c, claims[k].suspect) /\ joined[claims[k].suspect] = claims[k].life
+    /\ claims' = Append(IF Off("IntentOutlivesProof") THEN [claims EXCEPT ![k].stage = "ABANDONED"] ELSE claims,
+                        [claims[k] EXCEPT !.claimer = c, !.claimerLife = boot[c], !.stage = "CLAIMED"])
+    /\ UNCHANGED <<machine, joined, gone, permits, flight>>
+
+(* A holder of an earlier release does not know that it is superseded. *)
+Leads(k) == ~Superseded(k) \/ "old-holder" \in Rungs \/ Off("OnlyNewestProves")
+
 Proven(k, level) ==
     /\ claims' = [claims EXCEPT ![k].stage = "PROVEN", ![k].level = level]
     /\ gone' = [gone EXCEPT ![claims[k].suspect] = @ \/ (level = "HOST_GONE" /\ joined[claims[k].suspect] = claims[k].life)]
@@ -136,7 +149,7 @@ Dead(k) == ~up[claims[k].suspect] \/ boot[claims[k].suspect] # claims[k].life
 Landed(k) == claims[k].claimer \notin flying[k]
 
 (* A proof by any method ends an intent, so it waits until no power command can land. *)
-MayProve(k) == Open(k) /\ Works(k) /\ (Landed(k) \/ Off("ProofWaitsForOff"))
+MayProve(k) == Open(k) /\ Leads(k) /\ Works(k) /\ (Landed(k) \/ Off("ProofWaitsForOff"))
 
 (* A keeper that holds an expiry has ended the host by then; a host without one is not proven by time. *)
 ByTime(k) ==
@@ -178,7 +191,7 @@ PowerLanded(k) ==
 
 (* Off, seen by a second status call, after the fence agent's process and the command's flight time are over. *)
 ByPower(k) ==
-    /\ claims[k].stage = "POWER_INTENT" /\ Works(k) /\ Dead(k) /\ (Landed(k) \/ Off("FlightTime"))
+    /\ claims[k].stage = "POWER_INTENT" /\ Leads(k) /\ Works(k) /\ Dead(k) /\ (Landed(k) \/ Off("FlightTime"))
     /\ ~late[claims[k].suspect]
     /\ Proven(k, "HOST_GONE") /\ UNCHANGED <<machine, flight>>
 
@@ -192,7 +205,8 @@ PowerLooked(h) ==
           /\ status' = [status EXCEPT ![h].offs = 2]
     /\ UNCHANGED <<machine, record, said, flying, shell, stale, late, confirmed>>
 
-(* No off was sent, so no intent is needed. *)
+(* No off was sent, so no intent is needed. ClaimDecided asks for no opinion and knows no hold, so this proof rests on
+   neither. The statuses wait for writes only: another claim's off may still be on its way. *)
 ByStatus(k) ==
     /\ MayProve(k)
     /\ LET seen == status[claims[k].suspect]
@@ -345,7 +359,7 @@ Next ==
                         \/ GrantAsked(h) \/ ArrivalAsked(h) \/ VmStarted(h) \/ VmStopped(h) \/ VmsListed(h)
                         \/ StartAsked(h) \/ LateWriteLands(h) \/ PowerLooked(h) \/ DeathConfirmed(h)
                         \/ \E s \in Hosts : ClaimDecided(h, s) \/ VmMoved(s, h)
-                        \/ \E k \in Claims : ClaimTakenOver(h, k)
+                        \/ \E k \in Claims : ClaimTakenOver(h, k) \/ IntentSuperseded(h, k)
                         \/ \E p \in Permits : RedeemAsked(h, p)
     \/ \E k \in Claims : \/ ClaimWithdrawn(k) \/ AbsenceProven(k) \/ FenceBySsh(k) \/ SshFinished(k)
                          \/ PowerIntended(k) \/ RunPower(k) \/ PowerLanded(k) \/ PowerAbandoned(k)
@@ -361,7 +375,8 @@ NeverTwice == Cardinality({h \in Hosts : runs[h] \/ late[h]}) <= 1
 ProvenIsDead == \A k \in Claims : claims[k].stage = "PROVEN" => Dead(k)
 (* I4 *)
 OneClaim == \A j, k \in Claims :
-    (j # k /\ Standing(j) /\ Standing(k) /\ claims[j].suspect = claims[k].suspect) => claims[j].life # claims[k].life
+    (j < k /\ Standing(j) /\ Standing(k) /\ claims[j].suspect = claims[k].suspect)
+        => claims[j].life # claims[k].life \/ claims[j].stage = "POWER_INTENT"
 (* I5, as far as fences reach: none ends a VM of another life than the one that was claimed. *)
 NoStaleKill == ~stale
 (* Two that suspect each other cannot both be fenced. *)

@@ -27,7 +27,7 @@ final class FencingInvariants {
                 .toList();
     }
 
-    /** I4: one open or proven token for an incarnation at a time, and tokens only grow. */
+    /** I4: one open or proven token for an incarnation at a time, apart from older intents. Tokens only grow. */
     Finding tokens() {
         Map<Long, String> owners = new HashMap<>();
         long highest = 0;
@@ -45,7 +45,9 @@ final class FencingInvariants {
                 }
                 highest = Math.max(highest, claim.token());
                 Long other = claim.isOpen() || claim.isProven() ? standing.put(incarnation, claim.token()) : null;
-                if (other != null) {
+                boolean superseded =
+                        other != null && other > claim.token() && claim.stage().equals("POWER_INTENT");
+                if (other != null && !superseded) {
                     return Finding.violated(
                             "tokens " + other + " and " + claim.token() + " stand for " + incarnation + " together");
                 }

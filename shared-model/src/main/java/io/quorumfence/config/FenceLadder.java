@@ -62,9 +62,18 @@ public record FenceLadder(
         }
     }
 
-    /** @param powered whether fence devices are configured for the host */
-    public record Rungs(boolean powered, Span shell, Span power) {
+    /**
+     * @param powered whether fence devices are configured for the host
+     * @param exactStatus whether they report off only once the power is gone, so that two statuses without an off need
+     *     only be the flight time of a write apart
+     */
+    public record Rungs(boolean powered, Span shell, Span power, boolean exactStatus) {
         public static final Rungs PLAIN = new Rungs(false, Span.ALWAYS, Span.ALWAYS);
+
+        /** For devices that may report off early. */
+        public Rungs(boolean powered, Span shell, Span power) {
+            this(powered, shell, power, false);
+        }
     }
 
     public Rungs of(HostId suspect) {

@@ -173,7 +173,7 @@ public record CellRecord(
         return Optional.empty();
     }
 
-    /** The open claim that binds this life, if there is one; there is never a second (I4). */
+    /** The open claim that binds this life, if there is one. Any further one is a superseded intent (I4). */
     public Optional<Claim> openClaimOn(HostId host, Incarnation life) {
         for (Claim claim : claims) {
             if (claim.isOpen() && claim.binds(host, life)) {
@@ -191,6 +191,11 @@ public record CellRecord(
             }
         }
         return Optional.empty();
+    }
+
+    /** Whether a newer claim on the same incarnation stands, so that this power intent only bars its suspect. */
+    public boolean isSuperseded(Claim claim) {
+        return PowerRules.successor(claim, this).isPresent();
     }
 
     /** Whether a proof stands on the host's newest life. */
@@ -353,6 +358,11 @@ public record CellRecord(
 
         void add(Claim claim) {
             claims.add(claim);
+        }
+
+        /** Agents of every release act on the first claim that binds an incarnation. */
+        void addBefore(Claim superseded, Claim claim) {
+            claims.add(claims.indexOf(superseded), claim);
         }
 
         void replace(Claim claim) {

@@ -75,7 +75,10 @@ final class ClaimRules {
 
     static ChangeResult takeOver(RecordChange.TakeOver wish, CellRecord record) {
         Optional<Claim> found = record.claim(wish.token());
-        if (found.isEmpty() || found.get().stage() != ClaimStage.CLAIMED) {
+        if (found.isPresent() && found.get().stage() == ClaimStage.POWER_INTENT) {
+            return PowerRules.supersede(found.get(), wish, record);
+        }
+        if (found.isEmpty() || !found.get().isOpen()) {
             return new Rejected(CellRefusal.CLAIM_CLOSED, "fence claim " + wish.token() + " cannot be taken over");
         }
         Claim claim = found.get();
@@ -127,6 +130,9 @@ final class ClaimRules {
             return new Rejected(
                     CellRefusal.CLAIM_CLOSED,
                     "fence claim " + wish.token() + " by " + claim.claimer() + " is " + Phrases.words(claim.stage()));
+        }
+        if (record.isSuperseded(claim)) {
+            return new Rejected(CellRefusal.CLAIM_CLOSED, "a newer fence claim has superseded " + wish.token());
         }
         Proof proof = wish.proof();
         if (!proves(proof)) {

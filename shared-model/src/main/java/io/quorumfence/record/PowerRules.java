@@ -2,6 +2,7 @@ package io.quorumfence.record;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
@@ -42,6 +43,40 @@ final class PowerRules {
         CellRecord.Draft draft = record.draft();
         draft.replace(claim.at(ClaimStage.POWER_INTENT));
         return new Applied(draft.next());
+    }
+
+    /** Opens a new claim beside an intent. The intent stays open, so a late off finds no new VM. */
+    static ChangeResult supersede(Claim intent, RecordChange.TakeOver wish, CellRecord record) {
+        Optional<Claim> newer = successor(intent, record);
+        if (newer.isPresent() && ClaimRules.isWorkedOnBy(newer.get(), wish.claimer(), wish.claimerLife())) {
+            return new Already();
+        }
+        if (newer.isPresent()
+                || !intent.claimer().equals(wish.from())
+                || intent.claimer().equals(wish.claimer())
+                || !record.isJoined(intent.suspect(), intent.incarnation())) {
+            return new Rejected(CellRefusal.CLAIM_CLOSED, "fence claim " + wish.token() + " cannot be taken over");
+        }
+        if (ClaimRules.isUnfit(wish.claimer(), wish.claimerLife(), intent.suspect(), record)) {
+            return ClaimRules.unfit(wish.claimer());
+        }
+        CellRecord.Draft draft = record.draft();
+        Claim next = new Claim(
+                new FenceToken(draft.takeNumber()),
+                intent.suspect(),
+                intent.incarnation(),
+                wish.claimer(),
+                wish.claimerLife(),
+                ClaimStage.CLAIMED,
+                Optional.empty());
+        draft.addBefore(intent, next);
+        return new Applied(draft.next());
+    }
+
+    static Optional<Claim> successor(Claim claim, CellRecord record) {
+        return record.standingClaimOn(claim.suspect(), claim.incarnation())
+                .filter(first -> claim.stage() == ClaimStage.POWER_INTENT
+                        && first.token().compareTo(claim.token()) > 0);
     }
 
     static ChangeResult abandon(RecordChange.AbandonPower wish, CellRecord record) {

@@ -3,6 +3,7 @@ package io.quorumfence.record;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.Rung;
+import java.util.Map;
 
 /** Which claims count against the limit of a window (rule 15). */
 final class StormGuard {
@@ -23,6 +24,8 @@ final class StormGuard {
     static long within(CellRecord record, RecordChange.OpenClaim wish) {
         return record.claims().stream()
                 .filter(claim -> counts(claim) && !wish.aged().contains(claim.token()) && !isSameAgain(claim, wish))
+                .map(claim -> Map.entry(claim.suspect(), claim.incarnation()))
+                .distinct()
                 .count();
     }
 

@@ -7,7 +7,9 @@ import static io.quorumfence.record.Story.NO_LIMIT;
 import static io.quorumfence.record.Story.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
+import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
 import java.util.Set;
@@ -59,10 +61,38 @@ class PowerRulesTest {
     }
 
     @Test
-    void nobodyTakesAnOpenIntentOverOrWithdrawsIt() {
-        intended();
+    void aPeerProvesUnderANewClaimWhileTheIntentBarsTheSuspect() {
+        Claim intent = intended().lastClaim();
+        RecordChange takeOver = cell.takeOver(A, C);
+        RecordChange holdersProof = cell.prove(Rung.POWER, ProofLevel.HOST_GONE);
+
+        cell.then(takeOver);
+
+        // Earlier releases act on the first claim in the list.
+        Claim next = cell.record().claims().get(0);
+        assertThat(next.claimer()).isEqualTo(C);
+        assertThat(cell.result(takeOver)).isEqualTo("already");
+        assertThat(cell.result(holdersProof)).isEqualTo("claim-closed");
+        Proof proof = new Proof(Rung.POWER, ProofLevel.HOST_GONE, "off");
+        cell.then(new RecordChange.Prove(next.token(), C, next.claimerIncarnation(), 1, proof));
+        assertThat(cell.record().isOver(cell.record().host(B).orElseThrow())).isTrue();
+        cell.then(new RecordChange.Join(B, life(2, 9)));
+        assertThat(cell.record().claims()).contains(intent);
+        assertThat(cell.record().isBarred(B)).isTrue();
+    }
+
+    @Test
+    void anIntentOnAnEarlierIncarnationIsNotSuperseded() {
+        intended().then(new RecordChange.Join(B, life(2, 9)));
 
         assertThat(cell.result(cell.takeOver(A, C))).isEqualTo("claim-closed");
+    }
+
+    @Test
+    void nobodyWithdrawsAnOpenIntent() {
+        intended();
+
+        assertThat(cell.result(cell.takeOver(A, A))).isEqualTo("claim-closed");
         assertThat(cell.result(cell.withdraw(A))).isEqualTo("claim-closed");
         assertThat(cell.result(cell.withdraw(B))).isEqualTo("claim-closed");
         assertThat(cell.result(cell.abandon(C))).isEqualTo("power-intent");

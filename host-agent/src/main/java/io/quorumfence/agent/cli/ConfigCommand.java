@@ -7,6 +7,7 @@ import io.quorumfence.agent.config.KeyTexts;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.DurationText;
+import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Meaning;
 import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.SelfFenceAction;
@@ -16,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -92,8 +94,19 @@ public final class ConfigCommand implements Runnable {
                             : "    there is no failover by time")
                     + "; profile " + read.profile().name().toLowerCase(Locale.ROOT) + " alone gives "
                     + DurationText.of(read.budget().published()));
+            statusGaps(read.config().cell()).forEach(line -> out.println("    " + line));
             read.config().notices().forEach(line -> out.println("    " + line));
             out.println(Meaning.of(read.config().cell(), read.budget()));
+        }
+
+        private static List<String> statusGaps(CellConfig cell) {
+            FenceLadder ladder = cell.ladder();
+            return cell.hosts().stream()
+                    .filter(host -> ladder.of(host).powered())
+                    .map(host -> "a power loss of " + host + " is proven by two statuses "
+                            + DurationText.of(ladder.of(host).exactStatus() ? cell.flight() : ladder.powerFlight())
+                            + " apart")
+                    .toList();
         }
 
         /** The watchdog deadline with its numbers. */
@@ -129,7 +142,11 @@ public final class ConfigCommand implements Runnable {
                                     .put(
                                             "publishedMs",
                                             read.budget().published().toMillis())
-                                    .put("arithmetic", arithmetic(read)))
+                                    .put("arithmetic", arithmetic(read))
+                                    .put(
+                                            "power",
+                                            new JsonArray(
+                                                    statusGaps(read.config().cell()))))
                     .put("meaning", Meaning.of(read.config().cell(), read.budget()))
                     .put("notices", new JsonArray(read.config().notices()));
         }

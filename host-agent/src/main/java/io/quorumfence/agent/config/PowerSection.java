@@ -38,6 +38,31 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
             "fence_compute",
             "fence_evacuate");
 
+    /** They report the chassis power that the BMC measures. All but the first are fence_ipmilan under some name. */
+    private static final Set<String> EXACT_STATUS = Set.of(
+            "fence_redfish",
+            "fence_ipmilan",
+            "fence_ipmilanplus",
+            "fence_idrac",
+            "fence_ilo3",
+            "fence_ilo4",
+            "fence_ilo5",
+            "fence_imm");
+
+    /** The section {@code power}, and whether the site has set its {@code flight}. */
+    private record Devices(AgentConfig.Power power, boolean flightIsSet) {
+        FenceLadder.Rungs rungs(HostId host, FenceLadder.Span shell, FenceLadder.Span powered) {
+            List<List<PowerDevice>> levels = power.levels().getOrDefault(host, List.of());
+            boolean exact = !flightIsSet
+                    && !levels.isEmpty()
+                    && levels.stream()
+                            .flatMap(List::stream)
+                            .map(PowerDevice::agent)
+                            .allMatch(EXACT_STATUS::contains);
+            return new FenceLadder.Rungs(!levels.isEmpty(), shell, powered, exact);
+        }
+    }
+
     private static final int LEVELS_MAX = 4;
     private static final int DEVICES_MAX = 8;
     /** A management controller answers an off and acts on it up to a few seconds later. */
@@ -48,9 +73,9 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
     private static final Duration HOUR = Duration.ofHours(1);
 
     static PowerSection read(YamlSection top, List<HostId> members, Duration flight, ProfileSection own) {
-        AgentConfig.Power power = top.in("power", s -> power(s, members, flight));
-        FenceLadder ladder = top.in("ladder", s -> ladder(s, members, power, own));
-        return new PowerSection(ladder, power);
+        Devices devices = top.in("power", s -> new Devices(power(s, members, flight), s.has("flight")));
+        FenceLadder ladder = top.in("ladder", s -> ladder(s, members, devices, own));
+        return new PowerSection(ladder, devices.power());
     }
 
     private static AgentConfig.Power power(YamlSection s, List<HostId> members, Duration flight) {
@@ -168,23 +193,19 @@ record PowerSection(FenceLadder ladder, AgentConfig.Power power) {
         }
     }
 
-    private static FenceLadder ladder(
-            YamlSection s, List<HostId> members, AgentConfig.Power power, ProfileSection own) {
+    private static FenceLadder ladder(YamlSection s, List<HostId> members, Devices devices, ProfileSection own) {
         FenceLadder.Span shell = span(s, "siblingSsh", own);
         FenceLadder.Span powered = span(s, "power", own);
         Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        members.forEach(
-                host -> rungs.put(host, new FenceLadder.Rungs(power.levels().containsKey(host), shell, powered)));
+        members.forEach(host -> rungs.put(host, devices.rungs(host, shell, powered)));
         if (s.has("hosts")) {
             s.list("hosts", one -> {
                 HostId host = member(one, members);
-                boolean has = power.levels().containsKey(host);
-                rungs.put(
-                        host, new FenceLadder.Rungs(has, span(one, "siblingSsh", shell), span(one, "power", powered)));
+                rungs.put(host, devices.rungs(host, span(one, "siblingSsh", shell), span(one, "power", powered)));
                 return host;
             });
         }
-        return new FenceLadder(rungs, power.flight(), power.timeout());
+        return new FenceLadder(rungs, devices.power().flight(), devices.power().timeout());
     }
 
     /** The cell's, or the profile's. */

@@ -87,6 +87,26 @@ class PowerSectionTest {
                 .hasMessageNotContaining("\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "fence_redfish, check: 1m, true",
+        "fence_ilo5, check: 1m, true",
+        "fence_redfish, flight: 5s, false",
+        "fence_virsh, check: 1m, false",
+        "fence_apc, check: 1m, false"
+    })
+    void shortensTheStatusGapOnlyForBmcsUnderTheDefaultFlight(String fallback, String setting, boolean exact)
+            throws Exception {
+        String levels = "[{devices: [" + DEVICE + "]}, {devices: [{agent: " + fallback + "}]}]";
+
+        FenceLadder ladder = read(
+                        "power: {" + setting + ", hosts: [{host: h1, levels: " + levels + "}]}", Profile.NORMAL)
+                .ladder();
+
+        assertThat(ladder.of(H1).exactStatus()).isEqualTo(exact);
+        assertThat(ladder.powerFlight()).hasSeconds(5);
+    }
+
     @Test
     void aProfilesLadderStandsInPlaceOfTheCellsAndASingleHostsInPlaceOfBoth() throws Exception {
         String yaml = "ladder: {power: {after: 1s, atMost: 9s}, hosts: [{host: h2, power: {after: 5s}}]}\n"

@@ -20,6 +20,7 @@ public final class Mutants {
                         RecordMutants.all(),
                         PowerMutants.all(),
                         PowerLossMutants.all(),
+                        PowerProofMutants.all(),
                         PermitMutants.all(),
                         HookMutants.all(),
                         MoveMutants.all(),

@@ -52,11 +52,9 @@ final class RecordMutants {
         return Mutant.of("power-intent-is-taken-over", "9")
                 .shared(
                         "record/ClaimRules.java",
-                        "if (found.isEmpty() || found.get().stage() != ClaimStage.CLAIMED) {",
-                        "if (found.isEmpty() || !found.get().isOpen()) {")
-                .coveredBecause("nobody asks to take an open intent over")
-                .core("OrphanClaims.java", "if (claim.stage() != ClaimStage.CLAIMED) {", "if (!claim.isOpen()) {")
-                .shownBy("POWERHOLDER");
+                        "found.isPresent() && found.get().stage() == ClaimStage.POWER_INTENT",
+                        "false")
+                .shownBy("intent-holder-away");
     }
 
     private static Mutant powerIntentEndsWithABoot() {

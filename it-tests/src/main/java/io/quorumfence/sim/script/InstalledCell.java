@@ -54,8 +54,8 @@ final class InstalledCell {
 
     private static FenceLadder bmcs(List<HostId> hosts) {
         Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        hosts.forEach(
-                host -> rungs.put(host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS)));
+        hosts.forEach(host ->
+                rungs.put(host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, true)));
         return new FenceLadder(rungs, Duration.ofSeconds(5), Duration.ofSeconds(20)).waitingForLease(true);
     }
 

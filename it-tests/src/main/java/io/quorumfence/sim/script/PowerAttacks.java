@@ -86,7 +86,7 @@ final class PowerAttacks {
     }
 
     /**
-     * The holder stands still for longer than its lease. Nobody goes on with its claim, its own watchdog ends it, and
+     * The holder stands still for longer than its lease. Nobody ends its intent, its own watchdog ends it, and
      * until then the suspect's next life runs no VM. What the holder had begun strikes nobody.
      */
     private static String h1b() {
@@ -220,7 +220,7 @@ final class PowerAttacks {
         SimHost holder = intended(stage);
         stage.run(1_500);
         holder.powerOff("scripted");
-        stage.await(40_000, () -> stage.isProven(3));
+        stage.await(40_000, () -> stage.isProven(3) && stage.isGone(holder.index + 1));
         stage.must(stage.isProven(3), "I7", "the holder is proven gone, and h3 is nobody's for ever");
         stage.must(stage.record().gone().contains(holder.id), "I7", "the holder is not proven gone by its device");
         return stage.verdict();

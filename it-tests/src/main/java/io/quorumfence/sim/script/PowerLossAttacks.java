@@ -25,6 +25,11 @@ final class PowerLossAttacks {
     private PowerLossAttacks() {}
 
     static List<Attack> all() {
+        return Stream.concat(losses().stream(), PowerProofAttacks.all().stream())
+                .toList();
+    }
+
+    private static List<Attack> losses() {
         return Stream.concat(
                         Stream.of(
                                 withBmc(5, 7_500),

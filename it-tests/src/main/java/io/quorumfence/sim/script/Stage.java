@@ -21,6 +21,7 @@ import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -175,7 +176,7 @@ public final class Stage {
         HostId id = h(number).id;
         return record().claims().stream()
                 .filter(claim -> claim.suspect().equals(id))
-                .reduce((older, newer) -> newer);
+                .max(Comparator.comparing(Claim::token));
     }
 
     boolean isClaimed(int number) {

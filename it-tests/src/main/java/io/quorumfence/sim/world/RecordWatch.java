@@ -13,6 +13,7 @@ import io.quorumfence.model.StorageId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.StorageList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -164,15 +165,20 @@ final class RecordWatch {
         if (handed) {
             oracle.broken("POWER", "the open power intent of token " + claim.token() + " goes to " + claim.claimer());
         }
-        long standing = now.claims().stream()
-                .filter(other -> other.isOpen() || other.isProven())
-                .filter(other -> other.suspect().equals(claim.suspect())
-                        && other.incarnation().equals(claim.incarnation()))
-                .count();
+        // Only power intents may stand beside the newest claim.
+        long standing = 1
+                + now.claims().stream()
+                        .filter(other -> other.isOpen() || other.isProven())
+                        .filter(other -> other.suspect().equals(claim.suspect())
+                                && other.incarnation().equals(claim.incarnation()))
+                        .sorted(Comparator.comparing(Claim::token).reversed())
+                        .skip(1)
+                        .filter(older -> older.stage() != ClaimStage.POWER_INTENT)
+                        .count();
         if (standing > 1) {
             oracle.broken("I4", standing + " tokens stand on " + claim.suspect() + " " + claim.incarnation());
         }
-        storms.seen(claim);
+        storms.seen(claim, now);
         claim.proof().ifPresent(proof -> proven(claim, proof, now));
     }
 

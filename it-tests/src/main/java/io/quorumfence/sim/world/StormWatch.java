@@ -2,6 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.FenceToken;
+import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +23,13 @@ final class StormWatch {
         this.cell = cell;
     }
 
-    void seen(Claim claim) {
-        if (claimedNs.putIfAbsent(claim.token(), cell.time.nowNs()) == null) {
+    /** A claim that supersedes an intent is a takeover, and keeps the time of that claim. */
+    void seen(Claim claim, CellRecord record) {
+        long sinceNs = record.claims().stream()
+                .filter(other -> other.isOpen() && other.binds(claim.suspect(), claim.incarnation()))
+                .mapToLong(other -> claimedNs.getOrDefault(other.token(), cell.time.nowNs()))
+                .reduce(cell.time.nowNs(), Math::min);
+        if (claimedNs.putIfAbsent(claim.token(), sinceNs) == null) {
             SimHost host = cell.host(claim.suspect());
             boolean protectedVms = host.vms.all().stream().anyMatch(vm -> !host.spares(vm));
             keepsVms.put(claim.token(), protectedVms && !cell.arms(host));

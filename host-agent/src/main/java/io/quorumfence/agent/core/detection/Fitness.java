@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Whether this host is fit to judge a suspect. A host that is cut off itself finds everybody silent. In both methods
- * {@code confirmedDead} says that an operator has confirmed the death of the suspect.
+ * {@code confirmedDead} says that an operator or a trusted fence device has confirmed the death of the suspect.
  */
 public final class Fitness {
     private final AgentContext context;

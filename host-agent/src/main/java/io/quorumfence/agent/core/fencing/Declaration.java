@@ -24,9 +24,11 @@ import io.quorumfence.record.RecordChange;
 import io.quorumfence.record.RegisterOutcome;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,10 @@ final class Declaration {
     private final @Nullable HostId takeOverFrom;
 
     private final Map<HostId, Opinion> opinions = new HashMap<>();
+
+    /** The peers whose opinion is their own answer, not a failed call. */
+    private final Set<HostId> answered = new HashSet<>();
+
     private boolean locked;
     /** When the lock was last taken or renewed. */
     private long lockedNs;
@@ -74,6 +80,7 @@ final class Declaration {
         twin.promises.copyFrom(promises);
         twin.ladder.copyFrom(ladder);
         twin.opinions.putAll(opinions);
+        twin.answered.addAll(answered);
         twin.locked = locked;
         twin.lockedNs = lockedNs;
         twin.unfitNs = unfitNs;
@@ -154,6 +161,7 @@ final class Declaration {
     void opinionGiven(PeerObservation.OpinionGiven given, long nowNs, Out out) {
         if (work.stage == FenceWork.Stage.OPINIONS) {
             opinions.put(given.peer(), given.opinion());
+            answered.add(given.peer());
             weighOpinions(nowNs, out);
         }
     }
@@ -173,12 +181,17 @@ final class Declaration {
             return;
         }
         boolean allAnswered = opinions.size() >= s.others(work.suspect).size();
-        if (!allAnswered && nowNs - work.sinceNs < OPINION_WAIT_NS) {
-            return;
-        }
+        boolean waitIsOver = allAnswered || nowNs - work.sinceNs >= OPINION_WAIT_NS;
         int silent = 1 + Collections.frequency(opinions.values(), Opinion.SILENT);
         int needed = Quorum.blocking(known.witnesses.of(work.suspect).size());
-        if (silent < needed) {
+        // Even an unfit peer says so if it sees the suspect, so every answer counts beside the device's report.
+        if (known.devices.reportedOffLately(work.suspect, work.life, nowNs)
+                && known.witnesses.sufficeForPowerProof(work.suspect, answered, waitIsOver)) {
+            work.powerOnly |= silent < needed;
+        } else if (!waitIsOver) {
+            return;
+        } else if (silent < needed) {
+            known.devices.lookAgain(work.suspect, nowNs);
             String why = "only " + silent + " of the " + needed + " required hosts confirm its silence";
             end(CellRefusal.TOO_FEW_OPINIONS.code(), why, nowNs, out);
             return;
@@ -222,7 +235,9 @@ final class Declaration {
                         : new JournalEvent.ClaimTakenOver(token, work.suspect, takeOverFrom));
         work.enter(FenceWork.Stage.MAILING, nowNs);
         if (!ladder.mayFence(nowNs)) {
-            work.detail = "waiting for its lease to expire";
+            work.detail = work.powerOnly
+                    ? "waiting for its fence device to report off again"
+                    : "waiting for its lease to expire";
         }
     }
 
@@ -278,6 +293,7 @@ final class Declaration {
         promises.ask(nowNs, out);
         // Hosts that failed together are proven by a host that knows them to be off, and that may be a peer.
         if (nowNs - work.sinceNs >= s.timing.suspectNs()) {
+            known.devices.lookAgain(work.suspect, nowNs);
             ladder.accept(ladder.power.checkUsable(), nowNs, out);
         }
     }
@@ -310,8 +326,11 @@ final class Declaration {
         if (work.wasSeen) {
             return Optional.of("this host sees it again");
         }
+        if (work.powerOnly && !known.devices.reportsOff(work.suspect, work.life)) {
+            return Optional.of("its fence device no longer reports it as off");
+        }
         // A host that shuts down rarely has time for the proof, and may not record its own end beside an open claim.
-        // A power intent stays, because no peer may go on with it (decision 0202).
+        // A power intent stays, because it cannot be withdrawn.
         if (s.local.goesDown() && !ladder.power.isCalling() && !ladder.intent.isHeld()) {
             return Optional.of("this host is shutting down");
         }
@@ -325,6 +344,7 @@ final class Declaration {
         boolean unfit = work.token != null
                 && !ladder.power.isCalling()
                 && known.witnesses.unfit(work.suspect, nowNs).isPresent()
+                && !(ladder.power.awaitsSecondStatus() && known.witnesses.isFitForPowerProof(work.suspect, nowNs))
                 && !ladder.needsOnlyTime(nowNs);
         unfitNs = unfit ? Math.min(unfitNs, nowNs) : Long.MAX_VALUE;
         return unfit && nowNs - unfitNs > OrphanClaims.UNFIT_SUSPICIONS * s.detector.suspectNs(work.suspect);
@@ -351,11 +371,12 @@ final class Declaration {
         return ended;
     }
 
-    /** Whether the record shows that the claim is closed, or belongs to another host. */
+    /** Whether the record shows that the claim is closed or superseded, or belongs to another host. */
     boolean isOverIn(CellRecord record) {
         return work.token != null
                 && record.claim(work.token)
                         .filter(claim -> claim.isOpen() && claim.claimer().equals(s.self()))
+                        .filter(claim -> !record.isSuperseded(claim))
                         .isEmpty();
     }
 }

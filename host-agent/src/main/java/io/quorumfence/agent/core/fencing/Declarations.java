@@ -75,7 +75,11 @@ final class Declarations {
             }
             return;
         }
-        if (known.leases.isOnHold(suspect, life, nowNs) && !known.confirmations.has(suspect)) {
+        boolean off = known.devices.reportedOffLately(suspect, life, nowNs)
+                && known.witnesses.isFitForPowerProof(suspect, nowNs);
+        boolean onHold = known.leases.isOnHold(suspect, life, nowNs) && !known.confirmations.has(suspect);
+        if (onHold && !off) {
+            known.devices.lookAgain(suspect, nowNs);
             known.attempts.refused(
                     suspect, AlertCode.FAILOVER_SUSPENDED.code() + ": fencing waits for the end of the hold");
             return;
@@ -84,7 +88,8 @@ final class Declarations {
             return;
         }
         Optional<String> unfit = known.witnesses.unfit(suspect, nowNs);
-        if (unfit.isPresent()) {
+        if (unfit.isPresent() && !off) {
+            known.devices.lookAgain(suspect, nowNs);
             known.attempts.refused(suspect, "this host cannot fence it: " + unfit.get());
             s.replica.readAgain(nowNs);
             return;
@@ -97,6 +102,7 @@ final class Declarations {
             return;
         }
         FenceWork work = new FenceWork(s.nextId(), suspect, life, nowNs);
+        work.powerOnly = onHold || unfit.isPresent();
         bySuspect.put(
                 suspect,
                 new Declaration(s, known, work, standing.map(Claim::claimer).orElse(null)));

@@ -25,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * What status queries outside a claim show about the fence devices. A device that reports off for an incarnation that
@@ -34,8 +35,12 @@ import java.util.TreeSet;
 final class FenceDevices {
     private record SaidOff(Incarnation life, long sinceNs) {}
 
-    /** The life is that of when it was asked: an answer may be of any moment since then. */
-    private record Look(long number, Incarnation life, long askedNs, long offNs) {}
+    /**
+     * The life is that of when it was asked: an answer may be of any moment since then.
+     *
+     * @param endNs when it was answered, or else when it times out
+     */
+    private record Look(long number, Incarnation life, long askedNs, long offNs, long endNs) {}
 
     /** A controller has few sessions: so many hosts ask at once: those that follow in the configuration. */
     private static final int LOOKERS_MAX = 4;
@@ -120,7 +125,7 @@ final class FenceDevices {
             HostId host = peer.host();
             FenceLadder.Rungs rungs = s.config.ladder().of(host);
             boolean quiet = nowNs - peer.lastSignNs() >= s.timing.suspectNs() / 2;
-            if (!quiet || !rungs.powered() || !rungs.power().after().isZero() || !isNear(host)) {
+            if (!quiet || !rungs.powered() || !rungs.power().after().isZero() || !isNear(host, record)) {
                 continue;
             }
             HostEntry entry = record.hosts().get(host);
@@ -132,26 +137,51 @@ final class FenceDevices {
             Look last = silent.get(host);
             boolean asked = last != null && nowNs - last.askedNs() <= silentNs;
             if (silentNs >= s.detector.suspectNs(host) / 2 && !asked) {
-                Look look = new Look(s.nextId(), entry.incarnation(), nowNs, Timing.NEVER);
+                long endNs = nowNs + s.config.ladder().powerTimeout().toNanos();
+                Look look = new Look(s.nextId(), entry.incarnation(), nowNs, Timing.NEVER, endNs);
                 silent.put(host, look);
                 out.command(new LocalCommand.LookAtPower(host, look.number()));
             }
         }
     }
 
-    private boolean isNear(HostId host) {
+    /** Only the device can help against this suspect, so it is asked a suspicion time after its last answer. */
+    void lookAgain(HostId host, long nowNs) {
+        Look last = silent.get(host);
+        if (last != null
+                && !reportedOffLately(host, last.life(), nowNs)
+                && nowNs - last.endNs() >= s.timing.suspectNs()) {
+            silent.remove(host);
+        }
+    }
+
+    /** Hosts that are fenced, shut down or without an agent ask nothing, and leave their turn to the next. */
+    private boolean isNear(HostId host, CellRecord record) {
         List<HostId> hosts = s.context.hosts();
         int after = Math.floorMod(hosts.indexOf(s.self()) - hosts.indexOf(host), hosts.size());
-        return after <= LOOKERS_MAX;
+        return after <= LOOKERS_MAX
+                || IntStream.range(1, after)
+                                .mapToObj(step -> hosts.get((hosts.indexOf(host) + step) % hosts.size()))
+                                .flatMap(other -> record.host(other).stream())
+                                .filter(entry -> !record.isOver(entry) && !s.detector.hasNoAgent(entry.host()))
+                                .limit(LOOKERS_MAX)
+                                .count()
+                        < LOOKERS_MAX;
     }
 
     void looked(PowerLooked looked, long nowNs) {
         Look look = silent.get(looked.host());
         if (looked.answer() == PowerAnswer.ON) {
             heardOn(looked.host());
-        } else if (looked.answer() == PowerAnswer.OFF && look != null && look.number() == looked.look()) {
-            heardOff(looked.host(), look.life(), nowNs);
-            silent.put(looked.host(), new Look(look.number(), look.life(), look.askedNs(), nowNs));
+        }
+        if (look != null && look.number() == looked.look()) {
+            boolean off = looked.answer() == PowerAnswer.OFF;
+            if (off) {
+                heardOff(looked.host(), look.life(), nowNs);
+            }
+            silent.put(
+                    looked.host(),
+                    new Look(look.number(), look.life(), look.askedNs(), off ? nowNs : Timing.NEVER, nowNs));
         }
     }
 
@@ -164,6 +194,17 @@ final class FenceDevices {
         return signNs(host, life) <= look.askedNs() ? OptionalLong.of(look.offNs()) : OptionalLong.empty();
     }
 
+    /** Whether a trusted device has reported this incarnation off, and nothing has contradicted it. */
+    boolean reportsOff(HostId host, Incarnation life) {
+        return isBelieved(host) && offSince(host, life).isPresent();
+    }
+
+    /** Only a recent report waives anything. Otherwise each peer in turn would wait for a device that has died. */
+    boolean reportedOffLately(HostId host, Incarnation life, long nowNs) {
+        long limitNs = 2 * s.detector.suspectNs(host);
+        return reportsOff(host, life) && nowNs - offSince(host, life).orElseThrow() < limitNs;
+    }
+
     private void heardOn(HostId host) {
         saidOff.remove(host);
         wrong.remove(host);
@@ -174,7 +215,7 @@ final class FenceDevices {
     void forget(HostId host) {
         Look look = silent.get(host);
         if (look != null) {
-            silent.put(host, new Look(look.number(), look.life(), look.askedNs(), Timing.NEVER));
+            silent.put(host, new Look(look.number(), look.life(), look.askedNs(), Timing.NEVER, look.endNs()));
         }
     }
 

@@ -45,6 +45,12 @@ final class FenceWork {
      */
     boolean wasSeen;
 
+    /**
+     * The work has passed a hold or absent peers because the fence device reports off. It sends no mail, so no other
+     * method runs, and it ends with that report.
+     */
+    boolean powerOnly;
+
     /** Null until the claim is decided. */
     @Nullable
     FenceToken token;
@@ -65,6 +71,7 @@ final class FenceWork {
         twin.stage = stage;
         twin.climbedNs = climbedNs;
         twin.wasSeen = wasSeen;
+        twin.powerOnly = powerOnly;
         twin.token = token;
         twin.claimVersion = claimVersion;
         twin.detail = detail;

@@ -16,9 +16,9 @@ final class FencingState {
         confirmations = new Confirmations(s, attempts);
         witnesses = new Witnesses(s, confirmations);
         leases = new SuspectLeases(s);
-        storm = new StormLimit(s, confirmations, leases);
-        deadlines = new WatchdogDeadlines(s);
         devices = new FenceDevices(s);
+        storm = new StormLimit(s, confirmations, leases, devices);
+        deadlines = new WatchdogDeadlines(s);
         vetted = new VettedSiblings(s);
         sshForPeers = new SshForPeers(s, witnesses);
     }

@@ -60,9 +60,7 @@ final class Ladder {
         power.watch(nowNs, out);
         Finding off = power.check();
         // A claimer that is cut off would not hear a suspect whose device reports another host's power.
-        boolean sure = isProof(off)
-                && (intent.isHeld()
-                        || known.witnesses.unfit(work.suspect, nowNs).isEmpty());
+        boolean sure = isProof(off) && (intent.isHeld() || known.witnesses.isFitForPowerProof(work.suspect, nowNs));
         return (sure && accept(off, nowNs, out)) || accept(pill.check(), nowNs, out);
     }
 
@@ -175,6 +173,9 @@ final class Ladder {
      * or the setting for early fencing allows that.
      */
     boolean mayFence(long nowNs) {
+        if (work.powerOnly) {
+            return false;
+        }
         return (!s.config.ladder().waitsForLease() && known.storm.mayHurt(work, nowNs))
                 || isConfirmedDead()
                 || isLeaseOver(nowNs);

@@ -9,7 +9,7 @@ import java.util.Optional;
  * with no other answer between them, show that the incarnation is dead and that its last writes have landed.
  */
 final class OffStatuses {
-    private final long flightNs;
+    private long flightNs;
 
     /** When the newest status was asked. */
     private long askedNs = Timing.NEVER;
@@ -25,6 +25,7 @@ final class OffStatuses {
     }
 
     void copyFrom(OffStatuses from) {
+        flightNs = from.flightNs;
         askedNs = from.askedNs;
         firstNs = from.firstNs;
         second = from.second;
@@ -51,6 +52,11 @@ final class OffStatuses {
     void beginRow(long sinceNs) {
         firstNs = sinceNs;
         lastSaidOff = true;
+    }
+
+    /** From now on, the two statuses have to be this far apart. */
+    void spaceBy(long gapNs) {
+        flightNs = gapNs;
     }
 
     void breakRow() {

@@ -28,14 +28,15 @@ final class OrphanClaims {
 
     /** An open claim is taken up by its own claimer's next process, or when its claimer went silent or lives anew. */
     boolean isFree(Claim claim, CellRecord record, long nowNs) {
-        if (claim.stage() != ClaimStage.CLAIMED) {
+        boolean mine = claim.claimer().equals(s.self());
+        // A host abandons its own intent before it claims again.
+        if (!claim.isOpen() || (mine && claim.stage() == ClaimStage.POWER_INTENT)) {
             return false;
         }
         // A claimer that has lost its storages or its agent can end nothing, though its peers hear it.
         long patienceNs = s.detector.suspectNs(claim.claimer()) + s.lanes.sightingDelayNs();
         boolean silent = s.detector.isSuspected(claim.claimer())
                 || s.detector.storageAge(claim.claimer(), claim.claimerIncarnation(), nowNs) >= patienceNs;
-        boolean mine = claim.claimer().equals(s.self());
         return mine || silent || !record.isJoined(claim.claimer(), claim.claimerIncarnation());
     }
 

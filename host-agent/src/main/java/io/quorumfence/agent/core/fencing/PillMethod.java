@@ -1,10 +1,12 @@
 package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.model.Beat;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
+import io.quorumfence.record.CellRecord;
 
 /** The claimer's side of the poison pill: the suspect's own beat says that it has obeyed the claim. */
 final class PillMethod {
@@ -32,7 +34,13 @@ final class PillMethod {
                 .newestBeat(work.suspect)
                 .filter(beat -> beat.incarnation().equals(work.life) && beat.phase() == HostPhase.LATCHED)
                 .flatMap(Beat::obeyed)
-                .filter(token -> token.equals(work.token))
+                .filter(token -> token.equals(work.token) || isSuperseded(token))
                 .isPresent();
+    }
+
+    /** A beat names one claim, and that may be the intent which this claim continues. */
+    private boolean isSuperseded(FenceToken token) {
+        CellRecord record = s.record().orElseThrow();
+        return record.claim(token).filter(record::isSuperseded).isPresent();
     }
 }

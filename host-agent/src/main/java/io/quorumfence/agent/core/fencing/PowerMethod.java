@@ -72,7 +72,8 @@ final class PowerMethod {
         this.devices = devices;
         this.intent = intent;
         calls = new PowerCalls(work);
-        statuses = new OffStatuses(s.timing.powerFlightNs());
+        boolean exact = s.config.ladder().of(work.suspect).exactStatus();
+        statuses = new OffStatuses(exact ? s.timing.flightNs() : s.timing.powerFlightNs());
     }
 
     void copyFrom(PowerMethod from) {
@@ -94,7 +95,7 @@ final class PowerMethod {
         if (!claimed || !rungs.powered() || !rungs.power().after().isZero() || intent.isHeld()) {
             return;
         }
-        if (!statuses.hasBegun()) {
+        if (!statuses.hasBegun() || (work.stage == FenceWork.Stage.PROMISING && !statuses.wasOff())) {
             devices.offSince(work.suspect, work.life).ifPresent(statuses::beginRow);
         }
         boolean first = calls.count() == 0 && !statuses.wasOff();
@@ -313,12 +314,13 @@ final class PowerMethod {
         // Accepted or not, only a status tells what came of it, and the command may still be on its way.
         offEndNs = nowNs;
         offNextNs = nowNs + Math.min(OFF_AGAIN_MAX_NS, AGAIN_NS << Math.min(DOUBLINGS_MAX, offs));
+        statuses.spaceBy(s.timing.powerFlightNs());
         statuses.breakRow();
         statusDue = true;
     }
 
     private void statusEnded(PowerAnswer answer, String evidence, long nowNs) {
-        if (answer == PowerAnswer.ON) {
+        if (answer == PowerAnswer.ON || (work.powerOnly && answer != PowerAnswer.OFF)) {
             devices.forget(work.suspect);
         }
         statuses.answered(answer, evidence, nowNs);
@@ -339,6 +341,11 @@ final class PowerMethod {
     /** Whether a trusted device has reported off, and not on since. Such a host needs no off. */
     private boolean isFoundOff() {
         return statuses.wasOff() && devices.isBelieved(work.suspect);
+    }
+
+    /** Whether a trusted device has reported off in its last status. */
+    boolean awaitsSecondStatus() {
+        return statuses.isOff() && isFoundOff() && !intent.isHeld();
     }
 
     boolean isCalling() {

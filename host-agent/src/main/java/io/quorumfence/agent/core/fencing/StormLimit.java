@@ -13,6 +13,7 @@ import io.quorumfence.record.ChangeResult;
 import io.quorumfence.record.RecordChange;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -25,11 +26,13 @@ final class StormLimit {
     private final FencingContext s;
     private final Confirmations confirmations;
     private final SuspectLeases leases;
+    private final FenceDevices devices;
 
-    StormLimit(FencingContext s, Confirmations confirmations, SuspectLeases leases) {
+    StormLimit(FencingContext s, Confirmations confirmations, SuspectLeases leases, FenceDevices devices) {
         this.s = s;
         this.confirmations = confirmations;
         this.leases = leases;
+        this.devices = devices;
     }
 
     /** The claim as the record shall judge it. */
@@ -40,7 +43,9 @@ final class StormLimit {
                     .filter(claim -> isHarmless(claim, nowNs))
                     .forEach(claim -> uncounted.add(claim.token()));
         }
-        boolean passes = isOverridden(suspect, life) || (isDefault() && hasFencedItself(suspect, life, nowNs));
+        // If the device reports on after all, mayHurt still applies the limit.
+        boolean off = endsWithLease(suspect, life) && devices.reportsOff(suspect, life);
+        boolean passes = off || isOverridden(suspect, life) || (isDefault() && hasFencedItself(suspect, life, nowNs));
         return new RecordChange.OpenClaim(
                 suspect, life, s.self(), s.local.requireLife(), uncounted, passes ? Integer.MAX_VALUE : limit());
     }
@@ -73,6 +78,8 @@ final class StormLimit {
         long earlier = s.record().orElseThrow().claims().stream()
                 .filter(claim -> claim.token().compareTo(work.requireToken()) < 0 && !aged.contains(claim.token()))
                 .filter(claim -> !claim.binds(work.suspect, work.life) && mayHavePoweredOff(claim))
+                .map(claim -> Map.entry(claim.suspect(), claim.incarnation()))
+                .distinct()
                 .count();
         return earlier < limit();
     }

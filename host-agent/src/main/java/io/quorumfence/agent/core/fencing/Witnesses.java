@@ -1,6 +1,7 @@
 package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.EndedLives;
 import java.util.HashSet;
 import java.util.Optional;
@@ -27,6 +28,21 @@ final class Witnesses {
      */
     boolean isWaived(HostId suspect, HostId other) {
         return confirmations.has(suspect) && s.fitness.isExcused(suspect, other);
+    }
+
+    /** Whether this host may prove a suspect that is reported off. It need not reach silent or agentless hosts. */
+    boolean isFitForPowerProof(HostId suspect, long nowNs) {
+        return unfit(suspect, nowNs).isEmpty()
+                || s.fitness.unfit(suspect, true, nowNs).isEmpty();
+    }
+
+    /** Whether enough of the hosts that can answer have done so, for a suspect that is reported off. */
+    boolean sufficeForPowerProof(HostId suspect, Set<HostId> answered, boolean waitIsOver) {
+        Set<HostId> hosts = of(suspect);
+        hosts.removeIf(other -> s.fitness.isExcused(suspect, other));
+        return waitIsOver
+                ? 1 + answered.size() >= Quorum.blocking(hosts.size())
+                : s.others(suspect).stream().filter(hosts::contains).allMatch(answered::contains);
     }
 
     /** The hosts of which half have to agree before the suspect is fenced. */

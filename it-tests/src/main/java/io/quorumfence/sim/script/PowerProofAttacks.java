@@ -1,0 +1,145 @@
+package io.quorumfence.sim.script;
+
+import io.quorumfence.model.Claim;
+import io.quorumfence.model.ClaimStage;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** h1 fails in an installed cell with BMCs, beside absent peers, a hold, or the power intent of an absent peer. */
+final class PowerProofAttacks {
+    /** From the power loss until the VM runs again. */
+    private static final long FAST_MS = 4_500;
+
+    private PowerProofAttacks() {}
+
+    static List<Attack> all() {
+        return List.of(
+                attack("off-alone", "h1 loses its power", 3, cell -> lose(cell, 1, FAST_MS)),
+                attack("off-two-of-three", "two hosts lose their power", 3, cell -> lose(cell, 2, FAST_MS)),
+                attack("off-three-of-five", "both survivors are unfit", 5, cell -> lose(cell, 3, FAST_MS)),
+                attack("off-five-of-six", "all that would ask h1's BMC die too", 6, cell -> lose(cell, 5, 2 * FAST_MS)),
+                attack("off-agent-away", "h3 has no agent", 3, PowerProofAttacks::agentAway),
+                attack("off-on-hold", "the cell is on hold", 3, PowerProofAttacks::onHold),
+                attack("off-later-on-hold", "h1 is cut off long before it goes off", 3, PowerProofAttacks::laterOnHold),
+                attack("off-but-seen", "the BMC is wrong, and one peer hears h1", 4, PowerProofAttacks::seen),
+                attack("off-only-once", "the BMC answers only once, on hold", 3, PowerProofAttacks::onlyOnce),
+                attack("intent-holder-away", "the holder's agent ends after its off", 3, PowerProofAttacks::holderAway),
+                attack("intent-holder-dead", "the holder dies, and no BMC answers", 5, PowerProofAttacks::holderDead),
+                attack(
+                        "intent-late-off",
+                        "the off lands after the proof and a new boot",
+                        5,
+                        PowerProofAttacks::lateOff));
+    }
+
+    private static Attack attack(String name, String what, int hosts, Consumer<InstalledCell> script) {
+        return InstalledCell.attack(name, what, hosts, script, InstalledCell.With.BMC);
+    }
+
+    /** The first hosts lose their power together. */
+    private static void lose(InstalledCell cell, int hosts, long withinMs) {
+        IntStream.rangeClosed(1, hosts).forEach(cell.stage::powerOff);
+        long fromNs = cell.stage.cell.time.nowNs();
+        for (int host = 1; host <= hosts; host++) {
+            cell.mustMove(host, withinMs - (cell.stage.cell.time.nowNs() - fromNs) / SimCell.MILLI);
+        }
+        cell.stage.must(cell.stage.cell.power.sent == 0, "I5", "an off was sent");
+    }
+
+    private static void agentAway(InstalledCell cell) {
+        cell.h(3).agent.stop();
+        cell.run(20_000);
+        lose(cell, 1, FAST_MS);
+        cell.mustKeepVms(30_000, 2, 3);
+    }
+
+    private static void onHold(InstalledCell cell) {
+        cell.hold(900_000);
+        lose(cell, 1, FAST_MS);
+    }
+
+    private static void laterOnHold(InstalledCell cell) {
+        cell.hold(900_000);
+        cell.stage.isolate(1, 1);
+        cell.mustKeepVms(30_000, 1);
+        lose(cell, 1, FAST_MS + 2_000);
+    }
+
+    /** On hold, h1's entry names the BMC of h4, which is off. */
+    private static void seen(InstalledCell cell) {
+        cell.stage.powerOff(4);
+        cell.mustMove(4, FAST_MS);
+        cell.hold(900_000);
+        cell.stage.cell.power.wired.put(cell.h(1).id, cell.h(4).id);
+        cell.stage.hangStorages(1, 1);
+        cell.stage.part(1, 2, 1);
+        cell.mustKeepVms(20_000, 1);
+        cell.stage.must(cell.stage.claimOn(1).isEmpty(), "I5", "h1 was claimed although h3 hears it");
+    }
+
+    /** Only h1's peers are on hold, and its lease is over, so any other claim would go on to mail and promises. */
+    private static void onlyOnce(InstalledCell cell) {
+        Stage stage = cell.stage;
+        stage.cell.power.silent.add(cell.h(1).id);
+        stage.powerOff(1);
+        cell.hold(900_000);
+        cell.run(30_000);
+        stage.cell.power.silent.clear();
+        stage.must(stage.await(5_000, () -> stage.isClaimed(1)), "I7", "h1 is not claimed");
+        stage.cell.power.silent.add(cell.h(1).id);
+        cell.run(25_000);
+        stage.must(!stage.isProven(1), "I5", "one status has let another method pass the hold");
+        stage.must(!stage.isClaimed(1), "I7", "the claim outlasts the report of the BMC");
+    }
+
+    private static Claim intent(InstalledCell cell) {
+        Stage stage = cell.stage;
+        stage.isolate(1, 1);
+        boolean intended = stage.await(
+                15_000,
+                () -> stage.claimOn(1)
+                        .filter(claim -> claim.stage() == ClaimStage.POWER_INTENT)
+                        .isPresent());
+        stage.must(intended, "SCRIPT", "no host intends to switch h1 off");
+        return stage.claimOn(1).orElseThrow();
+    }
+
+    private static void holderAway(InstalledCell cell) {
+        Stage stage = cell.stage;
+        SimHost holder = stage.cell.host(intent(cell).claimer());
+        stage.must(stage.await(2_000, () -> !cell.h(1).powered), "SCRIPT", "h1 is not switched off");
+        holder.agent.stop();
+        cell.mustMove(1, 12_000);
+        stage.must(stage.record().isBarred(cell.h(1).id), "POWER", "the intent has ended without its holder");
+        holder.agent.start();
+        stage.must(stage.await(40_000, () -> !stage.record().isBarred(cell.h(1).id)), "I7", "the intent stays open");
+    }
+
+    private static void holderDead(InstalledCell cell) {
+        Stage stage = cell.stage;
+        SimHost holder = stage.cell.host(intent(cell).claimer());
+        stage.cell.hosts().forEach(host -> stage.cell.power.silent.add(host.id));
+        stage.powerOff(holder.index + 1);
+        cell.mustMove(holder.index + 1, 30_000);
+        cell.mustMove(1, 1_000);
+    }
+
+    private static void lateOff(InstalledCell cell) {
+        Stage stage = cell.stage;
+        stage.cell.power.stallNs = 8_000 * SimCell.MILLI;
+        SimHost holder = stage.cell.host(intent(cell).claimer());
+        cell.run(200);
+        holder.agent.stop();
+        stage.powerOff(1);
+        stage.isolate(1, -1);
+        stage.cell.power.late = 1;
+        cell.mustMove(1, 10_000);
+        stage.cell.bootFloorNs = 300 * SimCell.MILLI;
+        cell.h(1).powerOn();
+        stage.must(stage.await(8_000, () -> stage.cell.power.cuts == 1), "SCRIPT", "the off does not land late");
+        stage.must(stage.record().isBarred(cell.h(1).id), "BARRIER", "h1 could start VMs before the off landed");
+    }
+}
