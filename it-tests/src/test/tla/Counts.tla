@@ -5,7 +5,7 @@
    to end, since S last renewed. Time, the storage plane and the register are in the other specifications.
 
    A host that joins, joins behind an open claim: the record that it enters tells it of the claim. One whose life is
-   proven over by its own promise stays counted and is as good as promised (decision 0196). *)
+   proven over by its own promise is as good as promised, and may leave and enter the counts (decision 0196). *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS Others,    \* all that may ever be in the cell beside S
@@ -104,6 +104,10 @@ HostJoined(o) ==
 HostLeft(o) == /\ Room /\ o \in Counted \ joined /\ counts' = Append(counts, Counted \ {o}) /\ ended' = ended \ {o}
                /\ UNCHANGED <<suspect, evidence, machines, claim, bound, promised>>
 
+(* Any change of the record may take ended hosts out of the counts, or put them back. *)
+StoreRecord == /\ Room /\ ended # {} /\ UNCHANGED <<suspect, evidence, machines, claimVars>>
+               /\ \E next \in {Counted \ ended, Counted \cup ended} \ {Counted} : counts' = Append(counts, next)
+
 (* By time, by its own word, or by an operator who is right.
    What a shell says ends VMs and no life (H1a). *)
 OtherProven(o) == /\ Open /\ o \in Counted \ ended /\ (o \notin joined \/ Off("OnlyEndedLives"))
@@ -134,7 +138,7 @@ SuspectProven ==
 
 AbsenceProven(h) == IF h = Suspect THEN SuspectProven ELSE OtherProven(h)
 
-Next == \/ SendAckRequest \/ BallotsRead \/ AgentStarted
+Next == \/ SendAckRequest \/ BallotsRead \/ AgentStarted \/ StoreRecord
         \/ \E h \in Others \cup {Suspect} : AbsenceProven(h)
         \/ \E o \in Others : \/ AckArrived(o) \/ AckRequestArrived(o) \/ PowerLost(o) \/ HostBoots(o) \/ HostJoined(o)
                              \/ LeaseLost(o) \/ HostLeft(o) \/ ClaimDecided(o) \/ PromiseReceived(o)

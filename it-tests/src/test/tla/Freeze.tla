@@ -10,6 +10,7 @@ EXTENDS Naturals, FiniteSets, TLC
 CONSTANTS Hosts,
           Suspects, \* the hosts that may freeze and be claimed
           Askers,   \* the hosts that try to resume
+          Empties,  \* the hosts that freeze without a filter, because they have no VM
           Leavers,  \* the hosts that may leave the majorities once they are proven
           Confirmers, \* the hosts at which an operator may confirm a frozen host dead
           Removed   \* rules taken out
@@ -80,10 +81,19 @@ ResumeVms(h) ==
 
 ---------------------------------------------------------------------------
 (* A renewal by storage, which every claimer sees, and a read of the record. *)
-BallotsRead(h) ==
+LiveHostReads(h) ==
     /\ h \in Suspects /\ state[h] = "live" /\ known' = [known EXCEPT ![h] = Version]
     /\ knowers' = [knowers EXCEPT ![h] = {h}] /\ since' = [since EXCEPT ![h] = {}]
     /\ UNCHANGED <<record, bound, state, acks, vouchers>>
+
+(* Without a filter, a frozen host still reads the record, but renews nothing by it. It judges answers by the record
+   that it has at the end. One that reads its own proof latches. *)
+EmptyHostReads(h) ==
+    /\ h \in Empties \ proven /\ state[h] # "live" /\ known' = [known EXCEPT ![h] = Version]
+    /\ vouchers' = [vouchers EXCEPT ![h] = {o \in @ : o \in acks[h] \/ claimedAt[o] = 0}]
+    /\ UNCHANGED <<record, bound, state, acks, knowers, since>>
+
+BallotsRead(h) == LiveHostReads(h) \/ EmptyHostReads(h)
 
 ClaimDecided(s) == /\ s \in Suspects /\ claimedAt[s] = 0 /\ claimedAt' = [claimedAt EXCEPT ![s] = Version + 1]
                    /\ UNCHANGED <<goneAt, proven, known, bound, rounds>>

@@ -180,7 +180,9 @@ class ModelTest {
 
     static Stream<Arguments> rulesOfOutages() {
         return Stream.of(
-                arguments("HoldOneHost", Set.of("HoldOnBothMajorities"), "ProvenIsGone"),
+                arguments("HoldOneHost", Set.of("HoldOnStorages"), "ProvenIsGone"),
+                arguments("HoldOneHost", Set.of("ShortBeforeBeat"), "ProvenIsGone"),
+                arguments("HoldOneHost", Set.of("LongFromItsBeat"), "ProvenIsGone"),
                 arguments("HoldOneHost", Set.of("EachHoldAnew"), "ProvenIsGone"),
                 arguments("HoldOneHost", Set.of("WaitsForHold"), "ProvenIsGone"),
                 arguments("HoldOneHost", Set.of("ReleaseBeforeBeat"), "ProvenIsGone"),

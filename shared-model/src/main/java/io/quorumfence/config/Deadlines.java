@@ -13,4 +13,10 @@ import java.time.Duration;
  * @param margin reset time plus flight time of I/O already handed to the fabric
  */
 public record Deadlines(
-        Duration beat, Duration suspect, Duration self, Duration act, Duration watchdog, Duration margin) {}
+        Duration beat, Duration suspect, Duration self, Duration act, Duration watchdog, Duration margin) {
+
+    /** The lease of a lone host: three minutes of outage, and the time for an agent to start and renew. */
+    public Duration alone() {
+        return Duration.ofMinutes(3).plus(self.multipliedBy(3));
+    }
+}

@@ -9,7 +9,8 @@ package io.quorumfence.model;
  * @param actNs time T_act the action may take before the watchdog ends it; 0 for a reboot
  * @param watchdogNs the watchdog's real timeout T_wd
  * @param armed whether the keeper holds a finite expiry on an open watchdog (rule 12)
- * @param suspectNs silence below this must not make the host a suspect (rule 16)
+ * @param suspectNs silence below this must not make the host a suspect (rule 16); its lowest bit says that a long
+ *     lease is that of a lone host, which older agents take for a hold
  * @param marginNs reset time plus flight time of I/O already handed to the fabric; its lowest bit is the idle
  *     promise, because format 1 has no spare field and older agents pass the value on unchanged
  */
@@ -66,6 +67,16 @@ public record Terms(
                 : new Terms(action, leftNs | 1, actNs, watchdogNs, watchdog, armed, suspectNs, marginNs);
     }
 
+    /** Whether that is the long lease of a lone host (rule 26), and no operator's hold. */
+    public boolean isAlone() {
+        return isOnHold() && (suspectNs & 1) == 1;
+    }
+
+    /** Marks what {@link #withHold} adds as the lease of a lone host. */
+    public Terms markedAlone() {
+        return new Terms(action, selfNs, actNs, watchdogNs, watchdog, armed, suspectNs | 1, marginNs);
+    }
+
     public Terms withArmed(boolean nowArmed) {
         return new Terms(action, selfNs, actNs, watchdogNs, watchdog, nowArmed, suspectNs, marginNs);
     }
@@ -79,7 +90,7 @@ public record Terms(
                         Math.max(watchdogNs, other.watchdogNs),
                         watchdog,
                         armed,
-                        Math.max(suspectNs, other.suspectNs),
+                        (Math.max(suspectNs, other.suspectNs) & ~1L) | (suspectNs & 1),
                         Math.max(marginNs, other.marginNs))
                 .withIdlePromise(promisesIdleEnd());
     }

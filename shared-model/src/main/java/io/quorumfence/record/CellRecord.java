@@ -391,7 +391,19 @@ public record CellRecord(
         }
 
         CellRecord next() {
-            return MemberRules.withProofs(new CellRecord(
+            CellRecord next = build();
+            Set<HostId> gone = EndedLives.uncounted(next);
+            if (!gone.equals(next.gone())) {
+                // No host ever counts with an epoch that this change began, so it is replaced.
+                int kept = history.size() - (next.epoch() == from.epoch() ? 0 : 1);
+                history = Compaction.extend(history.subList(0, kept), gone, members.size());
+                next = build();
+            }
+            return MemberRules.withProofs(next);
+        }
+
+        private CellRecord build() {
+            return new CellRecord(
                     from.cell,
                     from.version + 1,
                     from.membership,
@@ -403,7 +415,7 @@ public record CellRecord(
                     Compaction.permits(permits),
                     nextNumber,
                     exemptions,
-                    retired));
+                    retired);
         }
     }
 }

@@ -61,7 +61,7 @@ final class ExemptionRules {
     private static boolean isDoubtful(Claim claim, CellRecord record) {
         return claim.proof().filter(proof -> proof.rung() == Rung.OPERATOR).isPresent()
                 && isNewestLife(claim, record)
-                && !record.gone().contains(claim.suspect());
+                && record.host(claim.suspect()).filter(HostEntry::gone).isEmpty();
     }
 
     private static boolean isNewestLife(Claim claim, CellRecord record) {

@@ -55,7 +55,7 @@ final class MemberRules {
             return new Rejected(ApiRefusal.UNKNOWN_HOST, "host " + host + " is not a member of cell " + record.cell());
         }
         HostEntry entry = record.hosts().get(host);
-        boolean over = record.gone().contains(host);
+        boolean over = entry == null ? record.gone().contains(host) : entry.gone();
         boolean proven = entry != null && record.isOver(entry);
         boolean ends = !over && (entry == null || (proven && wish.off()));
         if (record.retired().contains(host) && !ends) {

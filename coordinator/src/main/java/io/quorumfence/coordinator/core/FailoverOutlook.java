@@ -55,8 +55,21 @@ public record FailoverOutlook(
         List<String> warnings = voters.blockers().stream()
                 .map(host -> warning(host, view.record().get()))
                 .toList();
+        String limit = voters.survivesInTurn() == 0 ? longLease(view).orElseGet(voters::limit) : voters.limit();
         return new FailoverOutlook(
-                voters.survivesInTurn(), voters.survivesAtOnce(), expectedMs, roundMs, voters.limit(), warnings);
+                voters.survivesInTurn(), voters.survivesAtOnce(), expectedMs, roundMs, limit, warnings);
+    }
+
+    /** Without a hold, only the lease of a lone host outlasts its ordinary terms. */
+    private static Optional<String> longLease(CellView view) {
+        return view.hosts().stream()
+                .flatMap(host -> view.recent(host).stream())
+                .filter(own -> own.terms() != null
+                        && own.lease().remainingMs() > own.terms().selfMs())
+                .findFirst()
+                .map(own -> own.host() + " is alone. It keeps its VMs for "
+                        + own.lease().remainingMs() / 1_000
+                        + " s without its storages or agent, so a host that returns must wait that long to fence it");
     }
 
     /** @param placed how many hosts may fail with a place left for every VM */

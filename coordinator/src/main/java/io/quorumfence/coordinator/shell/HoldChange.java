@@ -39,9 +39,7 @@ public final class HoldChange {
     private static final int SUSPICION_TIMES = 4;
 
     private static final HoldAnswer UNCONFIRMED = new HoldAnswer(
-            HostRefusal.NO_ANSWER_IN_TIME.code(),
-            "the hold did not reach a majority of both the storages and the hosts",
-            true);
+            HostRefusal.NO_ANSWER_IN_TIME.code(), "the hold did not reach a majority of the storages", true);
     private static final HoldAnswer REPLACED =
             new HoldAnswer(ApiRefusal.BUSY.code(), "another command or a restart changed the hold meanwhile", false);
 

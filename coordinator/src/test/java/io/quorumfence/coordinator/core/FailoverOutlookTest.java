@@ -57,6 +57,17 @@ class FailoverOutlookTest {
     }
 
     @Test
+    void namesTheLongerWaitForALoneHost() {
+        bench.silent.addAll(List.of(bench.h1.id, bench.h3.id));
+        bench.record.claim(1, bench.h1, 1, "h2", ClaimStage.PROVEN);
+        bench.record.claim(2, bench.h3, 1, "h2", ClaimStage.PROVEN);
+        assertThat(outlook().limit()).doesNotContain("alone");
+
+        bench.h2.leaseLeftMs = 209_000;
+        assertThat(outlook().limit()).startsWith("h2 is alone. It keeps its VMs for 209 s");
+    }
+
+    @Test
     void slowStorageRaisesTheExpectedTimeAndFailedStorageLeavesNoFailover() {
         assertThat(outlook().expectedMs()).isBetween(14_000L, 15_000L);
         storage(new AgentStatus.StorageLane("s1", "ok", 10L, 1_000L, ""));

@@ -29,6 +29,7 @@ final class HostDouble {
     UUID bootId;
     AgentPhase phase = AgentPhase.JOINED;
     boolean leaseLive = true;
+    long leaseLeftMs = 5_000;
     boolean latched;
     AgentStatus.@Nullable Hold hold;
     final List<VmId> vms = new ArrayList<>();
@@ -59,7 +60,7 @@ final class HostDouble {
                 counter,
                 bootId,
                 phase,
-                new AgentStatus.Lease(leaseLive, 5_000, 100L, 100L, hold),
+                new AgentStatus.Lease(leaseLive, leaseLeftMs, 100L, 100L, hold),
                 FAST,
                 new AgentStatus.Keeper(true, true, 5_000L, latched),
                 storages,

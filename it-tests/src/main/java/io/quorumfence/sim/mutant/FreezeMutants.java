@@ -44,8 +44,17 @@ final class FreezeMutants {
                 Mutant.of("frozen-for-ever", "25")
                         .core("lease/Freeze.java", ">= LIMIT_NS", "< 0")
                         .shownBy("freeze-limit"),
+                Mutant.of("empty-host-abstains", "25")
+                        .core("lease/Freeze.java", "isEmpty ? mayResume(s)", "isEmpty ? false")
+                        .shownBy("freeze-half-empty"),
+                Mutant.of("empty-host-keeps-a-new-vm", "25")
+                        .core("lease/Freeze.java", "if (!hasNoVm(s))", "if (false)")
+                        .shownBy("freeze-empty-gets-vm"),
+                Mutant.of("empty-host-does-not-rejoin", "25")
+                        .core("lease/Freeze.java", "lane.okEndNs() > s.leaseEndNs()", "false")
+                        .shownBy("freeze-empty-survivor"),
                 Mutant.of("obstacle-ignored", "25")
-                        .core("lease/Freeze.java", "|| hindrance(s).isPresent()", "")
+                        .core("lease/Freeze.java", "&& hindrance(s).isEmpty()", "")
                         .shownBy("freeze-obstacle"));
     }
 }

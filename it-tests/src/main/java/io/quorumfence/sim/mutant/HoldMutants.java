@@ -39,7 +39,7 @@ final class HoldMutants {
                         .core("SuspectLeases.java", "ShownTerms.of(shown, promise.terms())", "promise.terms()")
                         .shownBy("hold-old-promise"),
                 Mutant.of("release-stops-vms", "24")
-                        .core("lease/Hold.java", "&& !renews", "&& false")
+                        .core("lease/Hold.java", "&& !s.renews(nowNs)", "&& false")
                         .shownBy("hold-early-release"),
                 Mutant.of("fences-a-host-on-hold", "24")
                         .core("SuspectLeases.java", "(onHold &&", "(false &&")

@@ -45,6 +45,7 @@ public final class Mutants {
                         SecondWriterMutants.all(),
                         HealthMutants.all(),
                         HoldMutants.all(),
+                        FewHostsMutants.all(),
                         FreezeMutants.all(),
                         BlocklistMutants.all(),
                         FailoverMutants.ofIdleHosts())

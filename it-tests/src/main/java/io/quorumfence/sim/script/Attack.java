@@ -78,6 +78,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         CloudStackAttacks.all(),
                         OutageAttacks.all(),
                         HoldAttacks.all(),
+                        FewHostsAttacks.all(),
                         FreezeAttacks.all(),
                         BlocklistAttacks.all(),
                         RecoveryAttacks.all(),

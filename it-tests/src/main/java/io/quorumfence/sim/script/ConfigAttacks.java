@@ -31,8 +31,7 @@ final class ConfigAttacks {
                 new Attack("CLAIMERCUT", "a claimer is cut off and beats on", ConfigAttacks::cut),
                 new Attack(
                         "CLAIMERHEIR", "its agent restarts meanwhile, and knows the claim only", ConfigAttacks::heir),
-                new Attack("STRANDED", "the claimer of a log-only host dies; its agent restarts", ConfigAttacks::anew),
-                new Attack("STRANDED-BOOT", "the same, and the claimer boots", ConfigAttacks::claimerBoots),
+                new Attack("STRANDED", "the claimer of a log-only host dies", ConfigAttacks::stranded),
                 new Attack("SHADOWCLAIM", "a claimer is put into shadow mode", ConfigAttacks::shadow));
     }
 
@@ -65,8 +64,8 @@ final class ConfigAttacks {
         return stage.verdict();
     }
 
-    /** Decision 0004: h1 has no lease, so it neither takes the claim back nor judges h2. */
-    private static Stage stranded() {
+    /** h1 gets no lease under the claim, so it has to withdraw the claim without one. */
+    private static String stranded() {
         Stage stage = Stage.of(2, 1, STOP_VMS).vmOn(2);
         stage.h(1).reconfigure(ConfigChange.LOG_ONLY, 100 * SimCell.MILLI);
         stage.run(3_000);
@@ -75,25 +74,8 @@ final class ConfigAttacks {
         stage.run(10_000);
         stage.powerOff(2);
         stage.isolate(1, -1);
-        stage.run(30_000);
-        stage.must(stage.isClaimed(1) && !stage.leaseLives(1) && !stage.isProven(2), "SCRIPT", "h1 is not stranded");
-        return stage;
-    }
-
-    private static String anew() {
-        Stage stage = stranded();
-        stage.restartAgent(1, 100);
+        stage.must(stage.isClaimed(1) && !stage.leaseLives(1), "SCRIPT", "h1 is not stranded");
         stage.must(stage.await(30_000, () -> stage.isProven(2)), "I7", "h2 is dead and not proven");
-        return freed(stage);
-    }
-
-    private static String claimerBoots() {
-        Stage stage = stranded();
-        stage.h(2).powerOn();
-        return freed(stage);
-    }
-
-    private static String freed(Stage stage) {
         stage.must(stage.await(30_000, () -> !stage.isClaimed(1) && stage.leaseLives(1)), "I7", "h1 stays claimed");
         stage.must(stage.h(1).vms.isRunning(OTHER), "I5", "h1 has lost its VM");
         return stage.verdict();

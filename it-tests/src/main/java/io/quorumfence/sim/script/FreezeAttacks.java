@@ -7,6 +7,7 @@ import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.script.InstalledCell.With;
 import io.quorumfence.sim.world.ConfigChange;
 import io.quorumfence.sim.world.SimCell;
 import java.util.List;
@@ -21,6 +22,21 @@ final class FreezeAttacks {
         return List.of(
                 new Attack("freeze-outage", "the ports return over 30 s", () -> outage(cell(3, 1, 2, 3))),
                 new Attack("freeze-beside-idle", "empty hosts return first", () -> outage(cell(3, 1))),
+                InstalledCell.attack(
+                        "freeze-beside-maintenance",
+                        "one host is shut down, and an empty one rejoins first",
+                        4,
+                        FreezeAttacks::besideMaintenance,
+                        With.FREEZE),
+                InstalledCell.attack(
+                        "freeze-half-empty",
+                        "two of four are empty, and the storages are behind the filters",
+                        4,
+                        FreezeAttacks::halfEmpty,
+                        With.FREEZE),
+                new Attack(
+                        "freeze-empty-gets-vm", "a VM bypasses the hook on an empty host", FreezeAttacks::emptyGetsVm),
+                new Attack("freeze-empty-survivor", "only an empty host returns", FreezeAttacks::emptySurvivor),
                 new Attack("freeze-old-record", "one host missed a change of the record", FreezeAttacks::oldRecord),
                 new Attack(
                         "freeze-beside-reboot", "a host that knows of no outage returns first", FreezeAttacks::reboot),
@@ -86,6 +102,50 @@ final class FreezeAttacks {
         boolean well = stage.cell.hosts().stream().allMatch(host -> host.holdsLease() && !host.freezer.isClosed());
         boolean kept = stage.h(1).vms.isRunning(DefaultCell.vmOf(1)) && stage.cell.resets == 0;
         stage.must(well && kept, "STOP", "the cell does not go on after the outage");
+        return stage.verdict();
+    }
+
+    private static void besideMaintenance(InstalledCell cell) {
+        cell.shutDown(4);
+        cell.empty(3);
+        cell.isolateAll(1);
+        cell.run(60_000);
+        cell.stage.isolate(3, -1);
+        cell.run(10_000);
+        cell.stage.cell.faults.heal();
+        mustResume(cell);
+    }
+
+    private static void halfEmpty(InstalledCell cell) {
+        cell.empty(3);
+        cell.empty(4);
+        cell.isolateAll(1);
+        cell.run(60_000);
+        List.of(3, 4).forEach(host -> cell.stage.hangStorages(host, 1));
+        cell.isolateAll(-1);
+        mustResume(cell);
+    }
+
+    private static void mustResume(InstalledCell cell) {
+        cell.run(5_000);
+        cell.stage.must(!cell.h(1).freezer.isClosed() && !cell.h(2).freezer.isClosed(), "I7", "a host stays frozen");
+        cell.mustKeepVms(30_000, 1, 2);
+        cell.stage.must(cell.stage.cell.resets == 0 && cell.h(3).holdsLease(), "I7", "the empty host does not go on");
+    }
+
+    private static String emptyGetsVm() {
+        Stage stage = cell(3, 1);
+        cutAll(stage);
+        stage.must(!stage.vmOn(3).vmRunsOn(3), "I3", "a VM runs on a host without a lease or filter");
+        return stage.verdict();
+    }
+
+    private static String emptySurvivor() {
+        Stage stage = cell(2, 1);
+        cutAll(stage);
+        stage.powerOff(1);
+        stage.cell.faults.heal();
+        DefaultCell.mustBeProven(stage, 1, 70_000);
         return stage.verdict();
     }
 

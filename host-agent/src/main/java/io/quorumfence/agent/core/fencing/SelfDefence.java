@@ -8,7 +8,7 @@ import io.quorumfence.record.RecordChange;
 import java.util.Optional;
 
 /**
- * A claimed host whose lease lives withdraws the claim itself while no power intent is open (rule 8, H15a): it can
+ * A claimed host that goes on withdraws the claim itself while no power intent is open (rule 8, H15a): it can
  * reach a storage majority, so a witness sees it. Also when the mailbox says execute: its claimer may be dead, and the
  * record puts the withdrawal and a proof in order.
  */
@@ -16,7 +16,8 @@ final class SelfDefence {
     private SelfDefence() {}
 
     static void progress(FencingContext s, CellRecord record, long nowNs) {
-        if (!s.lease.lives(nowNs)) {
+        // A joined host without a lease has promised no end, and its lease may live again (decision 0004).
+        if (!s.local.isJoined() || s.lease.isFrozen()) {
             return;
         }
         Optional<Claim> claim = record.openClaimOn(s.self(), s.local.requireLife());

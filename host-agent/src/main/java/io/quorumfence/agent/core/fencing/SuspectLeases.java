@@ -32,7 +32,7 @@ final class SuspectLeases {
     boolean isOnHold(HostId host, Incarnation life, long nowNs) {
         boolean onHold = s.detector
                 .terms(host, life)
-                .filter(shown -> shown.terms().isOnHold())
+                .filter(shown -> shown.terms().isOnHold() && !shown.terms().isAlone())
                 .isPresent();
         return s.lease.isOnHold(nowNs) || (onHold && !isOver(host, life, List.of(), nowNs));
     }

@@ -36,13 +36,18 @@ final class ArmingRules {
             case DISARMING -> {
                 if (needed) {
                     go(s, Arming.State.ARMING, why(s, demand), out);
-                } else if (onStorages(s) && onNetwork(s) && !demand.powerFences()) {
+                } else if (onStorages(s) && (onNetwork(s) || isLastToGoDown(s, demand)) && !demand.powerFences()) {
                     // Rule 9, also for an operator who disarms: who may be switching a host off ends by its own keeper.
                     s.arming.state = Arming.State.UNARMED;
                     s.policy.unarmed(nowNs, out);
                 }
             }
         }
+    }
+
+    /** No host majority will acknowledge its terms. It has no VM and starts none, so it may record its own end. */
+    private static boolean isLastToGoDown(LeaseState s, ArmingDemand demand) {
+        return s.local.goesDown() && s.isAlone() && !isNeeded(s, demand);
     }
 
     private static String why(LeaseState s, ArmingDemand demand) {

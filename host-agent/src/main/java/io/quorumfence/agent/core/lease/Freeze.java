@@ -12,8 +12,8 @@ import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.observation.EffectObservation;
+import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
-import io.quorumfence.record.EndedLives;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +21,9 @@ import java.util.Optional;
 /**
  * The action freeze (rule 25). At the end of its lease the host shuts its VMs in behind a packet filter. Its
  * incarnation goes on without a lease until a {@link ResumeRound} gives it one, or it gives up and is reset.
+ *
+ * <p>An empty host takes part without the filter, because its peers may need its answers. It gives up as soon as it
+ * can rejoin through the storages, and is not reset.
  */
 final class Freeze {
     private static final long LIMIT_MINUTES = 5;
@@ -36,6 +39,7 @@ final class Freeze {
     }
 
     private Stage stage = Stage.RUNNING;
+    private boolean isEmpty;
     private String obstacle = "";
     /** Why the host gives up; empty while it does not. */
     private String failure = "";
@@ -51,6 +55,7 @@ final class Freeze {
     Freeze copy() {
         Freeze twin = new Freeze();
         twin.stage = stage;
+        twin.isEmpty = isEmpty;
         twin.obstacle = obstacle;
         twin.failure = failure;
         twin.round = round;
@@ -73,29 +78,50 @@ final class Freeze {
         if (!obstacle.isEmpty()) {
             return Optional.of(obstacle);
         }
-        boolean mayResume = s.replica.mayCountPeers()
-                && s.record()
-                        .filter(record -> Rounds.isMajority(s.self(), record, EndedLives.living(record)::contains))
-                        .isPresent();
-        return mayResume ? Optional.empty() : Optional.of("too few hosts are up to let it resume");
+        return mayResume(s) ? Optional.empty() : Optional.of("too few hosts are up to let it resume");
+    }
+
+    private static boolean mayResume(LeaseState s) {
+        return s.replica.mayCountPeers() && s.record().isPresent() && !s.isAlone();
+    }
+
+    private static boolean hasNoVm(LeaseState s) {
+        return !s.inventory.listsProtected() && !s.inventory.isStartInFlight();
     }
 
     /** The lease has just ended. False if the VMs must be stopped instead. */
     boolean begin(LeaseState s, long nowNs, Out out) {
         long expiryNs = s.leaseEndNs() + s.timing.actNs();
         boolean enforced = s.arming.bounded() && s.watchdog.isFed() && nowNs < expiryNs;
-        if (!s.config.freezes() || !enforced || Beats.isHeld(s) || hindrance(s).isPresent()) {
+        isEmpty = !s.arming.bounded() && hasNoVm(s);
+        boolean isAble = isEmpty ? mayResume(s) : enforced && hindrance(s).isEmpty();
+        if (!s.config.freezes() || !isAble || Beats.isHeld(s)) {
             return false;
         }
         if (s.record().orElseThrow().counted().size() == 1) {
             return false; // no peer would answer
         }
-        stage = Stage.FREEZING;
         firstFencedNs = Timing.NEVER;
         round = ResumeRound.NONE;
-        s.policy.filterClosed(true);
-        out.command(new LocalCommand.FreezeVms(expiryNs, s.replica.spared()));
+        s.policy.filterClosed(!isEmpty);
+        if (isEmpty) {
+            beginRounds(s);
+        } else {
+            stage = Stage.FREEZING;
+            out.command(new LocalCommand.FreezeVms(expiryNs, s.replica.spared()));
+        }
         return true;
+    }
+
+    private void beginRounds(LeaseState s) {
+        stage = Stage.FROZEN;
+        s.renewals.nextRoundNs = Timing.NEVER;
+    }
+
+    /** A new incarnation is not frozen. */
+    void joined() {
+        stage = Stage.RUNNING;
+        failure = "";
     }
 
     void frozen(LeaseState s, EffectObservation.FreezeFinished done, Out out) {
@@ -103,8 +129,7 @@ final class Freeze {
         if (!done.frozen()) {
             failure = "it could not freeze its VMs";
         } else if (stage == Stage.FREEZING) {
-            stage = Stage.FROZEN;
-            s.renewals.nextRoundNs = Timing.NEVER;
+            beginRounds(s);
         }
     }
 
@@ -117,7 +142,7 @@ final class Freeze {
         if (stage != Stage.FROZEN || !failure.isEmpty() || nowNs < s.renewals.nextRoundNs) {
             return;
         }
-        long expiryNs = nowNs + s.selfNs() + s.timing.actNs();
+        long expiryNs = isEmpty ? LocalCommand.NO_EXPIRY : nowNs + s.selfNs() + s.timing.actNs();
         out.command(new LocalCommand.SetExpiry(s.local.requireLife().counter(), expiryNs, s.leaseEndNs()));
         boolean isProbe = !round.reachedMajority(s.self(), s.record().orElseThrow());
         long sequence = Rounds.ask(s, isProbe ? HostPhase.LATCHED : HostPhase.JOINED, nowNs, out);
@@ -143,8 +168,12 @@ final class Freeze {
             // Not at once: a peer that knows of a claim gets the time to say so.
             s.renewals.nextRoundNs = Math.min(s.renewals.nextRoundNs, nowNs + s.timing.beatNs() / 4);
         } else if (!isVetoed && round.allowsResume(s.self(), record, trustsFrozen)) {
-            stage = Stage.RESUMING;
-            out.command(new LocalCommand.ResumeVms());
+            if (isEmpty) {
+                takeLease(s, nowNs, out);
+            } else {
+                stage = Stage.RESUMING;
+                out.command(new LocalCommand.ResumeVms());
+            }
         }
     }
 
@@ -161,16 +190,35 @@ final class Freeze {
         if (!done.resumed()) {
             failure = "it could not resume its VMs: " + done.detail();
         } else if (stage == Stage.RESUMING && s.local.isJoined()) {
-            out.event(new JournalEvent.VmsResumed(s.self(), (nowNs - s.leaseEndNs()) / Timing.MILLI));
-            stage = Stage.RUNNING;
-            s.policy.filterClosed(false);
-            s.renewals.renewedByNetwork(round.sentNs());
-            returned(nowNs);
+            takeLease(s, nowNs, out);
         }
+    }
+
+    private void takeLease(LeaseState s, long nowNs, Out out) {
+        out.event(new JournalEvent.VmsResumed(s.self(), (nowNs - s.leaseEndNs()) / Timing.MILLI));
+        stage = Stage.RUNNING;
+        s.policy.filterClosed(false);
+        s.renewals.renewedByNetwork(round.sentNs());
+        returned(nowNs);
     }
 
     /** Why the frozen incarnation must end now. */
     Optional<String> reasonToGiveUp(LeaseState s, long nowNs) {
+        if (!isEmpty) {
+            return failure(s, nowNs).map(why -> why + "; the watchdog will reset it");
+        }
+        if (!hasNoVm(s)) {
+            return Optional.of("a VM was started on it after its lease had expired");
+        }
+        long answering = s.lanes.all().stream()
+                .filter(lane -> lane.okEndNs() > s.leaseEndNs())
+                .count();
+        return answering >= Quorum.majority(s.lanes.size())
+                ? Optional.of("its lease expired; it has no VM, and rejoins through the storages")
+                : failure(s, nowNs);
+    }
+
+    private Optional<String> failure(LeaseState s, long nowNs) {
         if (!failure.isEmpty()) {
             return Optional.of(failure);
         }
@@ -194,7 +242,13 @@ final class Freeze {
     }
 
     void addAlerts(LeaseState s, List<StandingAlert> alerts) {
-        if (s.isFrozen()) {
+        if (s.isFrozen() && isEmpty) {
+            alerts.add(new StandingAlert(
+                    AlertCode.LEASE_LOST,
+                    s.self(),
+                    s.self() + " lost its lease. It has no VM, and goes on when a majority of the storages or of the"
+                            + " hosts answers."));
+        } else if (s.isFrozen()) {
             alerts.add(new StandingAlert(
                     AlertCode.VMS_FROZEN,
                     s.self(),

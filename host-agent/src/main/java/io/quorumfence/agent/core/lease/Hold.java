@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that lasts until a fixed time, for planned network work (rule 24). A later end is published first, and is in
- * force once both majorities have it. An earlier end is in force at once.
+ * force once a storage majority has it. An earlier end is in force at once.
  */
 final class Hold {
     private long publishedEndNs = Timing.NEVER;
@@ -94,8 +94,7 @@ final class Hold {
         if (!s.leaseLives(nowNs)) {
             return wantedNs > nowNs ? new Refusal(HostRefusal.AGENT_UNFIT, "host " + s.self() + " has no lease") : null;
         }
-        boolean renews = nowNs - Math.max(s.renewals.storageNs, s.renewals.networkNs) < s.selfNs() / 2;
-        if (endNs > Math.max(nowNs, wantedNs) && !renews) {
+        if (endNs > Math.max(nowNs, wantedNs) && !s.renews(nowNs)) {
             return new Refusal(
                     CellRefusal.HOLD_NEEDED, "host " + s.self() + " reaches no majority of the storages or hosts");
         }
@@ -127,14 +126,17 @@ final class Hold {
     }
 
     private boolean isKnown(LeaseState s) {
-        return !s.isMisled && s.lanes.carryTerms(termsVersion) && s.renewals.networkTermsVersion >= termsVersion;
+        return !s.isMisled && s.lanes.carryTerms(termsVersion);
     }
 
     /** A host that boots during the work gets VMs, and must not lose them at the next cut. */
     private void followPeers(LeaseState s, long nowNs, Out out) {
         for (PeerView peer : s.peers.all()) {
             AckRequest heard = peer.lastAcked();
-            if (heard != null && heard.terms().isOnHold() && nowNs - peer.ackSentNs() < s.timing.beatNs()) {
+            if (heard != null
+                    && heard.terms().isOnHold()
+                    && !heard.terms().isAlone()
+                    && nowNs - peer.ackSentNs() < s.timing.beatNs()) {
                 followsUntilNs = Timing.NEVER;
                 publish(s, peer.ackSentNs() + heard.terms().selfNs());
                 out.event(new JournalEvent.HoldChanged(s.self(), leftNs(nowNs) / Timing.MILLI, "Host " + peer.host()));
@@ -143,11 +145,9 @@ final class Hold {
         }
     }
 
-    /** A latched host publishes no hold, so its keeper must not keep one. */
-    void drop(LeaseState s, long nowNs, Out out) {
-        if (endNs > nowNs + s.selfNs()) {
-            publish(s, nowNs + s.selfNs());
-            Rounds.moveExpiry(s, out);
+    void cutTo(LeaseState s, long latestNs) {
+        if (endNs > latestNs) {
+            publish(s, latestNs);
         }
     }
 

@@ -111,6 +111,7 @@ public final class Lease implements LeaseView {
         if (s.renewals.floorNs != Timing.NEVER) {
             s.freeze.returned(nowNs);
         }
+        s.freeze.joined();
         s.hold.joined(s, nowNs);
         s.renewals.restart(nowNs);
         s.lanes.forgetBeats();
@@ -175,6 +176,7 @@ public final class Lease implements LeaseView {
             return;
         }
         s.hold.progress(s, nowNs, out);
+        s.longLease.progress(s, nowNs);
         ArmingRules.progress(s, demand, nowNs, out);
         IdlePromise.progress(s, nowNs, out);
     }
@@ -220,9 +222,15 @@ public final class Lease implements LeaseView {
         s.hold.asked(s, asked, nowNs, out);
     }
 
-    /** Call it before the incarnation is latched. */
+    /** Call it before the incarnation is latched: it then publishes an ordinary lease, and must keep no longer one. */
     public void dropHold(long nowNs, Out out) {
-        s.hold.drop(s, nowNs, out);
+        long latestNs = nowNs + s.selfNs();
+        boolean isLonger = s.leaseEndNs() > latestNs;
+        s.hold.cutTo(s, latestNs);
+        s.longLease.cutTo(Math.min(latestNs, s.longLease.endNs(s)));
+        if (isLonger) {
+            Rounds.moveExpiry(s, out);
+        }
     }
 
     public void holdMarkerStored(boolean ok) {

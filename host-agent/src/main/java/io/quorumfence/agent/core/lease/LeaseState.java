@@ -13,6 +13,7 @@ import io.quorumfence.agent.core.storage.StorageLanes;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.EndedLives;
 import java.util.Optional;
 
 /** The state of {@link Lease}, and the components that this package uses. */
@@ -33,6 +34,7 @@ final class LeaseState {
     Arming arming = new Arming();
     IdlePromise idle = new IdlePromise();
     Hold hold = new Hold();
+    LongLease longLease = new LongLease();
     Freeze freeze = new Freeze();
     /** Numbers beats and rounds together. */
     long sequence;
@@ -75,6 +77,7 @@ final class LeaseState {
         twin.arming = arming.copy();
         twin.idle = idle.copy();
         twin.hold = hold.copy();
+        twin.longLease = longLease.copy();
         twin.freeze = freeze.copy();
         twin.sequence = sequence;
         twin.leaseLossTold = leaseLossTold;
@@ -101,10 +104,21 @@ final class LeaseState {
     }
 
     long leaseEndNs() {
-        return Math.max(renewals.lastRenewalNs() + selfNs(), hold.endNs());
+        return Math.max(renewals.lastRenewalNs() + selfNs(), Math.max(hold.endNs(), longLease.endNs(this)));
     }
 
-    /** Whether this incarnation waits behind the packet filter. Nothing renews its lease but {@link Freeze}. */
+    /** Whether the ordinary lease has been renewed so recently that the host can do without a longer one. */
+    boolean renews(long nowNs) {
+        return nowNs - Math.max(renewals.storageNs, renewals.networkNs) < selfNs() / 2;
+    }
+
+    /** Whether so many of the counted hosts have ended that the others are no majority. */
+    boolean isAlone() {
+        CellRecord record = record().orElse(null);
+        return record != null && !Rounds.isMajority(self(), record, host -> !EndedLives.isEnded(record, host));
+    }
+
+    /** Whether this incarnation waits for a {@link ResumeRound}. Nothing else renews its lease. */
     boolean isFrozen() {
         return freeze.hasBegun() && local.isJoined();
     }

@@ -14,10 +14,10 @@ final class PublishedTerms {
 
     /** The terms that go out now. */
     static Terms at(LeaseState s, long nowNs) {
-        return s.local.isJoined() ? of(s).withHold(s.hold.leftNs(nowNs)) : of(s);
+        return s.local.isJoined() ? of(s).withHold(Math.max(s.hold.leftNs(nowNs), s.longLease.lengthNs(s))) : of(s);
     }
 
-    /** The terms apart from a hold. */
+    /** The terms apart from the length of a hold or long lease. */
     static Terms of(LeaseState s) {
         boolean counted = s.config.watchdog().isCounted() && s.watchdog.isFed();
         // A successor that finds a latched life has armed nothing, and that life owes what it has promised.
@@ -31,7 +31,8 @@ final class PublishedTerms {
                 counted && promised,
                 suspectNs(s),
                 marginNs(s, counted));
-        return terms.withIdlePromise(!promised && IdlePromise.isPublished(s));
+        return (s.longLease.marksTerms() ? terms.markedAlone() : terms)
+                .withIdlePromise(!promised && IdlePromise.isPublished(s));
     }
 
     /**

@@ -9,6 +9,7 @@ final class Resume {
     static void lease(LeaseState s) {
         s.idle = IdlePromise.of(s.facts);
         s.hold.inherit(s);
+        s.longLease.inherit(s);
         s.sequence = Math.max(1, s.facts.processStartNs());
         boolean strange = s.facts.storedJoined()
                 && s.facts.stored().filter(own -> !isKnown(s, own)).isPresent();

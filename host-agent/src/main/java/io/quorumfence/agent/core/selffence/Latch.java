@@ -105,7 +105,7 @@ public final class Latch {
     /** Call it at every step, before the observation is taken in. */
     public void checkLease(long nowNs, Out out) {
         if (lease.isFrozen()) {
-            lease.reasonToGiveUp(nowNs).ifPresent(why -> latch(nowNs, out, why + "; the watchdog will reset it"));
+            lease.reasonToGiveUp(nowNs).ifPresent(why -> latch(nowNs, out, why));
         } else if (lease.expires(nowNs, out)) {
             freezeOrLatch("its lease expired: " + lease.describeRenewals(nowNs), nowNs, out);
         }
