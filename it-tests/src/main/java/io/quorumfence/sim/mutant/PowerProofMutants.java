@@ -37,7 +37,10 @@ final class PowerProofMutants {
                         .shownBy("off-only-once"),
                 Mutant.of("device-is-asked-once", "I7")
                         .core("FenceDevices.java", "silent.remove(host);", "")
-                        .shownBy("off-later-on-hold"),
+                        .shownBy("off-only-once"),
+                Mutant.of("claimer-asks-once", "I7")
+                        .core("PowerMethod.java", "if (isLookDue(nowNs))", "if (false)")
+                        .shownBy("POWERLATER"),
                 Mutant.of("fenced-hosts-keep-their-turn", "I7")
                         .core("FenceDevices.java", "!record.isOver(entry)", "true")
                         .shownBy("off-five-of-six"),

@@ -43,6 +43,7 @@ final class PowerAttacks {
                 new Attack("POWERUNFIT-HELD", "the holder's reaction is switched off", () -> unfit(true)),
                 new Attack("POWERSHELL", "a shell proves h3 under an off, its sender is cut off", () -> shell(true)),
                 new Attack("POWERSHELL-LATE", "the same, and the off works late", () -> shell(false)),
+                new Attack("POWERLATER", "no host may send an off, and the BMC answers late", PowerAttacks::later),
                 new Attack("POWERPAUSE", "an agent is paused for half its lease", PowerAttacks::paused),
                 new Attack("POWERLOCK", "a holder's agent restarts, its locks are lost", () -> restart(true)));
     }
@@ -159,6 +160,17 @@ final class PowerAttacks {
         stage.cell.power.silent.clear();
         stage.run(120_000);
         stage.must(stage.isProven(3), "I7", "h3's device answers for two minutes, and nothing is proven");
+        return stage.verdict();
+    }
+
+    private static String later() {
+        Stage stage = stage(3, SelfFenceAction.LOG_ONLY).vmOn(3);
+        stage.cell.power.silent.add(stage.h(3).id);
+        stage.powerOff(3);
+        stage.run(30_000);
+        stage.must(stage.isClaimed(3), "SCRIPT", "no claim waits for a proof");
+        stage.cell.power.silent.clear();
+        DefaultCell.mustBeProven(stage, 3, 5_000);
         return stage.verdict();
     }
 

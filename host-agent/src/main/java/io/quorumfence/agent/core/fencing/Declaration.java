@@ -293,7 +293,6 @@ final class Declaration {
         promises.ask(nowNs, out);
         // Hosts that failed together are proven by a host that knows them to be off, and that may be a peer.
         if (nowNs - work.sinceNs >= s.timing.suspectNs()) {
-            known.devices.lookAgain(work.suspect, nowNs);
             ladder.accept(ladder.power.checkUsable(), nowNs, out);
         }
     }

@@ -36,6 +36,10 @@ final class OffStatuses {
         askedNs = nowNs;
     }
 
+    long askedNs() {
+        return askedNs;
+    }
+
     /** The answer to the newest question. It may be of any moment since that was asked. */
     void answered(PowerAnswer answer, String evidence, long nowNs) {
         if (answer != PowerAnswer.OFF) {

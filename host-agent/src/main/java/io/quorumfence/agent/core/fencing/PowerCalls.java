@@ -18,7 +18,7 @@ final class PowerCalls {
     private PowerAction action = PowerAction.STATUS;
     private long deadlineNs;
     private boolean endAsked;
-    /** The status query that was made before the claim had a token; 0 for none. Its answer may never come. */
+    /** The status query that runs without the claim's token; 0 for none. Its answer may never come. */
     private long look;
 
     PowerCalls(FenceWork work) {

@@ -92,24 +92,43 @@ final class PowerMethod {
     void watch(long nowNs, Out out) {
         FenceLadder.Rungs rungs = s.config.ladder().of(work.suspect);
         boolean claimed = work.stage == FenceWork.Stage.CLAIMING || work.awaitsProof();
-        if (!claimed || !rungs.powered() || !rungs.power().after().isZero() || intent.isHeld()) {
+        long afterNs = rungs.power().after().toNanos();
+        boolean due = afterNs == 0 || (work.isClimbing() && nowNs - work.climbedNs >= afterNs);
+        if (!claimed || !rungs.powered() || !due || intent.isHeld()) {
             return;
         }
-        if (!statuses.hasBegun() || (work.stage == FenceWork.Stage.PROMISING && !statuses.wasOff())) {
+        if (!statuses.hasBegun()) {
             devices.offSince(work.suspect, work.life).ifPresent(statuses::beginRow);
         }
-        boolean first = calls.count() == 0 && !statuses.wasOff();
+        boolean first = afterNs == 0 && calls.count() == 0 && !statuses.wasOff();
         boolean again =
                 isFoundOff() && statuses.evidence().isEmpty() && nowNs >= Math.max(statuses.secondDueNs(), nextNs);
         if (work.token != null) {
             if ((first || again) && !calls.isRunning()) {
                 askStatus(nowNs, out);
+            } else if (isLookDue(nowNs)) {
+                look(nowNs, out);
             }
         } else if (s.lanes.slowRoundNs() > 0 && (again || !statuses.hasBegun()) && !calls.isLooking()) {
             // On slow storage the claim may take longer than both statuses.
-            statuses.asked(nowNs);
-            calls.look(s.nextId(), out);
+            look(nowNs, out);
         }
+    }
+
+    /** A suspect that this host does not switch off may still lose its power later. */
+    private boolean isLookDue(long nowNs) {
+        long pauseNs = 2 * AGAIN_NS + (calls.isLooking() ? timeoutNs() : 0);
+        return work.hasReached(FenceWork.Stage.PROMISING)
+                && devices.isBelieved(work.suspect)
+                && !statuses.wasOff()
+                && !calls.isRunning()
+                && nowNs - Math.max(work.sinceNs, statuses.askedNs()) >= pauseNs;
+    }
+
+    /** Unlike a call, this query delays neither an off nor a withdrawal. */
+    private void look(long nowNs, Out out) {
+        statuses.asked(nowNs);
+        calls.look(s.nextId(), out);
     }
 
     /** Without an off from this host, only a device that has reported the running suspect as on is trusted. */
@@ -293,7 +312,9 @@ final class PowerMethod {
 
     void looked(EffectObservation.PowerLooked looked, long nowNs) {
         if (calls.looked(looked)) {
+            long beforeNs = nextNs;
             statusEnded(looked.answer(), looked.detail(), nowNs);
+            nextNs = work.isClimbing() ? beforeNs : nextNs; // it must not put off the intent
         }
     }
 
