@@ -1,4 +1,4 @@
-/* qf-stand-in: renews this host's lease over the network while no agent runs (docs/native.md). */
+/* qf-stand-in: renews this host's lease over the network while its agent is away or stalled (docs/native.md). */
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -24,20 +24,23 @@ static bool speaking;
 static void tell(const char *line) { (void)send(STDERR_FILENO, line, strlen(line), MSG_DONTWAIT | MSG_NOSIGNAL); }
 
 static void speak(bool now, const struct stand_in_view *view) {
-    if (now && !speaking)
+    if (now && !speaking && view->agent != 0)
+        tell("<4>The agent has stalled. The stand-in renews this host's lease over the network.\n");
+    else if (now && !speaking)
         tell("<4>No agent is running. The stand-in renews this host's lease over the network.\n");
     else if (speaking && !now && (view->agent != 0 || !view->tripwire_intact))
         tell("<6>An agent has taken over.\n");
     else if (speaking && !now)
         tell("<2>This host's lease has ended without an agent. The watchdog will reset the host.\n");
     speaking = now;
-    if (!now)
+    if (now)
+        net_bind(&net, &core.brief, view->agent != 0);
+    else
         net_close(&net);
 }
 
 static void send_round(void) {
     uint8_t request[DATAGRAM_BYTES_MAX];
-    net_bind(&net, &core.brief);
     for (size_t peer = 0; peer < core.brief.peer_count; peer++) {
         struct span bytes = {request, stand_in_request(&core, peer, request)};
         for (size_t plane = 0; plane < core.brief.plane_count; plane++)
@@ -45,7 +48,7 @@ static void send_round(void) {
     }
 }
 
-/* The datagram has arrived before the look, so no answer is to a round that an agent's promise has to cover. */
+/* The datagram has arrived before the look, so the view's time is later than the round that it may renew. */
 static void step(size_t plane, size_t peer, struct span datagram) {
     struct stand_in_view view;
     struct stand_in_orders orders;
@@ -58,15 +61,17 @@ static void step(size_t plane, size_t peer, struct span datagram) {
         return;
     }
     stand_in_step(&core, &view, peer, datagram.at, datagram.length, &orders, answer);
-    if (orders.lease_end_ns != 0)
-        host_renew(&host, &view, &orders);
+    if (orders.kill != 0 && host_kill_agent(&host, &view, orders.kill))
+        tell("<3>The agent hangs. The stand-in killed it, so that systemd starts the next one.\n");
     speak(orders.speak, &view);
+    if (!orders.speak || !host_note(&host, &view, &orders, core.brief.peers[peer].host.name))
+        return;
+    if (orders.extends)
+        host_renew(&host, &view, &orders);
     if (orders.round)
         send_round();
     if (orders.answer_bytes != 0)
         net_send(&net, &core.brief, plane, peer, (struct span){answer, (size_t)orders.answer_bytes});
-    if (orders.kill && host_kill_agent(&host, &view))
-        tell("<3>The agent has stalled. The stand-in killed it, to keep this host's lease.\n");
 }
 
 static void listen_for_a_tick(void) {
@@ -100,6 +105,7 @@ int main(int argc, char **argv) {
     (void)keeper_spare_from_oom();
 
     net_init(&net);
+    host.can_share = net_can_be_raw();
     while (!host_open(&host, argv[2]))
         listen_for_a_tick();
     while (!host_take_over(&host))

@@ -4,7 +4,7 @@
 
 #include "payload.h"
 
-#define BRIEF_BYTES_MAX 65528
+#define BRIEF_BYTES_MAX 57336
 #define BRIEF_PEERS_MAX 256
 #define BRIEF_PLANES_MAX 8
 #define BRIEF_KEYS_MAX 5

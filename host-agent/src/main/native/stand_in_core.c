@@ -3,7 +3,8 @@
 #include <string.h>
 
 #define NO_EXPIRY INT64_MAX
-#define STARTING_NS INT64_C(60000000000)
+#define KILLS_FORGOTTEN_NS INT64_C(600000000000)
+#define DOUBLINGS_MAX 3
 #define TICK_NS (INT64_C(1000000) * STAND_IN_TICK_MS)
 
 size_t stand_in_size(void) { return sizeof(struct stand_in); }
@@ -32,21 +33,30 @@ static void watch_agent(struct stand_in *s, const struct stand_in_view *view) {
     int64_t passed_ns = view->now_ns - s->step_ns;
     bool unchanged = view->agent == s->agent && view->moved_ns == s->moved_ns;
     s->stalled_ns = unchanged ? s->stalled_ns + (passed_ns < 2 * TICK_NS ? passed_ns : 2 * TICK_NS) : 0;
-    s->started_ns = view->agent == s->agent ? s->started_ns : view->now_ns;
+    s->condemned = s->condemned && unchanged;
+    s->kills = view->now_ns - s->killed_ns < KILLS_FORGOTTEN_NS ? s->kills : 0;
     s->step_ns = view->now_ns;
     s->agent = view->agent;
     s->moved_ns = view->moved_ns;
 }
 
-/* A JVM that starts on a busy host stalls while it loads classes, and so would its successor. It is spared until the
- * lease needs the stand-in. A hold does not add to that time: a released peer needs our acknowledgements. */
-static bool is_stalled(const struct stand_in *s, const struct stand_in_view *view) {
+/* On a host that is short of CPU the successor stalls too, so each kill doubles the wait for the next. An agent beside
+ * which the stand-in cannot speak must be dead before the lease ends. */
+static bool is_hung(const struct stand_in *s, const struct stand_in_view *view) {
     const struct brief *brief = &s->brief;
-    bool spared = s->step_ns - s->started_ns < STARTING_NS;
-    int64_t reserve_ns = 3 * brief->beat_ns;
-    bool needed = view->lease_end_ns <= view->now_ns + reserve_ns || brief->lease_ns <= s->stalled_ns + reserve_ns;
-    bool urgent = s->stalled_ns >= 2 * brief->beat_ns && needed;
-    return brief->patience_ns > 0 && (urgent || (!spared && s->stalled_ns >= brief->patience_ns));
+    int64_t patience_ns = brief->patience_ns << (s->kills < DOUBLINGS_MAX ? s->kills : DOUBLINGS_MAX);
+    bool ends_soon = view->expiry_ns != NO_EXPIRY && view->lease_end_ns <= view->now_ns + 3 * brief->beat_ns;
+    bool urgent = !view->shared && ends_soon && s->stalled_ns >= 2 * brief->beat_ns;
+    return patience_ns > 0 && (urgent || s->stalled_ns >= patience_ns);
+}
+
+static void replace_if_hung(struct stand_in *s, const struct stand_in_view *view, struct stand_in_orders *orders) {
+    if (!s->condemned && is_hung(s, view)) {
+        s->condemned = true;
+        s->kills++;
+        s->killed_ns = view->now_ns;
+    }
+    orders->kill = s->condemned ? s->kills : 0;
 }
 
 static void answer_request(const struct stand_in *s, const struct stand_in_view *view, size_t peer,
@@ -56,6 +66,7 @@ static void answer_request(const struct stand_in *s, const struct stand_in_view 
     bool lives = view->now_ns < view->lease_end_ns;
     bool fit = lives && brief->acknowledges && request->joined && request->membership == brief->membership;
     request->answer = barred ? ANSWER_FENCED : fit ? ANSWER_ACKNOWLEDGED : ANSWER_ABSTAINED;
+    orders->acknowledges = request->answer == ANSWER_ACKNOWLEDGED;
     request->token = barred ? brief->peers[peer].token : 0;
     request->nonce = (uint64_t)view->now_ns;
     request->membership = brief->membership;
@@ -66,10 +77,11 @@ static void answer_request(const struct stand_in *s, const struct stand_in_view 
 static void renew(const struct brief *brief, const struct stand_in_view *view, const struct stand_in_round *round,
                   struct stand_in_orders *orders) {
     int64_t end_ns = round->sent_ns + brief->lease_ns;
-    if (round->count < brief->needed || end_ns <= view->lease_end_ns)
+    if (round->count < brief->needed)
         return;
     orders->lease_end_ns = end_ns;
     orders->expiry_ns = view->expiry_ns == NO_EXPIRY ? NO_EXPIRY : end_ns + brief->act_ns;
+    orders->extends = end_ns > view->lease_end_ns;
 }
 
 static void take_answer(struct stand_in *s, const struct stand_in_view *view, size_t peer,
@@ -102,7 +114,8 @@ static void send_if_due(struct stand_in *s, const struct stand_in_view *view, st
             return;
     }
     struct stand_in_round *round = &s->rounds[s->rounds_sent++ % STAND_IN_ROUNDS];
-    int64_t left_ns = view->lease_end_ns > view->now_ns ? view->lease_end_ns - view->now_ns : 0;
+    int64_t end_ns = view->announced_ns > view->lease_end_ns ? view->announced_ns : view->lease_end_ns;
+    int64_t left_ns = end_ns > view->now_ns ? end_ns - view->now_ns : 0;
     *round = (struct stand_in_round){.sent_ns = view->now_ns, .left_ns = left_ns};
     orders->round = true;
     renew(&s->brief, view, round, orders);
@@ -115,9 +128,10 @@ void stand_in_step(struct stand_in *s, const struct stand_in_view *view, size_t 
     if (!has_lease_to_keep(s, view))
         return;
     if (view->agent != 0) {
-        /* A stalled agent may wake and send a promise that it has prepared, so it must be dead before we speak. */
-        orders->kill = is_stalled(s, view);
-        return;
+        replace_if_hung(s, view, orders);
+        /* An agent that reads no notes may wake and send a promise whose age is too high. */
+        if (!view->shared || view->now_ns - view->moved_ns < 2 * s->brief.beat_ns)
+            return;
     }
     orders->speak = true;
     struct datagram found;

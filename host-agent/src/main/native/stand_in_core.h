@@ -18,15 +18,19 @@ struct stand_in_view {
     int64_t expiry_ns;
     int64_t lease_end_ns;
     int64_t moved_ns;
+    int64_t shared;       /* that agent reads the stand-in's notes, and the stand-in can listen on its port */
+    int64_t announced_ns; /* the end of a long lease that such an agent publishes, and may yet give to the keeper */
 };
 
 struct stand_in_orders {
-    int64_t speak;        /* hold the agent's UDP port; otherwise let it go */
-    int64_t kill;         /* kill the agent of the view */
+    int64_t speak;        /* listen on the agent's UDP port; otherwise let it go */
+    int64_t kill;         /* kill the agent of the view: how many in a row that makes */
     int64_t round;        /* send stand_in_request to every peer */
     int64_t answer_bytes; /* send the answer back; 0 for none */
-    int64_t lease_end_ns; /* with the expiry, replaces the word of the view if that is unchanged; 0 for no renewal */
+    int64_t lease_end_ns; /* what a round has renewed; 0 for nothing */
     int64_t expiry_ns;
+    int64_t extends;      /* those two replace the words of the view, if these are unchanged */
+    int64_t acknowledges; /* the answer renews the peer's lease */
 };
 
 struct stand_in_round {
@@ -43,7 +47,9 @@ struct stand_in {
     int64_t agent; /* with the next, as last seen */
     int64_t moved_ns;
     int64_t stalled_ns; /* for how long both were seen unchanged */
-    int64_t started_ns; /* when that agent was first seen to take the lock */
+    bool condemned;     /* that agent is to be killed */
+    int64_t kills;      /* in a row, and when the last was */
+    int64_t killed_ns;
     size_t rounds_sent;
     uint64_t nonces[BRIEF_PEERS_MAX];
     struct stand_in_round rounds[STAND_IN_ROUNDS];

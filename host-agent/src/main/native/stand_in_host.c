@@ -12,6 +12,7 @@
 #define PAGE_MAGIC UINT64_C(0x3130495346514B51)
 #define AGENT_BYTE 0
 #define STAND_IN_BYTE 1
+#define SHARING_BYTE 2
 #define HOLDER_UNKNOWN (-1)
 
 /* An agent that knows no stand-in overwrites this file and renames it, before its uptime begins. */
@@ -85,6 +86,8 @@ void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_i
     struct keeper_shm *keeper = host->keeper;
     view->now_ns = raw_now();
     view->agent = holder(host, AGENT_BYTE);
+    view->shared = host->can_share && view->agent > 0 && holder(host, SHARING_BYTE) == view->agent;
+    view->announced_ns = view->shared ? atomic_load(&host->page->announced_ns) : 0;
     view->tripwire_intact = fstatat(host->run, TRIPWIRE, &wire, 0) == 0 && wire.st_size == TRIPWIRE_BYTES;
     view->counter = (int64_t)atomic_load(&keeper->incarnation);
     uint64_t by_keeper = atomic_load(&keeper->latched);
@@ -97,14 +100,44 @@ void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_i
 
     uint64_t generation = atomic_load(&host->page->generation);
     if (generation != host->generation) {
-        const struct stand_in_slot *slot = &host->page->slots[generation % 2];
+        const struct stand_in_slot *slot = generation % 2 == 0 ? &host->page->even : &host->page->odd;
         stand_in_brief(core, slot->text, slot->length);
         atomic_thread_fence(memory_order_seq_cst);
         host->generation = generation;
     }
 }
 
-/* An agent may have started since the look. What it has stored stays, such as a lifted expiry. */
+static bool note_acknowledgement(struct stand_in_page *page, struct span peer, int64_t now_ns) {
+    uint64_t name = UINT64_C(0xcbf29ce484222325);
+    for (size_t i = 0; i < peer.length; i++)
+        name = (name ^ peer.at[i]) * UINT64_C(0x100000001b3);
+    name |= 1;
+    for (struct stand_in_note *note = page->peers; note < page->peers + NOTED_PEERS_MAX; note++) {
+        uint64_t found = atomic_load(&note->name);
+        if (found == 0 || found == name) {
+            atomic_store(&note->name, name);
+            atomic_store(&note->acknowledged_ns, now_ns);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool host_note(struct stand_in_host *host, const struct stand_in_view *view, const struct stand_in_orders *orders,
+               struct span peer) {
+    struct stand_in_page *page = host->page;
+    if (orders->acknowledges && !note_acknowledgement(page, peer, view->now_ns))
+        return false;
+    if (orders->lease_end_ns > atomic_load(&page->lease_end_ns))
+        atomic_store(&page->lease_end_ns, orders->lease_end_ns);
+    atomic_store(&page->spoke_ns, view->now_ns);
+    /* The announcement before the lease: a successor clears the first, and leaves the second. */
+    bool announced_more = view->shared && atomic_load(&page->announced_ns) > view->announced_ns;
+    return !announced_more && atomic_load(&host->keeper->lease_end_ns) <= view->lease_end_ns &&
+           atomic_load(&page->generation) == host->generation;
+}
+
+/* An agent may have started or woken since the look. What it has stored stays, such as a lifted expiry. */
 void host_renew(struct stand_in_host *host, const struct stand_in_view *view, const struct stand_in_orders *orders) {
     int64_t expiry_ns = view->expiry_ns;
     int64_t lease_end_ns = view->lease_end_ns;
@@ -113,9 +146,11 @@ void host_renew(struct stand_in_host *host, const struct stand_in_view *view, co
         atomic_store(&host->page->renewed_ns, view->now_ns);
 }
 
-bool host_kill_agent(struct stand_in_host *host, const struct stand_in_view *view) {
-    bool killed = kill_holder(host, AGENT_BYTE, (pid_t)view->agent);
-    if (killed)
-        atomic_store(&host->page->killed_ns, view->now_ns);
-    return killed;
+bool host_kill_agent(struct stand_in_host *host, const struct stand_in_view *view, int64_t kills) {
+    if (!kill_holder(host, AGENT_BYTE, (pid_t)view->agent) || host->killed == view->agent)
+        return false;
+    host->killed = view->agent;
+    atomic_store(&host->page->kills, kills);
+    atomic_store(&host->page->killed_ns, view->now_ns);
+    return true;
 }

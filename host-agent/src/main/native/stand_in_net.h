@@ -1,4 +1,5 @@
-/* The agent's UDP port on each plane, while the stand-in speaks. Nothing here blocks. */
+/* The agent's UDP port on each plane, while the stand-in speaks. Beside an agent, which holds the port, raw sockets
+ * get a copy of each datagram. Nothing here blocks. */
 #ifndef QF_STAND_IN_NET_H
 #define QF_STAND_IN_NET_H
 
@@ -8,12 +9,15 @@
 
 struct stand_in_net {
     struct pollfd planes[BRIEF_PLANES_MAX]; /* -1 where no socket is bound */
+    bool raw;
 };
 
 void net_init(struct stand_in_net *net);
 
+bool net_can_be_raw(void);
+
 /* Binds the planes that are not bound yet, as far as they can be. */
-void net_bind(struct stand_in_net *net, const struct brief *brief);
+void net_bind(struct stand_in_net *net, const struct brief *brief, bool raw);
 
 void net_close(struct stand_in_net *net);
 

@@ -62,6 +62,7 @@ class ModelTest {
                 "CountsFourHosts",
                 "TermsThreeStorages",
                 "StandInOneHost",
+                "StandInTwoLiberties",
                 "HoldOneHost",
                 "FreezeConfirmed",
                 "FreezeThreeHosts",
@@ -113,7 +114,12 @@ class ModelTest {
                 arguments("StandInOneHost", Set.of("YieldsToLock"), "PromiseIsKept"),
                 arguments("StandInOneHost", Set.of("Tripwire"), "PromiseIsKept"),
                 arguments("StandInOneHost", Set.of("StaleBriefEmptied"), "PromiseIsKept"),
-                arguments("StandInOneHost", Set.of("BriefBeforeDisarm"), "ArmedIsHeld"),
+                arguments("StandInOneHost", Set.of("NotedAcksCount"), "PromiseIsKept"),
+                arguments("StandInOneHost", Set.of("LookAfterNote"), "PromiseIsKept"),
+                arguments("StandInTwoLiberties", Set.of("BriefBeforeDisarm"), "TermsAreHeld"),
+                arguments("StandInTwoLiberties", Set.of("AnnounceBeforeBeat"), "TermsAreHeld"),
+                arguments("StandInTwoLiberties", Set.of("TermsAnew"), "TermsAreHeld"),
+                arguments("StandInTwoLiberties", Set.of("SequenceJumps"), "TermsAreHeld"),
                 arguments("StandInOneHost", Set.of("LatchSilences"), "LatchedIsSilent"),
                 arguments("CountsThreeHosts", Set.of("GoneUntilItJoins"), "RenewedBeforeLastSeen"));
     }

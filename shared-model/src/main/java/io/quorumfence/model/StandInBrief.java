@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What an agent leaves for its stand-in, which renews the lease over the network while no agent runs.
+ * What an agent leaves for its stand-in, which renews the lease over the network while the agent does not.
  *
  * @param epoch the epoch to publish; never newer than {@code members} and {@code gone}
  * @param leaseNs how long a renewal lasts; never longer than the terms say

@@ -31,6 +31,12 @@ public final class AgentCore implements Core<AgentState> {
     }
 
     private static void advance(AgentState s, Observation observation, long nowNs, Out out) {
+        if (observation instanceof LocalObservation.StandInSpoke spoke) {
+            // It decides nothing: the next step follows without another look at the stand-in's notes.
+            s.peers.standInSpoke(spoke);
+            s.lease.standInSpoke(spoke, nowNs);
+            return;
+        }
         s.policy.tick(nowNs);
         s.local.tick(nowNs);
         s.latch.checkLease(nowNs, out);

@@ -78,12 +78,7 @@ public final class Alerts {
                     AlertCode.HOST_SUSPECTED, host, "No heartbeat from " + host + " on any storage or network."));
         }
         s.detector.addAlerts(nowNs, alerts);
-        if (!s.briefing.trouble().isEmpty()) {
-            alerts.add(new StandingAlert(
-                    AlertCode.NO_STAND_IN,
-                    s.context.self(),
-                    s.context.self() + " has no stand-in, so its VMs stop if its agent does: " + s.briefing.trouble()));
-        }
+        s.briefing.addAlerts(nowNs, alerts);
         s.fencing.addStormAlerts(alerts);
         return alerts;
     }

@@ -148,9 +148,9 @@ public final class AgentProcess {
                 new Effectors(
                         lanes::execute,
                         latencies.before(command -> toPeers(command, datagrams, calls)),
-                        command -> toHost(command, port, local),
+                        command -> toHost(command, port, keeper, start.config(), local),
                         callers.guard().before(replies::deliver)),
-                () -> crash(journal));
+                () -> crash(journal), port::notes);
         loop = agent;
         local.watch(); // the first step may ask for a list
         observe(keeper, agent);
@@ -178,9 +178,13 @@ public final class AgentProcess {
         return new StandInCodec(cell, keys, config.ports().datagram(), NetUtil::createByteArrayFromIpAddressString);
     }
 
-    private static void toHost(LocalCommand command, StandInPort standIn, LocalEffects local) {
+    private static void toHost(LocalCommand command, StandInPort standIn, KeeperPort keeper, CellConfig held, LocalEffects local) {
         if (command instanceof LocalCommand.BriefStandIn brief) {
             standIn.brief(brief);
+} else if (command instanceof LocalCommand.SetExpiry expiry) {
+standIn.setExpiry(keeper, expiry, held.deadlines().act().toNanos());
+} else if (command instanceof LocalCommand.AnnounceLease lease) {
+standIn.announce(lease);
         } else {
             local.execute(command);
         }
@@ -235,7 +239,8 @@ public final class AgentProcess {
     private void startTimers(KeeperPort keeper, AgentLoop agent) {
         agent.start(Math.max(10, cell.deadlines().beat().toMillis() / 20));
         vertx.setPeriodic(cell.deadlines().beat().toMillis() / 2, id -> lookAtKeeper(keeper, agent));
-        vertx.setPeriodic(PULSE_MS, id -> pulse(keeper, agent));
+        // Through both loops, so that the stand-in speaks if either stalls.
+        vertx.setPeriodic(PULSE_MS, id -> datagramLoop.ifStarted(() -> pulse(keeper, agent)));
     }
 
     private StorageLanes lanes(MacKeys keys, Consumer<Observation> inbox) {

@@ -25,7 +25,7 @@ final class Facts {
 
     private Facts() {}
 
-    /** What a process goes on with. The stand-in must have been silent at {@code processStartNs} (rule 21). */
+    /** What a process goes on with. It must hold the agent's locks by {@code processStartNs} (rule 21). */
     static JournalStart read(
             CellConfig cell,
             long processStartNs,

@@ -162,9 +162,7 @@ public final class LocalEffects {
         if (selfFence.execute(command)) {
             return;
         }
-        if (command instanceof LocalCommand.SetExpiry c) {
-            keeper.setExpiry(c);
-        } else if (command instanceof LocalCommand.StoreLatch c) {
+        if (command instanceof LocalCommand.StoreLatch c) {
             if (keeper.storeLatch(c)) {
                 tmpfs.endGlass(); // once: what root says after that, he says of a latched host
             }

@@ -1,4 +1,7 @@
 package io.quorumfence.agent.shell;
+import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
+import java.util.function.Supplier;
+import java.util.Optional;
 
 import io.quorumfence.agent.core.AgentCore;
 import io.quorumfence.agent.core.AgentState;
@@ -48,10 +51,17 @@ public final class AgentLoop {
     private long lastTickNs = Long.MIN_VALUE;
     private final Effectors effectors;
     private final Runnable crash;
+    private final Supplier<Optional<StandInSpoke>> standIn;
 
     /** @param crash ends the process at once, after a step that threw; called on the event loop, which it may block */
     public AgentLoop(
             Vertx vertx, LongSupplier clock, EventLog log, AgentState initial, Effectors effectors, Runnable crash) {
+        this(vertx, clock, log, initial, effectors, crash, Optional::empty);
+    }
+
+    /** @param standIn what the stand-in has noted since the last call; must not block */
+    public AgentLoop(Vertx vertx, LongSupplier clock, EventLog log, AgentState initial, Effectors effectors, Runnable crash, Supplier<Optional<StandInSpoke>> standIn) {
+        this.standIn = standIn;
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
         this.clock = clock;
@@ -115,12 +125,14 @@ public final class AgentLoop {
         scheduled.set(false);
         Observation next;
         while ((next = inbox.poll()) != null) {
-            one(next);
+            // The clock first: after a pause between the two, the step must not judge the lease by old notes.
+            long nowNs = clock.getAsLong();
+            standIn.get().ifPresent(spoke -> one(spoke, nowNs));
+            one(next, nowNs);
         }
     }
 
-    private void one(Observation observation) {
-        long nowNs = clock.getAsLong();
+    private void one(Observation observation, long nowNs) {
         try {
             // Before the step: what a core fails on is what a replay needs most.
             if (observation == TICK) {

@@ -24,7 +24,7 @@ class StandInTest extends ArmedAgentFixture {
         awaitStatus(status -> true);
         await(() -> word(TICK) > 0);
         assertThat(Files.getPosixFilePermissions(page())).isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(word(RENEWED)).as("silent beside its agent").isZero();
+        await(() -> word(TICK) - word(RENEWED) > TimeUnit.SECONDS.toNanos(5)); // silent beside an agent that steps
 
         long first = word(PID);
         ProcessHandle.of(first).orElseThrow().destroyForcibly();

@@ -174,12 +174,9 @@ final class CycleDraw {
         List<String> possible = dice.shuffled(except(lost)).stream()
                 .filter(host -> !cell.keepsItsAgent(host))
                 .toList();
-        // A stand-in that takes over after a stall cannot also wait out that of a new agent (limit agent-stalled).
-        int stallsLeft = cell.minority() - lost.size() + 1;
         for (String host : possible.subList(0, dice.between(Math.min(1, possible.size()), possible.size()))) {
             int from = dice.between(FIRST, last - 20);
-            boolean stalls = dice.pick(List.of(false, true)) && stallsLeft > 0;
-            stallsLeft -= stalls ? 1 : 0;
+            boolean stalls = dice.pick(List.of(false, true));
             String begin = (stalls ? "pause-agent" : "kill-agent") + ": {host: " + host + ", keep-down: true}";
             during(from, dice.between(from + 20, last), begin, "start-agent: " + host);
         }

@@ -80,7 +80,7 @@ final class ProofMutants {
                 .core(
                         "Witness.java",
                         "long last = Math.max(facts.processStartNs(), peer == null ? Timing.NEVER :"
-                                + " peer.ackSentNs());",
+                                + " peer.acknowledgedNs());",
                         "long last = peer == null ? Timing.NEVER / 2 : peer.ackSentNs();")
                 .shownBy("H2a");
     }

@@ -10,35 +10,27 @@ final class StandInMutants {
     private StandInMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(handover(), lease(), agent()).flatMap(List::stream).toList();
+        return Stream.of(stalls(), handover(), lease(), agent()).flatMap(List::stream).toList();
+    }
+
+    private static List<Mutant> stalls() {
+        return List.of(
+Mutant.of("stand-in-speaks-beside-an-older-agent", "21").inC(CORE, "!view->shared || ", "").shownBy("AWAYSLOW"),
+Mutant.of("stand-in-waits-for-a-kill", "21").inC(CORE, "!view->shared || ", "true || ").shownBy("stall-on-disk"),
+Mutant.of("stalled-agent-is-spared", "21").inC(CORE, "s->condemned = true;", "").shownBy("stall-on-disk"),
+Mutant.of("frozen-host-has-a-stalled-agent", "21").inC(CORE, "(passed_ns < 2 * TICK_NS ? passed_ns : 2 * TICK_NS)", "passed_ns").shownBy("AWAYFROZEN"),
+Mutant.of("older-agent-is-killed-late", "21").inC(CORE, "urgent || ", "").shownBy("AWAYSLOW"),
+Mutant.of("starting-agent-is-killed", "21").inC(CORE, "#define DOUBLINGS_MAX 3", "#define DOUBLINGS_MAX 0").shownBy("stall-at-start"),
+Mutant.of("stand-in-ignores-the-announcement", "24").inC(CORE, "view->announced_ns > view->lease_end_ns", "false").shownBy("stall-before-hold"),
+Mutant.of("woken-agent-keeps-its-sequence", "21").core("BesideStandIn.java", "Math.max(s.sequence, spoke.spokeNs())", "s.sequence").shownBy("stall-then-hold"),
+Mutant.of("woken-agent-trusts-its-beats", "21").core("BesideStandIn.java", "s.lanes.forgetTerms();", "").shownBy("stall-before-beat"),
+Mutant.of("woken-agent-ignores-renewals", "21").core("BesideStandIn.java", "if (renewed) {", "if (nowNs < 0) {").shownBy("stall-before-expiry"),
+Mutant.of("woken-agent-stores-an-old-expiry", "21").model("StandInNotes.java", "leaseEndNs == toldEndNs", "leaseEndNs >= 0").shownBy("stall-before-expiry"),
+Mutant.of("woken-agent-ignores-acknowledgements", "2").core("AgentCore.java", "s.peers.standInSpoke(spoke);", "").shownBy("stall-of-witnesses"));
     }
 
     private static List<Mutant> handover() {
         return List.of(
-                Mutant.of("stand-in-speaks-beside-a-paused-agent", "21")
-                        .inC(CORE, "if (view->agent != 0) {", "if (view->agent != 0 && s->stalled_ns < 5 * TICK_NS) {")
-                        .shownBy("AWAYALL"),
-                Mutant.of("stalled-agent-is-spared", "21")
-                        .inC(CORE, "orders->kill = is_stalled(s, view);", "")
-                        .shownBy("AWAYALL"),
-                Mutant.of("frozen-host-has-a-stalled-agent", "21")
-                        .inC(CORE, "(passed_ns < 2 * TICK_NS ? passed_ns : 2 * TICK_NS)", "passed_ns")
-                        .shownBy("AWAYFROZEN"),
-                Mutant.of("starting-agent-is-never-killed", "21")
-                        .inC(CORE, "urgent || ", "")
-                        .shownBy("AWAYSLOW"),
-                Mutant.of("starting-agent-is-killed", "21")
-                        .inC(CORE, "!spared && ", "")
-                        .shownBy("AWAYSLOW"),
-                Mutant.of("kills-in-an-empty-cell", "21")
-                        .core("Briefing.java", " && mayAnyHostHaveVms(record)", "")
-                        .shownBy("AWAYEMPTY"),
-                Mutant.of("empty-host-spares-its-agent", "21")
-                        .core("Briefing.java", ": mayHaveVms(heard.terms());", ": false;")
-                        .shownBy("AWAYEMPTY"),
-                Mutant.of("kills-without-a-majority", "21")
-                        .core("Briefing.java", "lease.hadHostMajority(nowNs)", "nowNs > 0")
-                        .shownBy("AWAYALONE"),
                 Mutant.of("tripwire-ignored", "21")
                         .inC(CORE, " || !view->tripwire_intact", "")
                         .shownBy("AWAYOLDER"),
@@ -62,7 +54,7 @@ final class StandInMutants {
                         .inC(CORE, "return same && !latched && !expired;", "return same && !latched;")
                         .shownBy("AWAYLATE"),
                 Mutant.of("stand-in-needs-no-majority", "I3")
-                        .inC(CORE, "round->count < brief->needed || ", "")
+                        .inC(CORE, "if (round->count < brief->needed)", "if (false)")
                         .shownBy("AWAYCUT"),
                 Mutant.of("stand-in-counts-each-plane", "I3")
                         .inC(CORE, " && !round->acknowledged[peer]", "")

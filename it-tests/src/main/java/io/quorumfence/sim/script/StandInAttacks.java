@@ -1,4 +1,5 @@
 package io.quorumfence.sim.script;
+import java.util.stream.Stream;
 
 import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
@@ -21,12 +22,15 @@ import java.util.function.Consumer;
 final class StandInAttacks {
     private static final long TEN_MINUTES_MS = 600_000;
 
-    /** For so long a new agent is left more time. */
-    private static final long STARTING_MS = 60_000;
+
 
     private StandInAttacks() {}
 
     static List<Attack> all() {
+        return Stream.of(away(), StallAttacks.all()).flatMap(List::stream).toList();
+    }
+
+    private static List<Attack> away() {
         return List.of(
                 new Attack("AWAY", "one agent is stopped, and returns", StandInAttacks::one),
                 new Attack("AWAYALL", "all agents stop or pause while the storage hangs", StandInAttacks::everyone),
@@ -42,7 +46,7 @@ final class StandInAttacks {
                 new Attack("AWAYLAPSED", "an empty host without its agent loses its lease", StandInAttacks::lapsed),
                 new Attack("AWAYDISARMED", "an agent disarms, and ends", StandInAttacks::disarmed),
                 new Attack("AWAYFROZEN", "a whole host freezes for a moment", StandInAttacks::frozen),
-                new Attack("AWAYSLOW", "a new agent stalls for a while, then for good", StandInAttacks::slow),
+                new Attack("AWAYSLOW", "an agent that reads no notes stalls, then for good", StandInAttacks::slow),
                 new Attack("AWAYEMPTY", "agents pause in a cell without, then with a VM", StandInAttacks::empty),
                 new Attack("AWAYALONE", "an agent pauses on a host without peers", StandInAttacks::alone),
                 new Attack("AWAYCONFIRM", "one of three is away, and another dies", StandInAttacks::confirm));
@@ -69,7 +73,7 @@ final class StandInAttacks {
         return stage.verdict();
     }
 
-    private static List<String> alerts(Stage stage, int number) {
+    static List<String> alerts(Stage stage, int number) {
         SimHost host = stage.h(number);
         return Alerts.standing(Objects.requireNonNull(host.agent.state()), host.nowNs()).stream()
                 .map(Alerts.Alert::code)
@@ -92,7 +96,6 @@ final class StandInAttacks {
     /** The second pause begins just before the first is over, and h3's agent has then missed its majority. */
     private static String everyone() {
         Stage stage = allBusy(3);
-        stage.run(STARTING_MS);
         stage.cell.hosts().forEach(host -> stage.cell.hangAll(host, 1));
         stage.h(1).agent.pause(Fault.FOR_GOOD, 0);
         stage.h(2).agent.pause(Fault.FOR_GOOD, 0);
@@ -244,10 +247,10 @@ final class StandInAttacks {
     /** The agent wakes a moment after the stand-in. The keeper has not frozen. */
     private static String frozen() {
         Stage stage = allBusy(3);
-        stage.run(STARTING_MS);
         SimHost host = stage.h(3);
-        host.agent.pause(3_200 * MILLI, 0);
-        stage.run(300);
+        long patienceMs = 2 * Profile.FAST.deadlines().self().toMillis();
+        host.agent.pause((patienceMs + 1_200) * MILLI, 0);
+        stage.run(patienceMs - 1_700);
         host.freeze(2_600 * MILLI, false);
         host.keeper.resume();
         stage.run(5_000);
@@ -259,6 +262,7 @@ final class StandInAttacks {
         Stage stage = allBusy(3);
         SimHost host = stage.h(3);
         stage.cell.hosts().forEach(any -> stage.cell.hangAll(any, 1));
+        host.standIn.nextAgentReadsNoNotes = true;
         stage.restartAgent(3, 1_000);
         host.agent.pause(3_000 * MILLI, 0);
         stage.run(6_000);
@@ -285,7 +289,7 @@ final class StandInAttacks {
     private static String alone() {
         Stage stage = allBusy(2);
         stage.part(1, 2, 1);
-        stage.run(STARTING_MS);
+        stage.run(10_000);
         stage.h(2).agent.pause(3_500 * MILLI, 0);
         stage.run(5_000);
         stage.must(stage.h(2).standIn.kills == 0, "RULE21", "the stand-in kills an agent that it cannot replace");

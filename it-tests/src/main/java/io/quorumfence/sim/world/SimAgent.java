@@ -1,4 +1,6 @@
 package io.quorumfence.sim.world;
+import io.quorumfence.model.observation.PeerObservation;
+import java.util.function.Predicate;
 
 import io.quorumfence.agent.core.AgentCore;
 import io.quorumfence.agent.core.AgentFacts;
@@ -33,11 +35,18 @@ public final class SimAgent {
     private long awakeNs;
     private long movedNs;
     private long pausedNs;
+    /** A process with a thread that waits for the system disk; it keeps its lock even if it is killed. 0 for none. */
+    private int stuck;
+
+    private boolean startWaits;
+    private int overflows;
     private int ticks;
     private boolean toldFeeding;
     private long toldLatched;
     /** What happens after so many commands of a step; null for nothing. */
     private @Nullable Interruption armed;
+
+private @Nullable Trap trap;
 
     /** Looked up when it is taken in: a paused agent sees what is there when it goes on. */
     interface Look {
@@ -45,6 +54,8 @@ public final class SimAgent {
     }
 
     private record Interruption(int afterCommands, boolean kill, long durationNs) {}
+
+    private record Trap(Predicate<Command> command, long durationNs) {}
 
     SimAgent(SimHost host) {
         this.host = host;
@@ -61,6 +72,26 @@ public final class SimAgent {
 
     public boolean isUp() {
         return state != null;
+    }
+
+    /** The process that holds the agent's lock; 0 for none. */
+    int lockHolder() {
+        return state != null ? process : stuck;
+    }
+
+    /** Pauses on the system disk. If it is killed meanwhile, it keeps its lock and port, and no successor starts. */
+    public void hangOnDisk(long durationNs) {
+        if (state == null || stuck != 0 || paused) {
+            return;
+        }
+        stuck = process;
+        pause(durationNs, 0);
+        host.after(durationNs, () -> {
+            stuck = 0;
+            if (startWaits) {
+                start();
+            }
+        });
     }
 
     /** Whether it answers at once. */
@@ -80,7 +111,7 @@ public final class SimAgent {
 
     /** For how long it has been paused on a host that runs. */
     long stalledNs() {
-        return paused ? host.nowNs() - Math.max(pausedNs, awakeNs) : 0;
+        return paused || stuck != 0 ? host.nowNs() - Math.max(pausedNs, awakeNs) : 0;
     }
 
     /** It was started, or it or its host went on after a pause. */
@@ -92,7 +123,8 @@ public final class SimAgent {
     }
 
     public void start() {
-        if (!host.up || state != null) {
+        startWaits = state == null && stuck != 0;
+        if (!host.up || state != null || startWaits) {
             return;
         }
         host.standIn.agentStarts();
@@ -130,6 +162,10 @@ public final class SimAgent {
             offer(new LocalObservation.FreezeFound());
         }
         offerKeeper();
+        long killed = host.standIn.takeKills();
+        if (killed > 0) {
+            offer(new LocalObservation.StandInKilled(killed));
+        }
         if (!host.agedClaims.isEmpty()) {
             offer(new LocalObservation.AgedClaimsLoaded(host.agedClaims));
         }
@@ -149,6 +185,7 @@ public final class SimAgent {
             host.note("agent dies");
         }
         state = null;
+        stuck = host.powered ? stuck : 0;
         process++;
         paused = false;
         armed = null;
@@ -169,6 +206,9 @@ public final class SimAgent {
         }
         if (!paused) {
             offer(TICK);
+            if (isResponsive()) {
+                host.standIn.agentTicked();
+            }
         }
         host.after(tickNs(), () -> tick(mine));
     }
@@ -215,6 +255,16 @@ public final class SimAgent {
         }
     }
 
+    /** Pauses just before it carries out the next command of this kind. */
+    public void pauseBefore(Predicate<Command> command, long durationNs) {
+        trap = new Trap(command, durationNs);
+    }
+
+    /** The requests that have arrived during this pause did not fit into its socket. */
+    public void loseDatagrams() {
+        overflows++;
+    }
+
     /** Dies at once, or after some commands of a step to come. */
     public void kill(int afterCommands) {
         if (afterCommands > 0) {
@@ -245,6 +295,9 @@ public final class SimAgent {
     public void offer(Observation observation) {
         if (state != null && host.powered && !host.frozen && !paused) {
             step(observation);
+        } else if (paused && !host.frozen && observation instanceof PeerObservation.AckRequestArrived) {
+            int mine = overflows;
+            backlog.add(() -> step(mine == overflows ? observation : TICK));
         } else {
             offer(() -> observation);
         }
@@ -281,6 +334,10 @@ public final class SimAgent {
     }
 
     private void step(Observation observation) {
+        Observation spoke = host.standIn.notes.read(host.config);
+        if (spoke != null) {
+            step(spoke);
+        }
         AgentState before = state;
         if (before == null) {
             return;
@@ -311,6 +368,12 @@ public final class SimAgent {
     }
 
     private void dispatch(List<Command> commands) {
+        for (int i = 0; trap != null && i < commands.size(); i++) {
+            if (trap.command().test(commands.get(i))) {
+                armed = new Interruption(i, false, trap.durationNs());
+                trap = null;
+            }
+        }
         Interruption now = armed;
         if (now == null || commands.size() <= now.afterCommands()) {
             for (int i = 0; i < commands.size(); i++) { // for each event of a schedule: without an iterator

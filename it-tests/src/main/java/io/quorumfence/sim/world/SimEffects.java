@@ -43,7 +43,8 @@ public final class SimEffects {
 
     /** The two that come with nearly every step are asked for first. */
     private void now(SimHost host, Command command) {
-        if (command instanceof LocalCommand.SetExpiry c) {
+        if (command instanceof LocalCommand.SetExpiry decided) {
+            LocalCommand.SetExpiry c = host.standIn.notes.amend(decided, host.config);
             host.keeper.set(c.counter(), c.expiryNs());
             host.tmpfs.leaseEndNs = c.leaseEndNs();
         } else if (command instanceof PeerCommand.SendAck c) {
@@ -168,6 +169,8 @@ public final class SimEffects {
         SimTmpfs files = host.tmpfs;
         if (command instanceof LocalCommand.BriefStandIn c) {
             host.standIn.briefed(c.brief());
+} else if (command instanceof LocalCommand.AnnounceLease c) {
+host.standIn.notes.announcedNs = c.endNs();
         } else if (command instanceof LocalCommand.StoreLatch c) {
             files.latched = Math.max(files.latched, c.counter());
         } else if (command instanceof LocalCommand.StoreCleared c) {

@@ -24,12 +24,15 @@ public final class SimStandIn {
     /** From a killed agent's end to its successor's first step. */
     private static final long RESTART_NS = 2_000 * SimCell.MILLI;
 
-    private static final long STARTING_NS = 60_000 * SimCell.MILLI;
+
 
     private final SimHost host;
 
     /** The next agent is of a release without a stand-in: it takes no lock and writes no brief. */
     public boolean nextAgentIsOlder;
+
+    /** The next agent reads no notes, like one of the first release with a stand-in. */
+    public boolean nextAgentReadsNoNotes;
 
     /** Agents that it has killed. */
     public int kills;
@@ -44,15 +47,24 @@ public final class SimStandIn {
     private List<HostId> peers = List.of();
     private boolean ticking;
     private boolean speaking;
-    private long startedNs;
+    private boolean shared;
+    private int killedProcess;
+    private long killsInARow;
+
+    private final StandInDuty duty;
+    StandInNotes notes = new StandInNotes();
 
     SimStandIn(SimHost host) {
         this.host = host;
+duty = new StandInDuty(host);
     }
 
     void powerLost() {
         leave(null);
         tripwireIntact = false;
+core = null;
+killsInARow = 0;
+duty.end();
         ticking = false;
         speaking = false;
     }
@@ -64,8 +76,26 @@ public final class SimStandIn {
             leave(null);
         }
         tripwireIntact = !agentIsOlder;
-        startedNs = host.nowNs();
+        shared = !agentIsOlder && !nextAgentReadsNoNotes;
+        notes = new StandInNotes();
+        duty.agentStarts();
+        if (agentIsOlder) {
+            duty.end();
+        }
         wake();
+    }
+
+    void agentTicked() {
+        if (!agentIsOlder) {
+            duty.agentTicked();
+        }
+    }
+
+    /** How many agents it has killed in a row, if the last one was among them. */
+    long takeKills() {
+        long found = killsInARow;
+        killsInARow = 0;
+        return found;
     }
 
     void briefed(Optional<StandInBrief> next) {
@@ -96,7 +126,7 @@ public final class SimStandIn {
         }
     }
 
-    /** Whether it holds the host's UDP port. */
+    /** Whether it listens on the host's UDP port. */
     public boolean speaks() {
         return speaking;
     }
@@ -116,11 +146,17 @@ public final class SimStandIn {
         StandInCore rule = follow();
         StandInCore.Orders orders = rule.step(view(), peer, datagram);
         speaking = orders.speak();
-        if (speaking && (host.agent.isUp() || host.tmpfs.latched >= host.keeper.counter())) {
+        if (speaking && ((host.agent.isUp() && !shared) || host.tmpfs.latched >= host.keeper.counter())) {
             host.cell.oracle.broken(
-                    "RULE21", "the stand-in of " + host.id + " speaks beside an agent, or after a latch");
+                    "RULE21", "the stand-in of " + host.id + " speaks beside an older agent, or after a latch");
         }
-        if (orders.leaseEndNs() != 0) {
+        if (orders.acknowledges()) {
+            notes.acknowledged(peers.get(peer), host.nowNs());
+        }
+        if (speaking) {
+            notes.spoke(orders.leaseEndNs(), host.nowNs());
+        }
+        if (orders.extendsLease()) {
             host.keeper.set(host.keeper.counter(), orders.expiryNs());
             host.tmpfs.leaseEndNs = orders.leaseEndNs();
         }
@@ -134,7 +170,9 @@ public final class SimStandIn {
             host.cell.oracle.answered(host, sent.ack());
             host.cell.network.send(host, new PeerCommand.SendAck(plane, sent.ack()));
         }
-        if (orders.kill()) {
+        if (orders.kill() > 0 && killedProcess != host.agent.lockHolder()) {
+killedProcess = host.agent.lockHolder();
+killsInARow = orders.kill();
             host.note("stand-in kills the stalled agent");
             kills++;
             host.agent.stop();
@@ -143,15 +181,16 @@ public final class SimStandIn {
     }
 
     private StandInCore.View view() {
+        int holder = agentIsOlder ? 0 : host.agent.lockHolder();
         return new StandInCore.View(
                 host.nowNs(),
-                host.agent.isUp() && !agentIsOlder ? host.agent.process() : 0,
+                holder,
                 tripwireIntact,
                 host.keeper.counter(),
                 Math.max(host.keeper.latched(), host.tmpfs.latched),
                 host.keeper.expiryNs(),
                 host.tmpfs.leaseEndNs,
-                host.agent.movedNs());
+                host.agent.movedNs(), holder != 0 && shared, holder != 0 && shared ? notes.announcedNs : 0);
     }
 
     private StandInCore follow() {
@@ -173,32 +212,18 @@ public final class SimStandIn {
 
     /** By the manual, not by what it does: whether it ought to speak for its host now. */
     boolean isDue() {
-        if (brief == null
-                || !tripwireIntact
-                || !host.responds()
-                || !brief.life().equals(host.tmpfs.life)) {
-            return false;
-        }
-        boolean starting = host.nowNs() - startedNs < STARTING_NS + 3 * TICK_NS;
-        long spareNs =
-                starting ? brief.leaseNs() - 3 * host.config.deadlines().beat().toNanos() : 0;
-        boolean stalled =
-                brief.patienceNs() > 0 && host.agent.stalledNs() > Math.max(brief.patienceNs(), spareNs) + 3 * TICK_NS;
-        return !host.agent.isUp() || stalled;
+        long graceNs = 2 * host.config.deadlines().beat().toNanos() + 2 * TICK_NS;
+        boolean needed = host.agent.lockHolder() == 0 || (shared && host.agent.stalledNs() > graceNs);
+        return needed && host.responds() && duty.exists();
     }
 
-    /** Whether its brief still counts that host. It reads no record. */
+    /** Whether it ought to count that host still. It reads no record. */
     boolean counts(HostId peer) {
-        return brief != null && brief.members().contains(peer) && !brief.gone().contains(peer);
+        return duty.counts(peer);
     }
 
-    /** Whether it ought to acknowledge that host. It reads no record, so it keeps its agent's promises. */
+    /** Whether it ought to acknowledge that host. */
     boolean isDueToAcknowledge(SimHost peer) {
-        Incarnation life = peer.tmpfs.life;
-        return isDue()
-                && brief != null
-                && brief.acknowledges()
-                && life != null
-                && brief.barred().stream().noneMatch(bar -> bar.binds(peer.id, life.counter()));
+        return isDue() && duty.acknowledges(peer);
     }
 }

@@ -34,11 +34,11 @@ public final class StandInCore {
             long latched,
             long expiryNs,
             long leaseEndNs,
-            long movedNs) {}
+            long movedNs, boolean shared, long announcedNs) {}
 
     /** As {@code struct stand_in_orders}; the answer is empty if there is none. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Orders(boolean speak, boolean kill, boolean round, byte[] answer, long leaseEndNs, long expiryNs) {}
+    record Orders(boolean speak, long kill, boolean round, byte[] answer, long leaseEndNs, long expiryNs, boolean extendsLease, boolean acknowledges) {}
 
     StandInCore() {
         state.clear();
@@ -58,12 +58,12 @@ public final class StandInCore {
             view.latched,
             view.expiryNs,
             view.leaseEndNs,
-            view.movedNs
+            view.movedNs, view.shared ? 1 : 0, view.announcedNs
         };
-        long[] told = new long[6];
+        long[] told = new long[8];
         stand_in_step(state, seen, peer, datagram, datagram.length, told, out);
         return new Orders(
-                told[0] != 0, told[1] != 0, told[2] != 0, Arrays.copyOf(out, (int) told[3]), told[4], told[5]);
+                told[0] != 0, told[1], told[2] != 0, Arrays.copyOf(out, (int) told[3]), told[4], told[5], told[6] != 0, told[7] != 0);
     }
 
     byte[] request(int peer) {

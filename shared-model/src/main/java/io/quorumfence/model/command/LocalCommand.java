@@ -32,7 +32,22 @@ public sealed interface LocalCommand extends Command {
      *
      * @param leaseEndNs kept beside it, so that a restarted agent knows its lease
      */
-    record SetExpiry(long counter, long expiryNs, long leaseEndNs) implements LocalCommand {}
+    record SetExpiry(long counter, long expiryNs, long leaseEndNs) implements LocalCommand {
+
+        /** The same, unless the stand-in has renewed the lease beyond it since it was decided. */
+        public SetExpiry notBefore(long renewedEndNs, long actNs) {
+            return renewedEndNs <= leaseEndNs
+                    ? this
+                    : new SetExpiry(counter, Math.max(expiryNs, renewedEndNs + actNs), renewedEndNs);
+        }
+    }
+
+    /**
+     * Tell the stand-in until when the next beat may extend the lease; a plain store to shared memory.
+     *
+     * @param endNs 0 once beats publish an ordinary lease again
+     */
+    record AnnounceLease(long endNs) implements LocalCommand {}
 
     /** Replace the stand-in's brief; a plain store to shared memory. Without a brief the stand-in stays silent. */
     record BriefStandIn(Optional<StandInBrief> brief) implements LocalCommand {}

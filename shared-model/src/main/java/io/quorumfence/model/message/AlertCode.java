@@ -9,6 +9,10 @@ public enum AlertCode implements Message {
             "agent-away",
             "The host has no running agent. Its stand-in keeps its VMs running, but it cannot vote or start a VM.",
             "Run systemctl start quorumfence-agent on the host. If it fails, read journalctl -u quorumfence-agent."),
+    AGENT_HANGS(
+            "agent-hangs",
+            "Several agents of the host hung in a row, and the stand-in killed them.",
+            "Check the host's CPU load, memory and system disk."),
     ALERT_UNDELIVERED(
             "alert-undelivered",
             "No receiver accepted an alert.",

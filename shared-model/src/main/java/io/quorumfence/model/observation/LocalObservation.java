@@ -83,6 +83,24 @@ public sealed interface LocalObservation extends Observation {
     record StandInChecked(String trouble) implements LocalObservation {}
 
     /**
+     * The stand-in has spoken beside this agent. Read after the clock before every step, and told ahead of it.
+     *
+     * @param spokeNs when it last did, which is also its highest sequence
+     * @param leaseEndNs until when it has renewed the lease; 0 if it never has
+     */
+    record StandInSpoke(long spokeNs, long leaseEndNs, List<Acknowledged> peers) implements LocalObservation {
+        public StandInSpoke {
+            peers = List.copyOf(peers);
+        }
+
+        /** When it last acknowledged some incarnation of that host. */
+        public record Acknowledged(HostId host, long atNs) {}
+    }
+
+    /** The stand-in killed this agent's predecessor, which made so many in a row. */
+    record StandInKilled(long agents) implements LocalObservation {}
+
+    /**
      * Whether this host can freeze its VMs; told at the start and when it changes.
      *
      * @param obstacle why it cannot, in one line; empty when it can

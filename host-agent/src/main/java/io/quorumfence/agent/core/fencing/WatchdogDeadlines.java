@@ -85,7 +85,7 @@ final class WatchdogDeadlines {
     /** Rule 2: an earlier process of this host may have acknowledged it until this one began. */
     private long ownAck(HostId host) {
         PeerView peer = s.peers.get(host);
-        return Math.max(s.facts.processStartNs(), peer == null ? Timing.NEVER : peer.ackSentNs());
+        return Math.max(s.facts.processStartNs(), peer == null ? Timing.NEVER : peer.acknowledgedNs());
     }
 
     /** Why time proves nothing for a host that published this action. */

@@ -29,6 +29,7 @@ final class Beats {
                 PublishedTerms.at(s, nowNs),
                 s.inventory.published(),
                 obeyed);
+        s.standIn.beforeBeat(s, beat.terms(), nowNs, out);
         s.lanes.writeBeat(lane, beat, s.arming.termsVersion, nowNs, out);
     }
 

@@ -1,4 +1,5 @@
 package io.quorumfence.agent.core.lease;
+import io.quorumfence.model.observation.LocalObservation;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
@@ -133,6 +134,10 @@ public final class Lease implements LeaseView {
     /** Like {@link #renew}, but tells the keeper only of a change. */
     public void renewBetweenTicks(long nowNs, Out out) {
         Rounds.goOn(s, nowNs, out);
+    }
+
+    public void standInSpoke(LocalObservation.StandInSpoke spoke, long nowNs) {
+        s.standIn.spoke(s, spoke, nowNs);
     }
 
     public void acknowledged(Ack ack) {

@@ -36,6 +36,7 @@ final class LeaseState {
     Hold hold = new Hold();
     LongLease longLease = new LongLease();
     Freeze freeze = new Freeze();
+    BesideStandIn standIn = new BesideStandIn();
     /** Numbers beats and rounds together. */
     long sequence;
 
@@ -80,6 +81,7 @@ final class LeaseState {
         twin.longLease = longLease.copy();
         twin.freeze = freeze.copy();
         twin.sequence = sequence;
+twin.standIn = standIn.copy();
         twin.leaseLossTold = leaseLossTold;
         twin.leaseWarned = leaseWarned;
         twin.isMisled = isMisled;

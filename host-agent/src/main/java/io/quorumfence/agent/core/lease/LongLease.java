@@ -65,6 +65,14 @@ final class LongLease {
         }
     }
 
+    /** No beat that has begun so far extends the long lease any further. */
+    void forgetBeats(LeaseState s, long nowNs) {
+        if (isPublished()) {
+            fixedEndNs = endNs(s);
+            sinceNs = nowNs;
+        }
+    }
+
     /** Stops publishing the long lease. The keeper has to get the new end before the next beat or request. */
     void cutTo(long endNs) {
         sinceNs = UNPUBLISHED;

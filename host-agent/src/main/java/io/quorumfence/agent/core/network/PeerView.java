@@ -27,6 +27,9 @@ public final class PeerView {
     /** When its agent last sent a request; before the first, when its stand-in first did. */
     long agentHeardNs = Timing.NEVER;
 
+    /** When this host's stand-in last acknowledged any life of the peer. */
+    long standInAckNs = Timing.NEVER;
+
     PeerView(HostId host) {
         this.host = host;
     }
@@ -39,6 +42,7 @@ public final class PeerView {
         twin.lastAcked = lastAcked;
         twin.ackFromNs.copy(ackFromNs);
         twin.nonce = nonce;
+twin.standInAckNs = standInAckNs;
         twin.agentHeardNs = agentHeardNs;
         return twin;
     }
@@ -49,7 +53,7 @@ public final class PeerView {
 
     /** When the peer's present life last counted as seen, or was acknowledged. */
     public long lastSignNs() {
-        return Math.max(ackSentNs, lastSeenNs());
+        return Math.max(acknowledgedNs(), lastSeenNs());
     }
 
     public long lastAckFromNs() {
@@ -75,6 +79,11 @@ public final class PeerView {
 
     public @Nullable AckRequest lastAcked() {
         return lastAcked;
+    }
+
+    /** When this process, or the stand-in beside it, last acknowledged the peer. */
+    public long acknowledgedNs() {
+        return Math.max(ackSentNs, standInAckNs);
     }
 
     public long ackSentNs() {

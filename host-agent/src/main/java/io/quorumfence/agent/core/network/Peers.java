@@ -1,4 +1,5 @@
 package io.quorumfence.agent.core.network;
+import io.quorumfence.model.observation.LocalObservation;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Timing;
@@ -106,6 +107,12 @@ public final class Peers implements NetworkView {
         }
         int byLife = request.incarnation().compareTo(peer.request.incarnation());
         return byLife < 0 || (byLife == 0 && request.sequence() < peer.request.sequence());
+    }
+
+    public void standInSpoke(LocalObservation.StandInSpoke spoke) {
+        for (LocalObservation.StandInSpoke.Acknowledged noted : spoke.peers()) {
+            Objects.requireNonNull(get(noted.host())).standInAckNs = noted.atNs();
+        }
     }
 
     /** This host has acknowledged a request that was accepted. */

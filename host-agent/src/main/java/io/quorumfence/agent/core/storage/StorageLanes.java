@@ -247,6 +247,14 @@ public final class StorageLanes implements StorageView {
         }
     }
 
+    /** No beat so far, finished or in flight, counts as having carried any terms. */
+    public void forgetTerms() {
+        for (Lane lane : lanes) {
+            lane.beatTermsVersion = 0;
+            lane.okTermsVersion = 0;
+        }
+    }
+
     /** The beats of an earlier incarnation do not count for the next one. */
     public void forgetBeats() {
         lanes.forEach(lane -> lane.cleanStartNs = Timing.NEVER);

@@ -1,4 +1,9 @@
 package io.quorumfence.agent.core.witness;
+import java.util.List;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.agent.core.base.StandingAlert;
+import io.quorumfence.model.HostId;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
@@ -19,8 +24,12 @@ import org.jspecify.annotations.Nullable;
  * an expiry is lifted only in a later step than the one that decided it, so the brief is always ahead of them.
  */
 public final class Briefing {
+    /** A stall costs no VM, but the host cannot vote or start one meanwhile. */
+    private static final int PATIENCE_LEASES = 2;
+
+    private static final long KILLS_REPORTED_NS = 600_000 * Timing.MILLI;
+
     private final AgentContext context;
-    private final NetworkView peers;
     private final RecordView replica;
     private final HostView local;
     private final LeaseView lease;
@@ -28,6 +37,7 @@ public final class Briefing {
 
     private @Nullable LocalCommand told;
     private String trouble = "";
+private long killedAgents;
 
     public Briefing(
             AgentContext context,
@@ -37,7 +47,6 @@ public final class Briefing {
             LeaseView lease,
             Witness witness) {
         this.context = context;
-        this.peers = peers;
         this.replica = replica;
         this.local = local;
         this.lease = lease;
@@ -53,12 +62,13 @@ public final class Briefing {
             Witness witness) {
         Briefing twin = new Briefing(context, peers, replica, local, lease, witness);
         twin.told = told;
+twin.killedAgents = killedAgents;
         twin.trouble = trouble;
         return twin;
     }
 
     public void progress(long nowNs, Out out) {
-        LocalCommand next = new LocalCommand.BriefStandIn(brief(nowNs));
+        LocalCommand next = new LocalCommand.BriefStandIn(brief());
         if (!next.equals(told)) {
             told = next;
             out.command(next);
@@ -66,9 +76,9 @@ public final class Briefing {
     }
 
     /** Empty where this agent itself would not renew over the network. */
-    private Optional<StandInBrief> brief(long nowNs) {
+    private Optional<StandInBrief> brief() {
         CellRecord record = replica.known().orElse(null);
-        boolean renews = record != null && local.isJoined() && replica.mayCountPeers();
+        boolean renews = record != null && local.isJoined() && !lease.isFrozen() && replica.mayCountPeers();
         if (record == null || !renews || record.gone().contains(context.self()) || !isOn()) {
             return Optional.empty();
         }
@@ -81,36 +91,9 @@ public final class Briefing {
                 lease.terms(),
                 lease.lengthNs(),
                 context.timing().actNs(),
-                patienceNs(record, nowNs),
+                PATIENCE_LEASES * lease.lengthNs(),
                 record.isJoined(context.self(), local.requireLife()),
                 witness.binding()));
-    }
-
-    /**
-     * Two stalls in a row must fit into a lease: this host's, and that of the peers that it then needs. Without a host
-     * majority the stand-in could not renew, and in an empty cell it need not. The agent is then left to wake up.
-     */
-    private long patienceNs(CellRecord record, long nowNs) {
-        return lease.hadHostMajority(nowNs) && mayAnyHostHaveVms(record)
-                ? Math.max(
-                        lease.lengthNs() / 2 - context.timing().beatNs(),
-                        2 * context.timing().beatNs())
-                : 0;
-    }
-
-    private boolean mayAnyHostHaveVms(CellRecord record) {
-        return mayHaveVms(lease.terms())
-                || peers.all().stream().anyMatch(peer -> {
-                    AckRequest heard = peer.request();
-                    return heard == null ? RecordView.isPresent(record, peer.host()) : mayHaveVms(heard.terms());
-                });
-    }
-
-    /** A host that can arm does so before it runs a protected VM. */
-    private static boolean mayHaveVms(Terms terms) {
-        return terms.armed()
-                || !terms.action().isEnforceable()
-                || !terms.watchdog().isCounted();
     }
 
     private boolean isOn() {
@@ -119,6 +102,22 @@ public final class Briefing {
 
     public void checked(String found) {
         trouble = found;
+    }
+
+    public void killed(long agents) {
+        killedAgents = agents;
+    }
+
+    public void addAlerts(long nowNs, List<StandingAlert> alerts) {
+        HostId self = context.self();
+        if (!trouble().isEmpty()) {
+            String text = self + " has no stand-in, so its VMs stop if its agent does: " + trouble;
+            alerts.add(new StandingAlert(AlertCode.NO_STAND_IN, self, text));
+        }
+        if (killedAgents > 1 && nowNs - context.facts().processStartNs() < KILLS_REPORTED_NS) {
+            String text = killedAgents + " agents of " + self + " hung in a row, and its stand-in killed them.";
+            alerts.add(new StandingAlert(AlertCode.AGENT_HANGS, self, text));
+        }
     }
 
     /** Why no stand-in is ready although one is wanted; empty otherwise. */

@@ -286,8 +286,8 @@ public final class Witness {
         HostId suspect = asked.claim().suspect();
         PeerView peer = peers.get(suspect);
         // Rule 2: what an earlier process of this host acknowledged is unknown, so the age is at most this one's.
-        long last = Math.max(facts.processStartNs(), peer == null ? Timing.NEVER : peer.ackSentNs());
-        long age = nowNs - last;
+        long last = Math.max(facts.processStartNs(), peer == null ? Timing.NEVER : peer.acknowledgedNs());
+        long age = Math.max(0, nowNs - last);
         // Of another life it knows terms and epochs, and they say nothing of this one.
         Incarnation life = asked.claim().incarnation();
         Optional<AckRequest> acked = Optional.ofNullable(peer)

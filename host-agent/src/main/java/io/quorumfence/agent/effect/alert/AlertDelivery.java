@@ -1,4 +1,7 @@
 package io.quorumfence.agent.effect.alert;
+import java.util.concurrent.Executor;
+import io.quorumfence.agent.host.Threads;
+import io.vertx.core.Context;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -41,6 +44,7 @@ public final class AlertDelivery implements AutoCloseable {
     private final AtomicInteger pending = new AtomicInteger();
     private volatile boolean closed;
     private final Vertx vertx = Vertx.vertx(LoopOptions.small());
+private final Executor encoder = Threads.queueing("alert-encoder", 1);
     private final List<AlertChannel> channels = new ArrayList<>();
 
     /** @param inbox takes observations on any thread; must not block */
@@ -73,11 +77,27 @@ public final class AlertDelivery implements AutoCloseable {
     }
 
     public void deliver(DeliverAlert alert) {
+        Instant at = Instant.now();
+        long untilNs = clockNs.getAsLong() + spec.retryFor().toNanos();
+        for (AlertChannel channel : channels) {
+            if (pending.incrementAndGet() > PENDING_MAX) {
+                settled(channel, alert, false, PENDING_MAX + " other alerts are waiting");
+            } else {
+                encoder.execute(() -> {
+                    String json = encode(alert, at);
+                    vertx.runOnContext(ignored -> attempt(channel, alert, json, untilNs, 1, spec.firstPause().toMillis()));
+                });
+            }
+        }
+    }
+
+    /** The first call loads and locks much of Jackson, which takes seconds on a busy host. */
+    private String encode(DeliverAlert alert, Instant at) {
         StatusMessage.Alert named = StatusMessage.Alert.of(alert.code(), alert.text(), alert.subject())
                 .named(names);
         JsonObject subject = new JsonObject(Messages.toMap(named));
         subject.getMap().keySet().retainAll(List.of("host", "vms"));
-        String json = new JsonObject()
+        return new JsonObject()
                 .put("v", 1)
                 .put("cell", spec.cell())
                 .put("host", spec.host())
@@ -85,17 +105,8 @@ public final class AlertDelivery implements AutoCloseable {
                 .put("text", named.text())
                 .put("subject", subject)
                 .put("state", alert.raised() ? "raised" : "cleared")
-                .put("at", Instant.now().toString())
+                .put("at", at.toString())
                 .encode();
-        long untilNs = clockNs.getAsLong() + spec.retryFor().toNanos();
-        for (AlertChannel channel : channels) {
-            if (pending.incrementAndGet() > PENDING_MAX) {
-                settled(channel, alert, false, PENDING_MAX + " other alerts are waiting");
-            } else {
-                vertx.runOnContext(ignored -> attempt(
-                        channel, alert, json, untilNs, 1, spec.firstPause().toMillis()));
-            }
-        }
     }
 
     private void attempt(

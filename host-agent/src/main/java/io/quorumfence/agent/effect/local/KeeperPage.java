@@ -1,4 +1,5 @@
 package io.quorumfence.agent.effect.local;
+import java.util.function.LongSupplier;
 
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -16,7 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * The page of words that the agent and the keeper share; see docs/native.md for the layout. Loads and stores are plain
- * memory accesses on any thread. Each word has one writer: the agent's are stored by one thread only.
+ * memory accesses on any thread. Each word has one writer, but the stand-in also moves the lease's end and the expiry.
  */
 final class KeeperPage {
     static final int SIZE = 4096;
@@ -105,6 +106,16 @@ final class KeeperPage {
 
     void store(int offset, long value) {
         WORD.setVolatile(bytes, offset, value);
+    }
+
+    /** Stores the value, and computes it again if it or the word changes meanwhile. */
+    void update(int offset, LongSupplier value) {
+        long seen;
+        long wanted;
+        do {
+            seen = load(offset);
+            wanted = value.getAsLong();
+        } while (!WORD.compareAndSet(bytes, offset, seen, wanted) || wanted != value.getAsLong());
     }
 
     /** What the device calls itself. Written before the keeper's pid, and not changed while that keeper runs. */

@@ -1,4 +1,5 @@
 package io.quorumfence.agent.effect.local;
+import java.util.function.Supplier;
 
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.WatchdogKind;
@@ -101,6 +102,12 @@ public final class KeeperPort {
      * which is the safe end.
      */
     public void setExpiry(SetExpiry command) {
+        setExpiry(() -> command);
+    }
+
+    /** For a command that the stand-in's renewals may change while this thread stalls at any point of the call. */
+    void setExpiry(Supplier<SetExpiry> current) {
+        SetExpiry command = current.get();
         long counter = page.load(KeeperPage.COUNTER);
         if (command.counter() < counter) {
             LOG.error("expiry of incarnation {} dropped: the keeper already guards {}", command.counter(), counter);
@@ -108,15 +115,15 @@ public final class KeeperPort {
         }
         // The stand-in publishes a hold by the lease's end, so a crash here must not leave the expiry far beyond it.
         if (command.counter() == counter && command.expiryNs() > page.load(KeeperPage.EXPIRY_NS)) {
-            page.store(KeeperPage.LEASE_END_NS, command.leaseEndNs());
+page.update(KeeperPage.LEASE_END_NS, () -> current.get().leaseEndNs());
         }
         // The expiry before the counter. The keeper reads the counter first: if it sees the new one, it sees an expiry
         // at least as new. The other way round it could judge the new incarnation by the old, expired one and latch
         // it for good. Under the old counter the new expiry does no harm: an incarnation that was latched stays so.
         // An agent that dies between two of these stores leaves the old counter, and the lease end is believed only
         // with the counter it was stored for.
-        page.store(KeeperPage.EXPIRY_NS, command.expiryNs());
-        page.store(KeeperPage.LEASE_END_NS, command.leaseEndNs());
+        page.update(KeeperPage.EXPIRY_NS, () -> current.get().expiryNs());
+        page.update(KeeperPage.LEASE_END_NS, () -> current.get().leaseEndNs());
         if (command.counter() > counter) {
             page.store(KeeperPage.COUNTER, command.counter());
         }
@@ -136,8 +143,8 @@ public final class KeeperPort {
     }
 
     /**
-     * Leaves for the fence helper when the core last took a step, and when it went on after its last pause: a paused
-     * agent is told from one that is cut off.
+     * Leaves for the stand-in and the fence helper when the core last took a step, and when it went on after its last
+     * pause: a paused agent is told from one that is cut off. It may have a thread of its own.
      */
     public void pulse(long movedNs, long awakeNs) {
         // Before the step that ended the pause shows: between the two the agent would look as if it had never paused.

@@ -1,4 +1,6 @@
 package io.quorumfence.agent.effect.local;
+import java.nio.charset.StandardCharsets;
+import io.quorumfence.model.HostId;
 
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -15,18 +17,32 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The file that the agent shares with its stand-in, and the lock that silences the stand-in (docs/native.md). */
+/** The file that the agent shares with its stand-in, and the agent's locks on it (docs/native.md). */
 final class StandInPage {
     static final int PID = 16;
     static final int TICK_NS = 24;
     static final int RENEWED_NS = 32;
 
     private static final int KILLED_NS = 40;
+    static final int KILLS = 48;
+    private static final int ANNOUNCED_NS = 56;
     private static final int MAGIC = 0;
     private static final int GENERATION = 8;
     private static final int SLOTS = 64;
     private static final int SLOT_BYTES = 64 * 1024;
     private static final int SIZE = SLOTS + 2 * SLOT_BYTES;
+
+    /** The end of each slot belongs to the stand-in's notes. */
+    private static final int NOTES_BYTES = 8 * 1024;
+
+    static final int SPOKE_NS = SLOTS + SLOT_BYTES - NOTES_BYTES;
+    static final int LEASE_END_NS = SPOKE_NS + Long.BYTES;
+    private static final int PEERS = SIZE - NOTES_BYTES;
+
+    private static final int AGENT_BYTE = 0;
+    /** Its lock says that this agent reads the notes. */
+    private static final int SHARING_BYTE = 2;
+
     private static final long MAGIC_VALUE = 0x3130495346514B51L;
     private static final VarHandle WORD = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -45,7 +61,7 @@ final class StandInPage {
                 file,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        FileLock lock = channel.tryLock(0, 1, false);
+        FileLock lock = channel.tryLock(SHARING_BYTE, 1, false) == null ? null : channel.tryLock(AGENT_BYTE, 1, false);
         if (lock == null) {
             channel.close();
             return null;
@@ -93,6 +109,26 @@ final class StandInPage {
         return bytes == null ? 0 : (long) WORD.getVolatile(bytes, offset);
     }
 
+    void announce(long endNs) {
+        if (bytes != null) {
+            WORD.setVolatile(bytes, ANNOUNCED_NS, endNs);
+        }
+    }
+
+    /** When the stand-in last acknowledged that host; 0 if it never has. */
+    long acknowledgedNs(HostId host) {
+        long name = 0xcbf29ce484222325L; // FNV-1a
+        for (byte octet : host.value().getBytes(StandardCharsets.UTF_8)) {
+            name = (name ^ (octet & 0xff)) * 0x100000001b3L;
+        }
+        for (int at = PEERS; at < SIZE && load(at) != 0; at += 2 * Long.BYTES) {
+            if (load(at) == (name | 1)) {
+                return load(at + Long.BYTES);
+            }
+        }
+        return 0;
+    }
+
     /** When the stand-in killed an agent since the last call; 0 if it did not. */
     long takeKill() {
         return bytes == null ? 0 : (long) WORD.getAndSet(bytes, KILLED_NS, 0L);
@@ -105,7 +141,7 @@ final class StandInPage {
         }
         long next = load(GENERATION) + 1;
         int slot = SLOTS + (int) (next % 2) * SLOT_BYTES;
-        int length = brief.length <= SLOT_BYTES - Long.BYTES ? brief.length : 0;
+        int length = brief.length <= SLOT_BYTES - NOTES_BYTES - Long.BYTES ? brief.length : 0;
         WORD.setVolatile(bytes, slot, (long) length);
         bytes.put(slot + Long.BYTES, brief, 0, length);
         WORD.setVolatile(bytes, GENERATION, next);

@@ -1,4 +1,9 @@
 package io.quorumfence.agent.effect.local;
+import java.util.Optional;
+import java.util.List;
+import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
 
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
@@ -38,6 +43,12 @@ public final class StandInPort {
     private final StandInPage page;
 
     private boolean dismissed;
+    private long killedAgents;
+
+    /** The notes that the core has been told, or that are older than this process. */
+    private long spokeNs;
+
+    private long leaseEndNs;
     private String trouble = "";
 
     private StandInPort(Path run, StandInCodec codec, NanoClock clock, StandInPage page) {
@@ -48,10 +59,10 @@ public final class StandInPort {
     }
 
     /**
-     * Silences the stand-in for as long as this process lives. Call it before the agent reads its lease or begins its
-     * uptime, and as late as that allows: nothing renews the lease from here until the agent's first round.
+     * Takes the agent's locks. Call it before the agent reads its lease or begins its uptime. From here on the caller
+     * must give {@link #notes} to its core before each step, because the stand-in speaks until the agent's pulse moves.
      *
-     * @throws IOException if a stand-in or another agent may still speak for this host
+     * @throws IOException if another agent may still speak for this host, or the notes cannot be read
      */
     public static StandInPort takeOver(Path run, StandInCodec codec, NanoClock clock) throws IOException {
         Path file = run.resolve("stand-in");
@@ -79,6 +90,9 @@ public final class StandInPort {
             trouble = "its file in " + run + " cannot be written: " + e.getMessage();
             return;
         }
+        page.announce(0);
+        spokeNs = page.load(StandInPage.SPOKE_NS);
+        leaseEndNs = page.load(StandInPage.LEASE_END_NS);
         Path tripwire = run.resolve(TRIPWIRE);
         if (tripwire.toFile().length() != TRIPWIRE_BYTES) {
             page.store(NO_BRIEF); // an agent without a stand-in has run, and may have made promises
@@ -94,6 +108,7 @@ public final class StandInPort {
         long renewedNs = page.load(StandInPage.RENEWED_NS);
         long killedNs = page.takeKill();
         if (killedNs > 0) {
+killedAgents = page.load(StandInPage.KILLS);
             LOG.warn("The stand-in killed a stalled agent of this host {} s ago.", secondsSince(killedNs));
         }
         if (renewedNs > 0 && clock.nowNs() - renewedNs < STALE_NS) {
@@ -103,6 +118,33 @@ public final class StandInPort {
 
     private long secondsSince(long thenNs) {
         return Duration.ofNanos(clock.nowNs() - thenNs).toSeconds();
+    }
+
+    /** What the stand-in has noted since the last call. For the core's thread; never blocks. */
+    public Optional<StandInSpoke> notes() {
+        long newestNs = page.load(StandInPage.SPOKE_NS);
+        if (newestNs == spokeNs) {
+            return Optional.empty();
+        }
+        List<StandInSpoke.Acknowledged> peers = codec.peers().stream()
+                .map(peer -> new StandInSpoke.Acknowledged(peer.host(), page.acknowledgedNs(peer.host())))
+                .filter(peer -> peer.atNs() > spokeNs)
+                .toList();
+        spokeNs = newestNs;
+        leaseEndNs = page.load(StandInPage.LEASE_END_NS);
+        return Optional.of(new StandInSpoke(spokeNs, leaseEndNs, peers));
+    }
+
+    /** Moves the keeper's expiry without undoing a renewal that the core has not been told. For the core's thread. */
+    public void setExpiry(KeeperPort keeper, LocalCommand.SetExpiry command, long actNs) {
+        keeper.setExpiry(() -> {
+            long endNs = page.load(StandInPage.LEASE_END_NS);
+            return endNs == leaseEndNs ? command : command.notBefore(endNs, actNs);
+        });
+    }
+
+    public void announce(LocalCommand.AnnounceLease command) {
+        page.announce(command.endNs());
     }
 
     /** Stores to shared memory; never blocks. */
@@ -122,6 +164,9 @@ public final class StandInPort {
             inbox.accept(new StandInChecked(trouble));
             return;
         }
+        if (killedAgents > 0) {
+inbox.accept(new LocalObservation.StandInKilled(killedAgents));
+}
         Threads.start("stand-in-watch", () -> keepRunning(program, inbox));
     }
 

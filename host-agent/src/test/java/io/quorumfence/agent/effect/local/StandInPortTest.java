@@ -1,0 +1,152 @@
+package io.quorumfence.agent.effect.local;
+import java.util.UUID;
+import java.util.Set;
+import java.util.Optional;
+import java.util.Map;
+import java.util.List;
+import java.util.Arrays;
+import java.net.NetworkInterface;
+import java.net.InetAddress;
+import java.net.DatagramSocket;
+import java.net.DatagramPacket;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AfterEach;
+import java.util.function.Predicate;
+import java.time.Duration;
+import java.nio.file.Path;
+import java.io.IOException;
+import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
+import io.quorumfence.model.command.LocalCommand.SetExpiry;
+import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.Ack;
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.StandInBrief;
+import io.quorumfence.wire.StandInCodec;
+import io.quorumfence.wire.DatagramCodec;
+import io.quorumfence.config.Profile;
+import io.quorumfence.config.Member;
+import io.quorumfence.model.CellId;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.model.WatchdogKind;
+import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.model.Terms;
+import io.quorumfence.wire.MacKeys;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PlaneId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.agent.probe.clock.RawClock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** The real stand-in beside this process, which holds the agent's locks and port. The peer has the same address. */
+class StandInPortTest {
+    private static final RawClock CLOCK = new RawClock();
+    private static final long LEASE_NS = Duration.ofMinutes(10).toNanos();
+    private static final HostId SELF = new HostId("h1");
+    private static final HostId PEER = new HostId("h2");
+    private static final PlaneId PLANE = new PlaneId("management");
+    private static final Incarnation LIFE = new Incarnation(7, new UUID(1, 2));
+    private static final MacKeys KEYS = MacKeys.ofHex("5a".repeat(32));
+    private static final Terms TERMS = new Terms(SelfFenceAction.STOP_VMS, LEASE_NS, 4, 6, WatchdogKind.DEVICE, true, 8, 10);
+    private static final CellConfig CELL = new CellConfig(new CellId("lab1"), SELF,
+            List.of(new Member(SELF, Map.of(PLANE, "127.0.0.1"), Optional.empty()), new Member(PEER, Map.of(PLANE, "127.0.0.2"), Optional.empty())),
+            List.of(PLANE), List.of(), Profile.FAST.deadlines(), 1000, Duration.ofSeconds(1), SelfFenceAction.STOP_VMS, WatchdogKind.DEVICE, 0, Duration.ofMinutes(10));
+
+    @TempDir(factory = InMemoryTempDir.class)
+    Path run;
+
+    private final DatagramCodec codec = new DatagramCodec(KEYS, CELL.cell());
+    private DatagramSocket socket;
+    private KeeperPort keeper;
+    private StandInPort port;
+    private Process standIn;
+    private SetExpiry first;
+
+    private void stallOn(String literal) throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "skipped: a raw socket needs root");
+        InetAddress address = InetAddress.getByName(literal);
+        assumeTrue(NetworkInterface.getByInetAddress(address) != null, "skipped: no interface has " + literal);
+        socket = new DatagramSocket(0, address);
+        socket.setSoTimeout(30_000);
+        keeper = KeeperPort.open(new KeeperSpec(run.resolve("none"), run.resolve("keeper"), WatchdogKind.NONE, run, Duration.ofSeconds(2)), CLOCK);
+        long endNs = CLOCK.nowNs() + LEASE_NS;
+        first = new SetExpiry(LIFE.counter(), endNs + TERMS.actNs(), endNs);
+        keeper.setExpiry(first);
+        port = StandInPort.takeOver(run, new StandInCodec(CELL, KEYS, socket.getLocalPort(), any -> address.getAddress()), CLOCK);
+        // Patience 0: it never kills this process.
+        port.brief(new LocalCommand.BriefStandIn(Optional.of(new StandInBrief(LIFE, 1, 1, CELL.hosts(), Set.of(), TERMS, LEASE_NS, TERMS.actNs(), 0, true, List.of()))));
+        standIn = new ProcessBuilder(Natives.program("qf-stand-in").toString(), "--run", run.toString()).start();
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        if (standIn != null) {
+            standIn.destroyForcibly().waitFor();
+            socket.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "::1"})
+    void itAcknowledgesOnThePortOfAStalledAgentAndNotesThat(String address) throws Exception {
+        stallOn(address);
+        AckRequest round = awaitRound(any -> true);
+        long askedNs = CLOCK.nowNs();
+        send(codec.encode(new AckRequest(PEER, SELF, LIFE, HostPhase.JOINED, 5, 0, 0, 1, 1, TERMS)));
+
+        assertThat(await(DatagramCodec.Answer.class, any -> true).ack().kind()).isEqualTo(Ack.Kind.ACKNOWLEDGED);
+        StandInSpoke notes = port.notes().orElseThrow();
+        assertThat(notes.spokeNs()).isGreaterThan(round.sequence());
+        assertThat(notes.peers()).singleElement().matches(peer -> peer.host().equals(PEER) && peer.atNs() > askedNs);
+    }
+
+    @Test
+    void anExpiryFromBeforeTheStallDoesNotUndoItsRenewal() throws Exception {
+        stallOn("127.0.0.1");
+        long sentNs = awaitRound(any -> true).sequence();
+        send(codec.encode(new Ack(PEER, SELF, LIFE.counter(), sentNs, Ack.Kind.ACKNOWLEDGED, 1, 0, 0, 1)));
+        Await.until("renewed", () -> keeper.words().leaseEndNs() == sentNs + LEASE_NS);
+
+        port.setExpiry(keeper, first, TERMS.actNs());
+        assertThat(keeper.words().expiryNs()).isEqualTo(sentNs + LEASE_NS + TERMS.actNs());
+
+        assertThat(port.notes().orElseThrow().leaseEndNs()).isEqualTo(sentNs + LEASE_NS);
+        port.setExpiry(keeper, first, TERMS.actNs());
+        assertThat(keeper.words().expiryNs()).as("an informed core has the last word").isEqualTo(first.expiryNs());
+    }
+
+    @Test
+    void itPublishesAnAnnouncedLease() throws Exception {
+        stallOn("127.0.0.1");
+        long endNs = CLOCK.nowNs() + 2 * LEASE_NS;
+        port.announce(new LocalCommand.AnnounceLease(endNs));
+
+        AckRequest round = awaitRound(request -> request.terms().isOnHold());
+        assertThat(round.sequence() + round.terms().selfNs()).isBetween(endNs, endNs + 1);
+    }
+
+    private void send(byte[] bytes) throws IOException {
+        socket.send(new DatagramPacket(bytes, bytes.length, socket.getLocalSocketAddress()));
+    }
+
+    private AckRequest awaitRound(Predicate<AckRequest> wanted) throws IOException {
+        return await(DatagramCodec.Request.class, found -> wanted.test(found.request())).request();
+    }
+
+    private <T> T await(Class<T> kind, Predicate<T> wanted) throws IOException {
+        for (int i = 0; i < 300; i++) {
+            DatagramPacket packet = new DatagramPacket(new byte[DatagramCodec.MAX_BYTES], DatagramCodec.MAX_BYTES);
+            socket.receive(packet);
+            DatagramCodec.Datagram found = codec.decode(Arrays.copyOf(packet.getData(), packet.getLength()));
+            if (kind.isInstance(found) && wanted.test(kind.cast(found))) {
+                return kind.cast(found);
+            }
+        }
+        throw new AssertionError("the stand-in sent no such datagram");
+    }
+}
