@@ -41,6 +41,7 @@ class ModelTest {
                 "CountsThreeHosts",
                 "PermitTakeover",
                 "PermitStatus",
+                "PermitOldHolder",
                 "PermitOperator",
                 "PermitTwoHostsShell",
                 "LeaseTwoHostsLong",
@@ -207,6 +208,8 @@ class ModelTest {
     static Stream<Arguments> rulesOfProofs() {
         return Stream.of(
                 arguments("PermitTwoHosts", Set.of("ProofWaitsForOff"), "NoStaleKill"),
+                arguments("PermitTakeover", Set.of("IntentOutlivesProof"), "NoStaleKill"),
+                arguments("PermitTakeover", Set.of("OnlyNewestProves"), "OneClaim"),
                 arguments("PermitStatus", Set.of("SecondStatus"), "NeverTwice"),
                 arguments("PermitStatus", Set.of("StatusOfThisLife"), "ProvenIsDead"),
                 arguments("PermitStatus", Set.of("TrustedDevice"), "NeverTwice"),
