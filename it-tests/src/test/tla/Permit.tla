@@ -121,7 +121,7 @@ HolderOver(k) == \E j \in Claims :
 MayPass(k) == claims[k].stage = "CLAIMED" \/ (claims[k].stage = "POWER_INTENT" /\ Off("IntentNotTakenOver"))
 
 (* At any moment: the claimer may be silent, may have restarted, or may hand the claim on itself. *)
-ClaimTakenOver(c, k) ==
+ClaimPassed(c, k) ==
     /\ MayPass(k) /\ claims[k].claimer # c /\ Fit(c, claims[k].suspect)
     /\ claims' = [claims EXCEPT ![k].claimer = c, ![k].claimerLife = boot[c]]
     /\ UNCHANGED <<machine, joined, gone, permits, flight>>
@@ -135,6 +135,8 @@ IntentSuperseded(c, k) ==
     /\ claims' = Append(IF Off("IntentOutlivesProof") THEN [claims EXCEPT ![k].stage = "ABANDONED"] ELSE claims,
                         [claims[k] EXCEPT !.claimer = c, !.claimerLife = boot[c], !.stage = "CLAIMED"])
     /\ UNCHANGED <<machine, joined, gone, permits, flight>>
+
+ClaimTakenOver(c, k) == ClaimPassed(c, k) \/ IntentSuperseded(c, k)
 
 (* A holder of an earlier release does not know that it is superseded. *)
 Leads(k) == ~Superseded(k) \/ "old-holder" \in Rungs \/ Off("OnlyNewestProves")
@@ -359,7 +361,7 @@ Next ==
                         \/ GrantAsked(h) \/ ArrivalAsked(h) \/ VmStarted(h) \/ VmStopped(h) \/ VmsListed(h)
                         \/ StartAsked(h) \/ LateWriteLands(h) \/ PowerLooked(h) \/ DeathConfirmed(h)
                         \/ \E s \in Hosts : ClaimDecided(h, s) \/ VmMoved(s, h)
-                        \/ \E k \in Claims : ClaimTakenOver(h, k) \/ IntentSuperseded(h, k)
+                        \/ \E k \in Claims : ClaimTakenOver(h, k)
                         \/ \E p \in Permits : RedeemAsked(h, p)
     \/ \E k \in Claims : \/ ClaimWithdrawn(k) \/ AbsenceProven(k) \/ FenceBySsh(k) \/ SshFinished(k)
                          \/ PowerIntended(k) \/ RunPower(k) \/ PowerLanded(k) \/ PowerAbandoned(k)
