@@ -79,6 +79,9 @@ public final class SimMain {
                 description = "all callers ask coordinators; without it those of one seed in 32")
         boolean coordinated;
 
+        @Option(names = "--varied", description = "no seed has the install guide's settings; without it every third has")
+        boolean varied;
+
         Schedule.Wish wish() {
             if (hosts != 0 && (hosts < 2 || hosts > 64)) {
                 throw new BadInput("--hosts is 2 to 64, not " + hosts);
@@ -92,7 +95,7 @@ public final class SimMain {
             if (incidents > 1 && story != Story.ANY) {
                 throw new BadInput("a story has its own incidents; leave out --incidents or --story");
             }
-            return new Schedule.Wish(hosts, storages, Optional.ofNullable(profile), story, coordinated, incidents);
+            return new Schedule.Wish(hosts, storages, Optional.ofNullable(profile), story, coordinated, incidents, varied);
         }
     }
 

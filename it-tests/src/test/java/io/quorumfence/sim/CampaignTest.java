@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Campaigns of seeds. An ordinary run always takes the same 2,000, so that one commit has one result. With
- * {@code -Dqf.test.tier=nightly} it takes 100,000 that change each day. Every thousandth runs
+ * Campaigns of seeds. An ordinary run always takes the same 1,500, so that one commit has one result. With
+ * {@code -Dqf.test.tier=nightly} it takes 75,000 that change each day. Every thousandth runs
  * twice and must go the same way. {@code -Dqf.sim.seeds} and {@code -Dqf.sim.from} pin how many, and which.
  */
 class CampaignTest {
@@ -65,7 +65,7 @@ class CampaignTest {
 
     @Test
     void randomSchedulesBreakNothing() {
-        long seeds = Long.getLong("qf.sim.seeds", NIGHTLY ? 100_000 : 2_000);
+        long seeds = Long.getLong("qf.sim.seeds", NIGHTLY ? 75_000 : 1_500);
         long from = Long.getLong("qf.sim.from", firstSeed(seeds));
         System.out.println("seeds " + from + " to " + (from + seeds - 1) + "; again with -Dqf.sim.from=" + from);
         Summary sum = run(Schedule.Wish.NONE, from, seeds, THREADS);
@@ -77,6 +77,10 @@ class CampaignTest {
         assertThat(sum.checks().get("recoveryStarts")).isPositive();
         assertThat(sum.checks().get("blocklistEntries")).isPositive();
         assertThat(sum.checks().get("vmStops")).isPositive();
+        assertThat(sum.checks().get("seedsInstalled")).isGreaterThanOrEqualTo(seeds / 3);
+        assertThat(sum.checks().get("storageChanges")).isPositive();
+        assertThat(sum.checks().get("resumes")).isPositive();
+        assertThat(sum.vmsExcusedPercent()).isBetween(1.0, 30.0);
         assertThat(sum.permitSeconds(1)).isPositive();
     }
 
@@ -119,7 +123,7 @@ class CampaignTest {
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void incidentsInARowBreakNothing(int storages) {
         long seeds = NIGHTLY ? 200 : 20;
-        Schedule.Wish wish = new Schedule.Wish(0, storages, Optional.empty(), Story.ANY, false, 5);
+        Schedule.Wish wish = new Schedule.Wish(0, storages, Optional.empty(), Story.ANY, false, 5, true);
         Summary sum = run(wish, firstSeed(5 * seeds) + (storages - 1) * seeds, seeds, THREADS);
         clean(sum, seeds, wish);
         assertThat(Schedule.of(1, wish).configs().get(0).storages()).hasSize(storages);

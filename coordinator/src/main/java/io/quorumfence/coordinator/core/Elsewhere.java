@@ -92,8 +92,9 @@ final class Elsewhere {
         }
         if (isProvenGone(host, view, record)
                 || record.isOut(host)
+                || !record.members().contains(host)
                 || record.expected().contains(host)) {
-            return Optional.empty(); // one that has yet to come has no more than before anybody added it
+            return Optional.empty(); // a host that has not joined the cell has never had a permit
         }
         long newest = newestCounter(host, view, record);
         Optional<Sight> best = view.sightsOf(host).stream()

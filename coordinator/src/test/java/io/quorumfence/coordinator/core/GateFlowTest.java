@@ -19,6 +19,14 @@ import org.junit.jupiter.api.Test;
 class GateFlowTest {
     private final GateBench bench = new GateBench();
 
+    @Test
+    void aSilentHostThatOnlyTheCoordinatorListsHoldsUpNoStart() {
+        List<HostId> listed = List.of(bench.h1.id, bench.h2.id, bench.h3.id, new HostId("h4"));
+        bench.state = GateState.of(Policies.judgingAtOnce(), Map.of(GateBench.CELL, listed), List.of());
+        bench.vmEnded().ask().hostSays(Word.ABSENT);
+        assertThat(bench.said(GateCommand.AskPermit.class)).isNotEmpty();
+    }
+
     /** Nor does one that was taken out; before anybody added them they could have had as much. */
     @Test
     void aHostThatHasYetToComeHoldsUpNoStart() {

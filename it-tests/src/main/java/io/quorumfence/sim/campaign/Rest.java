@@ -44,7 +44,12 @@ final class Rest {
     private record Wait(long sinceNs, CellRecord record, boolean isExcused) {}
 
     /** Something that the cell has to bring about. */
-    private record Debt(String subject, long allowedNs, Supplier<Optional<Limit>> obstacle, Supplier<String> detail) {}
+    private record Debt(
+            @Nullable VmId vm,
+            String subject,
+            long allowedNs,
+            Supplier<Optional<Limit>> obstacle,
+            Supplier<String> detail) {}
 
     private final SimCell cell;
     private final SimRestarter restarter;
@@ -93,6 +98,7 @@ final class Rest {
             unsettledNs = nowNs;
             return;
         }
+        unsettledNs = isWaiting() ? nowNs : unsettledNs;
         List<Debt> debts = debts(record);
         waits.keySet().retainAll(debts.stream().map(Debt::subject).toList());
         isAnyExcused = false;
@@ -105,6 +111,30 @@ final class Rest {
         }
     }
 
+    /** Whether something is under way that ends by itself, so that the final verdict has to wait for it. */
+    boolean isWaiting() {
+        CellRecord record = cell.oracle.latest();
+        return (record != null && new Obstacles(cell, record).isAnyProofDeferred())
+                || cell.hosts().stream()
+                        .anyMatch(host -> host.freezer.isClosed()
+                                || (host.powered && !host.agent.isResponsive() && !cell.agentsLeftDown.contains(host)));
+    }
+
+    /** The run ends without a verdict on the VMs that are down. */
+    void excuseAll(Limit limit) {
+        cell.oracle.excuses.use(limit, "the cell");
+        down.forEach(vm -> cell.oracle.excuses.use(limit, "the cell", vm));
+    }
+
+    private void excuse(Debt debt, Limit limit) {
+        VmId vm = debt.vm();
+        if (vm == null) {
+            cell.oracle.excuses.use(limit, debt.subject());
+        } else {
+            cell.oracle.excuses.use(limit, debt.subject(), vm);
+        }
+    }
+
     private Wait judge(Debt debt, Wait wait, CellRecord record) {
         long nowNs = cell.time.nowNs();
         long waitedNs = nowNs - wait.sinceNs();
@@ -112,7 +142,7 @@ final class Rest {
         boolean overdue = waitedNs > debt.allowedNs();
         if (overdue && obstacle.isPresent()) {
             isAnyExcused = true;
-            cell.oracle.excuses.use(obstacle.get(), debt.subject());
+            excuse(debt, obstacle.get());
         } else {
             unsettledNs = nowNs;
         }
@@ -126,7 +156,7 @@ final class Rest {
             delay(wait, record)
                     .filter(limit -> waitedNs <= DELAYED_BUDGETS * debt.allowedNs() + operatorNs)
                     .ifPresentOrElse(
-                            limit -> cell.oracle.excuses.use(limit, debt.subject()),
+                            limit -> excuse(debt, limit),
                             () -> cell.oracle.broken(
                                     "I7",
                                     debt.subject() + " " + waitedNs / SimCell.MILLI + " ms after the last fault"
@@ -139,26 +169,11 @@ final class Rest {
     private Optional<Limit> delay(Wait wait, CellRecord record) {
         long latencyNs = cell.faults.longestLatencyNs();
         Deadlines deadlines = cell.host(0).config.deadlines();
-        if (cell.hosts().stream().filter(host -> isFailing(host, wait.record())).count() > 1) {
-            return Optional.of(Limit.OVERLAPPING_FAILURES);
-        }
-        if (latencyNs > deadlines.self().toNanos() / 10) {
-            return Optional.of(Limit.VERY_SLOW_STORAGE);
-        }
         long proposers = cell.hosts().stream()
                 .filter(host -> host.ballotNs > wait.sinceNs())
                 .count();
         boolean busy = proposers > MANY_PROPOSERS || record.version() - wait.record.version() > CHANGES_OF_A_FAILOVER;
         return busy && 16 * latencyNs > deadlines.beat().toNanos() ? Optional.of(Limit.BUSY_RECORD) : Optional.empty();
-    }
-
-    private static boolean isFailing(SimHost host, CellRecord record) {
-        return record.isBarred(host.id)
-                || record.host(host.id)
-                        .filter(entry ->
-                                record.openClaimOn(host.id, entry.incarnation()).isPresent()
-                                        || (!host.powered && !record.isOver(entry)))
-                        .isPresent();
     }
 
     private List<Debt> debts(CellRecord record) {
@@ -179,11 +194,12 @@ final class Rest {
         obstacles
                 .unproven()
                 .forEach(host -> debts.add(new Debt(
-                        host.id + " is dead and not proven", budgetNs, () -> obstacles.ofDead(host), () -> "")));
+                        null, host.id + " is dead and not proven", budgetNs, () -> obstacles.ofDead(host), () -> "")));
         obstacles
                 .members()
-                .filter(host -> host.powered && !obstacles.isLeaving(host) && !obstacles.isWell(host))
+                .filter(host -> host.agent.isResponsive() && !obstacles.isLeaving(host) && !obstacles.isWell(host))
                 .forEach(host -> debts.add(new Debt(
+                        null,
                         host.id + " is up, and is claimed or has no lease",
                         budgetNs + fencingNs(host),
                         () -> obstacles.ofLiving(host),
@@ -202,12 +218,14 @@ final class Rest {
         if (automatic == null) {
             restarter.want(vm, last, record);
             return new Debt(
+                    vm,
                     vm + " has no permit",
                     budgetNs,
                     () -> obstacles.ofVm(vm, last).or(() -> restarter.obstacle(vm)),
                     () -> ": " + restarter.answer(vm));
         }
         return new Debt(
+                vm,
                 vm + " does not run",
                 2 * budgetNs + RECOVERY_WAITS_NS + automatic.guests.orderWaitNs(vm),
                 () -> obstacles.ofVm(vm, last).or(() -> automatic.obstacle(vm, obstacles.destinations())),
@@ -215,7 +233,7 @@ final class Rest {
     }
 
     private boolean runs(VmId vm) {
-        return cell.hosts().stream().anyMatch(host -> host.vms.isRunning(vm))
+        return cell.hosts().stream().anyMatch(host -> host.vms.isRunning(vm) && !host.freezer.isClosed())
                 && (recovery == null || !recovery.guests.is(vm, SimGuests.Condition.PANICKED));
     }
 

@@ -39,7 +39,7 @@ public final class Run {
     /** Resets and reboots start the budget again. So many budgets after the faults, they must have stopped. */
     private static final int RESTLESS_BUDGETS = 20;
     /** Hosts may freeze one after another, each for five minutes. */
-    private static final long FROZEN_NS = 900_000 * SimCell.MILLI;
+    private static final long WAITS_NS = 900_000 * SimCell.MILLI;
 
     private final Schedule schedule;
     public final SimCell cell;
@@ -71,7 +71,7 @@ public final class Run {
 
     public Run(Schedule schedule, boolean tracing) {
         this.schedule = schedule;
-        this.cell = new SimCell(schedule.configs(), schedule.seed(), tracing);
+        this.cell = new SimCell(schedule.configs(), schedule.seed(), tracing, schedule.spareStorages());
         recovery = schedule.recovers() ? new SimRecovery(cell) : null;
         rest = new Rest(cell, recovery);
     }
@@ -106,6 +106,10 @@ public final class Run {
         Map<String, Integer> checks = new LinkedHashMap<>();
         checks.put("seedsJudged", endsWithQuorum ? 1 : 0);
         checks.put("vmsJudged", endsWithQuorum ? cell.oracle.fates.lastHosts().size() : 0);
+        checks.put("vms", cell.oracle.fates.lastHosts().size());
+        checks.put("vmsExcused", cell.oracle.excuses.vms());
+        checks.put("seedsInstalled", schedule.installed() ? 1 : 0);
+        checks.put("storageChanges", cell.hosts().stream().anyMatch(host -> !host.config.storages().equals(host.first.storages())) ? 1 : 0);
         checks.put("comebacks", rest.comebacks());
         checks.put("seedsWithRecovery", recovery == null ? 0 : 1);
         checks.put("recoveryStarts", recovery == null ? 0 : recovery.starts);
@@ -148,7 +152,7 @@ public final class Run {
         cell.powerOnAll();
         openGates();
         if (recovery != null) {
-            recovery.owners.setups = vm -> OwnerDraw.setup(schedule.seed(), vm);
+            recovery.owners.setups = vm -> OwnerDraw.setup(schedule, vm);
             HealthDraw.setPolicies(schedule.seed(), recovery.guests);
             startCoordinators(recovery);
         }
@@ -167,11 +171,12 @@ public final class Run {
             return;
         }
         comeToRest(false);
-        if (!isOver()
-                && rest.isAnyExcused()
-                && obstacle()
-                        .filter(limit -> limit != Limit.MEMBER_LIST_OUTDATED)
-                        .isEmpty()) {
+        if (!isOver() && !cell.agentsLeftDown.isEmpty()) {
+            cell.hosts().forEach(host -> host.agent.start());
+            cell.agentsLeftDown.clear();
+            comeToRest(false);
+        }
+        if (!isOver() && rest.isAnyExcused() && obstacle().isEmpty()) {
             rest.operatorStepsIn();
             comeToRest(true);
         }
@@ -202,17 +207,17 @@ public final class Run {
     private void comeToRest(boolean withOperator) {
         SimOperators operator = new SimOperators(cell);
         long beganNs = cell.time.nowNs();
-        long frozenNs = 0;
+        long waitedNs = 0;
         for (long spentNs = 0; !isOver() && !rest.isReached(); spentNs += LOOK_NS) {
             if (withOperator && spentNs % OPERATOR_EVERY_NS == 0) {
                 operator.resolve();
             }
             cell.time.runUntil(beganNs + spentNs + LOOK_NS);
-            frozenNs += cell.hosts().stream().anyMatch(host -> host.freezer.waits()) ? LOOK_NS : 0;
+            waitedNs += rest.isWaiting() ? LOOK_NS : 0;
             if (spentNs > cell.budgetNs() && obstacle().equals(Optional.of(Limit.SLOW_STORAGE_WITHOUT_PEERS))) {
-                cell.oracle.excuses.use(Limit.SLOW_STORAGE_WITHOUT_PEERS, "the cell");
+                rest.excuseAll(Limit.SLOW_STORAGE_WITHOUT_PEERS);
                 return;
-            } else if (spentNs - Math.min(frozenNs, FROZEN_NS) > RESTLESS_BUDGETS * cell.budgetNs()) {
+            } else if (spentNs - Math.min(waitedNs, WAITS_NS) > RESTLESS_BUDGETS * cell.budgetNs()) {
                 cell.oracle.broken("I7", "the cell does not come to rest");
             }
         }
@@ -222,7 +227,7 @@ public final class Run {
     private void startCoordinators(SimRecovery automatic) {
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 31 + 13);
         SimPlanner first = automatic.startCoordinator();
-        boolean two = aside.nextBoolean();
+        boolean two = schedule.installed() ? aside.nextInt(5) == 0 : aside.nextBoolean();
         if (two) {
             automatic.startCoordinator();
         }

@@ -87,6 +87,11 @@ public final class Summary {
         return excuses;
     }
 
+    /** The share of VMs that needed an excuse. */
+    public double vmsExcusedPercent() {
+        return Math.round(1_000.0 * checks.getOrDefault("vmsExcused", 0L) / Math.max(1, checks.getOrDefault("vms", 0L))) / 10.0;
+    }
+
     public long falseFences() {
         return falseFences;
     }
@@ -172,6 +177,7 @@ public final class Summary {
         json.put("proofs", proofs);
         json.put("checks", checks);
         json.put("excuses", excuses);
+        json.put("vmsExcusedPercent", vmsExcusedPercent());
         json.put("violations", violations);
         json.put("falseFences", falseFences);
         json.put("fingerprint", Long.toHexString(fingerprint));

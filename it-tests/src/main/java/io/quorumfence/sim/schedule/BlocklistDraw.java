@@ -14,7 +14,7 @@ public final class BlocklistDraw {
 
     public static void apply(Schedule schedule, SimCell cell) {
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 31 + SALT);
-        if (schedule.story() != Story.ANY || aside.nextInt(ONE_IN) != 0) {
+        if (schedule.story() != Story.ANY || aside.nextInt(schedule.installed() ? ONE_IN / 2 : ONE_IN) != 0) {
             return;
         }
         cell.ceph.turnOn();

@@ -30,7 +30,7 @@ public final class DiskDraw {
     /** Returns when the faults end. They may outlast the schedule's own, because a stop takes longer than a fence. */
     public static long apply(Schedule schedule, SimCell cell) {
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 31 + SALT);
-        if (schedule.story() != Story.ANY || aside.nextInt(ONE_IN) != 0) {
+        if (schedule.story() != Story.ANY || aside.nextInt(schedule.installed() ? ONE_IN / 2 : ONE_IN) != 0) {
             return schedule.faultsUntilNs();
         }
         long untilNs = Math.max(schedule.faultsUntilNs(), LONGEST_NS);

@@ -114,7 +114,13 @@ public record Fault(Kind kind, long atNs, long forNs, int host, int other, Optio
         /** Somebody starts every definition that the host has stored; only where a hook asks. */
         STORED_START,
         /** An operator puts all hosts on hold for {@code other} ms; 0 releases them. */
-        HOLD
+        HOLD,
+        /** Its agent ends, and is not started when the faults end. */
+        AGENT_STAYS_AWAY,
+        /** Its agent hangs on the system disk, and cannot be killed. */
+        AGENT_HANGS,
+        /** An operator replaces the first {@code other} quorum storages. */
+        STORAGE_CHANGE
     }
 
     @Override

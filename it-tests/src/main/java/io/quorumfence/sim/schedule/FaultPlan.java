@@ -104,6 +104,11 @@ final class FaultPlan {
         anything(at);
     }
 
+    List<Fault> incident(long startNs) {
+        anything(startNs);
+        return faults;
+    }
+
     private void anything(long start) {
         int victim = host();
         if (random.nextInt(8) > 0) {

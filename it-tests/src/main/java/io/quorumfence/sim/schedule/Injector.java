@@ -7,6 +7,7 @@ import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimMove;
 import io.quorumfence.sim.world.SimOperators;
 import io.quorumfence.sim.world.SimStorage;
+import io.quorumfence.sim.world.SimStorageOperator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -53,7 +54,9 @@ public final class Injector {
             host.vms.release();
             host.keeper.resume();
             host.agent.spare();
-            host.agent.start();
+            if (!cell.agentsLeftDown.contains(host)) {
+                host.agent.start();
+            }
             operators.putBack(host);
         }
         if (active > 0) {
@@ -85,6 +88,12 @@ public final class Injector {
                 host.agent.kill(fault.other());
                 host.after(fault.forNs(), host.agent::start);
             }
+            case AGENT_STAYS_AWAY -> {
+                cell.agentsLeftDown.add(host);
+                host.agent.stop();
+            }
+            case STORAGE_CHANGE -> new SimStorageOperator(cell, fault.other()).work();
+            case AGENT_HANGS -> host.agent.hangOnDisk(fault.forNs());
             case JVM_PAUSE -> host.agent.pause(fault.forNs(), fault.other());
             case FREEZE -> host.freeze(fault.forNs(), fault.other() > 0);
             case KEEPER_STOP -> {

@@ -31,7 +31,7 @@ final class OutageDraw {
     }
 
     /** The ports go down within {@code downNs}, and after {@code forNs} they return within {@code upNs}. */
-    private static List<Fault> outage(
+    static List<Fault> outage(
             SplittableRandom random, int hosts, long atNs, long downNs, long forNs, long upNs) {
         return IntStream.range(0, hosts)
                 .mapToObj(host -> new Fault(

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param tailNs how long the run goes on at least after that, for hosts that are still to come back
  * @param shortOutages whether it has outages close to the lease, which need fine timers and working SSH
  * @param recovers whether the recovery planner restarts VMs, and no caller asks
+ * @param installed whether the cell has the settings of the install guide
  * @param coordinated whether callers ask coordinators for sure, not only in some of the seeds
  */
 public record Schedule(
@@ -46,7 +47,7 @@ public record Schedule(
         Story story,
         boolean coordinated,
         boolean shortOutages,
-        boolean recovers) {
+        boolean recovers, boolean installed) {
     public static final long FINE_TICK_NS = 100 * SimCell.MILLI;
 
     /** Every host has joined and its VM runs. */
@@ -60,9 +61,10 @@ public record Schedule(
      * What a caller may pin; 0 or empty leaves it to the seed.
      *
      * @param incidents how many follow each other in a schedule of {@link Story#ANY}, at least 1
+     * @param varied whether every seed draws its settings, so that none has those of the install guide
      */
     public record Wish(
-            int hosts, int storages, Optional<Profile> profile, Story story, boolean coordinated, int incidents) {
+            int hosts, int storages, Optional<Profile> profile, Story story, boolean coordinated, int incidents, boolean varied) {
         public static final Wish NONE = new Wish(0, Optional.empty(), Story.ANY);
 
         public Wish(int hosts, Optional<Profile> profile, Story story) {
@@ -70,7 +72,11 @@ public record Schedule(
         }
 
         public Wish(int hosts, Optional<Profile> profile, Story story, boolean coordinated) {
-            this(hosts, 0, profile, story, coordinated, 1);
+            this(hosts, 0, profile, story, coordinated, 1, false);
+        }
+
+        private boolean allowsInstalled() {
+            return equals(new Wish(hosts, Optional.empty(), Story.ANY));
         }
 
         /** The options that pin the same, for a replay. */
@@ -80,6 +86,7 @@ public record Schedule(
             pins += storages == 0 ? "" : " --storages " + storages;
             pins += incidents == 1 ? "" : " --incidents " + incidents;
             pins += story == Story.ANY ? "" : " --story " + word(story);
+            pins += varied ? " --varied" : "";
             return pins + (coordinated ? " --coordinators" : "");
         }
 
@@ -89,6 +96,15 @@ public record Schedule(
     }
 
     public static Schedule of(long seed, Wish wish) {
+        return seed % 3 == 0 && wish.allowsInstalled() ? new InstalledDraw(seed, wish.hosts()).draw() : varied(seed, wish);
+    }
+
+    /** How many storages its change of storages adds. */
+    public int spareStorages() {
+        return faults.stream().filter(fault -> fault.kind() == Fault.Kind.STORAGE_CHANGE).mapToInt(Fault::other).sum();
+    }
+
+    private static Schedule varied(long seed, Wish wish) {
         SplittableRandom random = new SplittableRandom(seed);
         boolean any = wish.story() == Story.ANY;
         ExtraPlan extra = new ExtraPlan(seed);
@@ -132,13 +148,12 @@ public record Schedule(
             faults = Stream.concat(faults.stream(), ailments.stream()).toList();
             until = Math.max(until, HealthDraw.endNs(ailments));
         }
-        long tail = simple ? Math.max(0, pausesEndNs(faults) - until) : 0;
         return new Schedule(
                 seed,
                 configs,
                 List.copyOf(faults),
                 until,
-                tail,
+simple ? Math.max(0, pausesEndNs(faults) - until) : 0,
                 1 + random.nextInt(hosts),
                 any && random.nextInt(3) == 0 && !ordinary && !failover.recovers,
                 any && random.nextInt(8) == 0 && !ordinary,
@@ -146,7 +161,7 @@ public record Schedule(
                 wish.story(),
                 wish.coordinated(),
                 shortOutages,
-                failover.recovers);
+                failover.recovers, false);
     }
 
     public Schedule with(List<Fault> fewer) {
@@ -163,7 +178,7 @@ public record Schedule(
                 story,
                 coordinated,
                 shortOutages,
-                recovers);
+recovers, installed);
     }
 
     /** A paused agent decides nothing, nor does a host without power; the cell has its time from when they are back. */
@@ -176,7 +191,7 @@ public record Schedule(
     }
 
     /** When the last one ends of those that do. */
-    private static long endNs(Stream<Fault> faults) {
+    static long endNs(Stream<Fault> faults) {
         return faults.filter(fault -> fault.forNs() != Fault.FOR_GOOD)
                 .mapToLong(fault -> fault.atNs() + fault.forNs())
                 .max()

@@ -37,11 +37,14 @@ public final class StandInDraw {
         return all;
     }
 
-    /** Some cells have no stand-ins. In some, each host changes between this release and one without. */
+    /** Some cells have no stand-ins, or older agents beside them. In some, hosts change to a release without one. */
     public static void apply(Schedule schedule, SimCell cell) {
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 41 + SALT);
-        int kind = schedule.story() == Story.ANY ? aside.nextInt(ONE_IN) : ONE_IN;
+        int kind = schedule.story() == Story.ANY && !schedule.installed() ? aside.nextInt(ONE_IN) : ONE_IN;
         cell.standIns &= kind != 0;
+        if (kind == 2) {
+            cell.hosts().forEach(host -> host.standIn.nextAgentReadsNoNotes = aside.nextBoolean());
+        }
         if (kind != 1) {
             return;
         }

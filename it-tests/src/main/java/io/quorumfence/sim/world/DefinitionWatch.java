@@ -43,7 +43,7 @@ final class DefinitionWatch {
                     .filter(other -> !other.equals(spec.vm()))
                     .flatMap(other -> recovery.domains(host).running(other).stream())
                     .filter(other -> uses(other, spec.disk()) || uses(spec, other.disk()))
-                    .forEach(other -> judge(on, "DISK", history.from(other.vm(), DefinitionWatch::isRun), start));
+                    .forEach(other -> judge(on, spec.vm(), "DISK", history.from(other.vm(), DefinitionWatch::isRun), start));
         }
     }
 
@@ -100,17 +100,17 @@ final class DefinitionWatch {
     /** A block job makes a start wrong only once it has switched the disk, but its beginning is warning enough. */
     private void judge(SimHost on, VmSpec spec, List<VmChange> later, String start) {
         if (later.stream().anyMatch(change -> change.endsTheWish() || !change.spec.equals(spec))) {
-            judge(on, later.get(later.size() - 1).endsTheWish() ? "OWNER" : "DEFINITION", later, start);
+            judge(on, spec.vm(), later.get(later.size() - 1).endsTheWish() ? "OWNER" : "DEFINITION", later, start);
         }
     }
 
-    private void judge(SimHost on, String invariant, List<VmChange> warnings, String start) {
+    private void judge(SimHost on, VmId vm, String invariant, List<VmChange> warnings, String start) {
         warnings.stream()
                 .filter(change -> change.isKnownTo(on))
                 .findFirst()
                 .ifPresentOrElse(
                         change -> cell.oracle.broken(invariant, start + " in spite of " + change),
-                        () -> cell.oracle.excuses.use(Limit.CATALOG_BEHIND, start));
+                        () -> cell.oracle.excuses.use(Limit.CATALOG_BEHIND, start, vm));
     }
 
     private static boolean isRun(VmChange change) {

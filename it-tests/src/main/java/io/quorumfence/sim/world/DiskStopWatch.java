@@ -124,7 +124,7 @@ final class DiskStopWatch {
             stops++;
             cell.oracle.stops.stopped++;
             if (justified.contains(new Place(host, vm))) {
-                cell.oracle.excuses.use(Limit.DISK_LOST, "stop of " + vm + " on " + host.id);
+                cell.oracle.excuses.use(Limit.DISK_LOST, "stop of " + vm + " on " + host.id, vm);
             } else {
                 cell.oracle.stops.needless++;
                 cell.oracle.broken("STOP", vm + " on " + host.id + " stopped for its disk, and no rule required it");

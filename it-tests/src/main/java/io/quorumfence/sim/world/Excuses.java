@@ -1,4 +1,5 @@
 package io.quorumfence.sim.world;
+import io.quorumfence.model.VmId;
 
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -11,6 +12,8 @@ public final class Excuses {
     private final SimCell cell;
     private final Map<Limit, Set<String>> subjects = new EnumMap<>(Limit.class);
 
+    private final Set<VmId> vms = new HashSet<>();
+
     Excuses(SimCell cell) {
         this.cell = cell;
     }
@@ -19,6 +22,17 @@ public final class Excuses {
         if (subjects.computeIfAbsent(limit, key -> new HashSet<>()).add(subject)) {
             cell.trace.note(cell.time.nowNs(), "~~~ excused as " + limit.code() + ": " + subject);
         }
+    }
+
+    /** An excuse for a VM that is stopped, stays down or restarts as it was earlier. */
+    public void use(Limit limit, String subject, VmId vm) {
+        vms.add(vm);
+        use(limit, subject);
+    }
+
+    /** How many VMs needed an excuse. */
+    public int vms() {
+        return vms.size();
     }
 
     public Map<String, Integer> counts() {

@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+
 import io.quorumfence.config.Hook;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Beat;
@@ -66,13 +67,14 @@ public final class Obstacles {
         Incarnation life = host.tmpfs.life;
         return life != null
                 && host.holdsLease()
+                && host.agent.isResponsive()
                 && record.standingClaimOn(host.id, life).isEmpty()
                 && !record.isBarred(host.id);
     }
 
     public static boolean hasStorageMajority(SimCell cell) {
-        long usable = cell.storages().stream().filter(one -> !one.isOld()).count();
-        return 2 * usable > cell.storages().size();
+        long usable = cell.quorumStorages().stream().filter(one -> !one.isOld()).count();
+        return 2 * usable > cell.quorumStorages().size();
     }
 
     /** What stops all work of the cell. */
@@ -84,11 +86,9 @@ public final class Obstacles {
         if (up.stream().allMatch(host -> record.isNewcomer(host.id))) {
             return Optional.of(Limit.TOO_FEW_HOSTS);
         }
-        if (up.stream().anyMatch(this::hasOutdatedList)) {
-            return Optional.of(Limit.MEMBER_LIST_OUTDATED);
-        }
         long counted = members().filter(this::isCounted).count();
-        boolean alone = 2 * up.stream().filter(this::isCounted).count() <= counted;
+        boolean alone = 2 * up.stream().filter(this::isCounted).count() <= counted
+                && (Reach.hasLivingMajority(record) || !up.stream().allMatch(SimHost::holdsLease));
         // Hosts that lost their leases join one at a time, and each lease may end before the next host has joined.
         boolean lapsed = cell.time.nowNs() - cell.oracle.stops.lapsedNs < cell.budgetNs();
         return when((alone || lapsed) && isStorageTooSlowForALease(), Limit.SLOW_STORAGE_WITHOUT_PEERS);
@@ -97,8 +97,9 @@ public final class Obstacles {
     /** Whether some host cannot both renew by storage and change the record. */
     private boolean isStorageTooSlowForALease() {
         return members()
-                .anyMatch(host -> cell.faults.renewalNs(host)
-                        >= host.config.deadlines().self().toNanos());
+                .anyMatch(host -> host.powered
+                        && cell.faults.renewalNs(host)
+                                >= host.config.deadlines().self().toNanos());
     }
 
     private boolean isProvenOver(SimHost host) {
@@ -110,17 +111,17 @@ public final class Obstacles {
                         .filter(host -> host == last || mayHave(host, vm))
                         .flatMap(host -> ofDead(host).stream())
                         .findFirst())
-                .or(() -> when(
-                        cell.hosts().stream()
-                                .anyMatch(host ->
-                                        !host.powered && !record.members().contains(host.id)),
-                        Limit.SILENT_NON_MEMBER))
+                .or(() -> members()
+                        .filter(host -> host.powered && proof(host).isEmpty())
+                        .flatMap(host -> absence(host).filter(limit -> host == last || mayHave(host, vm)).stream())
+                        .findFirst())
                 .or(() -> when(
                         cell.ceph.isStorageTooSlow()
                                 && members().anyMatch(host -> !cell.ceph.lists(host) && isProvenOver(host)),
                         Limit.BLOCKLIST_TIMEOUT))
                 .or(() -> when(outlived(vm).findAny().isPresent(), Limit.PERMIT_OUTLIVES_VM))
-                .or(() -> isWell(last) || !last.powered ? Optional.empty() : ofLiving(last))
+                .or(() ->
+                        isWell(last) || !last.powered || absence(last).isPresent() ? Optional.empty() : ofLiving(last))
                 .or(() -> when(
                         members()
                                 .filter(host -> host.powered)
@@ -149,33 +150,86 @@ public final class Obstacles {
 
     /** Why a host with power has no lease, or stays under a claim. */
     public Optional<Limit> ofLiving(SimHost host) {
-        return ofCell().or(() -> when(isHeldByDeadHost(host), Limit.POWER_INTENT_OPEN))
-                .or(() -> when(isStranded(host), Limit.CLAIMED_BY_DEAD_HOST))
+        return ofCell().or(() -> absence(host))
+                .or(() -> when(isHeldByDeadHost(host), Limit.POWER_INTENT_OPEN))
                 .or(() -> when(isLatchedWithVm(host), Limit.VM_ON_LATCHED_HOST))
-                .or(() -> when(isOutpaced(host), Limit.OUTPACED_HOST))
                 .or(() -> when(record.isNewcomer(host.id) && isRemovedHostBeingPoweredOff(), Limit.POWER_INTENT_OPEN))
                 .or(() -> record.isNewcomer(host.id)
                         ? unproven().flatMap(dead -> ofDead(dead).stream()).findFirst()
                         : Optional.empty());
     }
 
+    /** Why a host with power can neither vote nor answer for its VMs. */
+    private Optional<Limit> absence(SimHost host) {
+        return when(!host.agent.isResponsive(), Limit.AGENT_STALLED)
+                .or(() -> when(
+                        host.freezer.isClosed() && !cell.oracle.stops.reach.mayResume(host, record), Limit.FROZEN));
+    }
+
+    /** Whether the proof of a dead host waits for a time that will pass. */
+    public boolean isAnyProofDeferred() {
+        return unproven().anyMatch(dead -> deferral(dead).isPresent());
+    }
+
+    /** Peers count a dead host's hold or long lease from when they read it: at the end of the last fault or earlier. */
+    private Optional<Limit> deferral(SimHost dead) {
+        long calmNs = cell.time.nowNs() - cell.disturbedNs();
+        List<SimHost> awake =
+                members().filter(host -> host.agent.isResponsive()).toList();
+        if (awake.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean held = calmNs < cell.oracle.operators.longestHoldNs
+                && (published(dead).anyMatch(terms -> terms.isOnHold() && calmNs < terms.selfNs())
+                        || awake.stream()
+                                .flatMap(this::published)
+                                .anyMatch(terms -> terms.isOnHold() && !terms.isAlone()));
+        boolean lone = cell.oracle.stops.wasAlone(dead)
+                && calmNs < dead.config.deadlines().alone().toNanos();
+        return when(lone, Limit.LAST_HOST)
+                .or(() -> when(held, Limit.ON_HOLD))
+                .or(() -> when(awake.stream().anyMatch(host -> host.freezer.awaits(dead)), Limit.FROZEN));
+    }
+
+    private Stream<Terms> published(SimHost host) {
+        return Stream.concat(
+                beats(host).map(Beat::terms),
+                Stream.ofNullable(cell.oracle.sightings.lastWord(host.index)).map(AckRequest::terms));
+    }
+
+    /** Whether a fence device that is asked without delay tells a judge that the host is off. That needs no votes. */
+    private boolean isReportedOff(SimHost dead, List<SimHost> judges) {
+        return dead.config.ladder().of(dead.id).power().after().isZero()
+                && judges.stream().anyMatch(judge -> isWell(judge) && seesOff(judge, dead));
+    }
+
+    /** A host that joined and died before its first beat has told nobody to read of that incarnation. */
+    private boolean seesOff(SimHost judge, SimHost dead) {
+        CellRecord known = judge.tmpfs.applied;
+        return known != null && known.isJoined(dead.id, life(dead).orElseThrow()) && cell.power.reportsOff(judge, dead);
+    }
+
     /** Why a host without power is not proven. */
     public Optional<Limit> ofDead(SimHost dead) {
         List<SimHost> judges = members()
-                .filter(host -> host.powered && !host.config.reaction().shadow())
+                .filter(host -> host.powered
+                        && !host.config.reaction().shadow()
+                        && absence(host).isEmpty())
                 .filter(host -> isWell(host)
-                        || !(isStranded(host)
-                                || isLatchedWithVm(host)
+                        || !(isLatchedWithVm(host)
                                 || isHeldByDeadHost(host)
                                 || (isLeaving(host)
                                         && (!host.tmpfs.joined || host.tmpfs.isLatched(host.keeper.latched())))
                                 || record.isNewcomer(host.id)))
                 .toList();
+        if (isReportedOff(dead, judges)) {
+            return ofCell().or(() -> when(isStormLimitReached(dead), Limit.STORM_LIMIT));
+        }
+        boolean provable = judges.stream().allMatch(judge -> seesOff(judge, dead));
         long up = members()
                 .filter(host -> host.powered && (isWell(host) || !record.isNewcomer(host.id)))
                 .count();
-        Optional<Limit> always = ofCell().or(() -> when(2L * judges.size() < up + 1, Limit.TOO_FEW_HOSTS))
-                .or(() -> when(isHeldByDeadHost(dead), Limit.POWER_INTENT_OPEN));
+        Optional<Limit> always = ofCell().or(() -> when(2L * judges.size() < up + 1, Limit.TOO_FEW_HOSTS));
         if (always.isPresent() || cell.oracle.operators.isConfirmed(life(dead).orElseThrow())) {
             return always;
         }
@@ -184,12 +238,12 @@ public final class Obstacles {
                 .count();
 
         return when(2L * judges.size() < voters, Limit.TOO_FEW_HOSTS)
-                .or(() -> when(holdsDeadHost(dead), Limit.POWER_INTENT_OPEN))
-                .or(() -> when(!hasPromisedEnd(dead), Limit.NO_END_PROMISED))
-                .or(() -> when(countedSets(dead).anyMatch(Set.of(dead.id)::equals), Limit.LAST_HOST))
+                .or(() -> when(!hasPromisedEnd(dead) && !provable, Limit.NO_END_PROMISED))
+                .or(() -> when(countedSets(dead).anyMatch(Set.of(dead.id)::equals) && !provable, Limit.LAST_HOST))
                 .or(() ->
                         when(countedSets(dead).anyMatch(counted -> hasMajority(counted, judges)), Limit.TOO_FEW_HOSTS))
-                .or(() -> when(isStormLimitReached(dead), Limit.STORM_LIMIT));
+                .or(() -> when(isStormLimitReached(dead), Limit.STORM_LIMIT))
+                .or(() -> deferral(dead));
     }
 
     /** Whether the storage is so slow that the host's hook may refuse any start. */
@@ -215,23 +269,25 @@ public final class Obstacles {
     }
 
     private boolean isCounted(SimHost host) {
-        return !record.gone().contains(host.id);
+        return record.counted().contains(host.id);
     }
 
     private boolean hasEnded(SimHost host) {
-        return proof(host)
+        return hasEnded(host.id, record);
+    }
+
+    static boolean hasEnded(HostId host, CellRecord record) {
+        return record.host(host)
+                .flatMap(entry -> record.standingClaimOn(host, entry.incarnation()))
+                .filter(Claim::isProven)
                 .filter(claim -> claim.isOwnWord()
                         || END_AN_INCARNATION.contains(
                                 claim.proof().orElseThrow().rung()))
                 .isPresent();
     }
 
-    private boolean hasOutdatedList(SimHost host) {
-        return !host.config.hosts().containsAll(record.members());
-    }
-
     private Stream<Beat> beats(SimHost host) {
-        return cell.storages().stream().filter(one -> !one.isOld()).flatMap(one -> one.beat(host.id).stream());
+        return cell.quorumStorages().stream().filter(one -> !one.isOld()).flatMap(one -> one.beat(host.id).stream());
     }
 
     private boolean mayHave(SimHost host, VmId vm) {
@@ -251,14 +307,14 @@ public final class Obstacles {
                 beats.stream().filter(beat -> promises(dead, beat.terms())).toList();
         long newest = promising.stream().mapToLong(Beat::sequence).max().orElse(0);
         Sightings heard = cell.oracle.sightings;
-        boolean promisedBeforeLatch = cell.storages().stream()
+        boolean promisedBeforeLatch = cell.quorumStorages().stream()
                 .flatMap(storage -> storage.lastJoined(dead.id).stream())
                 .filter(beat -> beat.incarnation().equals(life))
                 .max(Comparator.comparingLong(Beat::sequence))
                 .map(beat -> promises(dead, beat.terms())
                         && !takesBack(dead, heard.lastJoinedWord(dead.index), beat.sequence()))
                 .orElse(true);
-        return 2 * promising.size() > cell.storages().size()
+        return 2 * promising.size() > cell.quorumStorages().size()
                 && promisedBeforeLatch
                 && beats.stream().noneMatch(beat -> beat.sequence() > newest)
                 && !takesBack(dead, heard.lastWord(dead.index), newest);
@@ -306,39 +362,13 @@ public final class Obstacles {
     private boolean isHeldByDeadHost(SimHost host) {
         return intents()
                 .anyMatch(claim -> claim.suspect().equals(host.id)
-                        && !cell.host(claim.claimer()).powered
+                        && !cell.host(claim.claimer()).agent.isResponsive()
                         && isCounted(cell.host(claim.claimer())));
     }
 
     /** A removed host cannot end the intent by joining again, and a new host waits for its proof. */
     private boolean isRemovedHostBeingPoweredOff() {
         return intents().anyMatch(claim -> isLeaving(cell.host(claim.suspect())));
-    }
-
-    private boolean holdsDeadHost(SimHost dead) {
-        return intents().anyMatch(claim -> claim.claimer().equals(dead.id) && !cell.host(claim.suspect()).powered);
-    }
-
-    /** No lease under a dead host's claim, and no action that would end the incarnation (decision 0004). */
-    private boolean isStranded(SimHost host) {
-        Incarnation life = host.tmpfs.life;
-        return life != null
-                && !host.keeper.isBounded()
-                && !host.holdsLease()
-                && record.openClaimOn(host.id, life)
-                        .filter(claim -> !cell.host(claim.claimer()).powered)
-                        .isPresent();
-    }
-
-    /** It alone has slow storage, and the others claim it and withdraw faster than it can decide its join. */
-    private boolean isOutpaced(SimHost host) {
-        long ownNs = cell.faults.renewalNs(host);
-        long withdrawn = record.claims().stream()
-                .filter(claim -> claim.suspect().equals(host.id) && claim.stage() == ClaimStage.WITHDRAWN)
-                .count();
-        return !host.holdsLease()
-                && withdrawn > 2
-                && members().allMatch(other -> other == host || 2 * cell.faults.renewalNs(other) < ownNs);
     }
 
     /** Its action stops no VM, and no reset is due. */

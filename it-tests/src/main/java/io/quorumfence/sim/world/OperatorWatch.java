@@ -30,6 +30,9 @@ public final class OperatorWatch {
     /** A mistake of theirs has come true: what follows is no promise. */
     public boolean excused;
 
+    /** The longest hold that was ordered. No published hold is an excuse for longer. */
+    long longestHoldNs;
+
     OperatorWatch(SimCell cell, Oracle oracle) {
         this.cell = cell;
         this.oracle = oracle;
@@ -63,6 +66,10 @@ public final class OperatorWatch {
     boolean awaitsRelease(SimHost host) {
         return host.config.rejoin() == Rejoin.OPERATOR && host.tmpfs.barriers.contains(EVERY_VM);
     }
+
+    void holds(long forNs) {
+longestHoldNs = Math.max(longestHoldNs, forNs);
+}
 
     void errs(Incarnation life) {
         mistaken.add(life);

@@ -18,6 +18,8 @@ public final class Sightings {
     private final long[][] heard;
     /** The newest request that reached a peer, whatever it was to it. */
     private final long[][] request;
+    /** The last request that a witness heard. It outlasts its host. */
+    private final long[][] lastHeard;
     /** The last moment at which a witness had just seen it: a storage majority or a host majority. */
     private final long[] last;
 
@@ -42,6 +44,7 @@ public final class Sightings {
         landed = new long[hosts][storages];
         heard = new long[hosts][hosts];
         request = new long[hosts][hosts];
+        lastHeard = new long[hosts][hosts];
         last = new long[hosts];
         since = new long[hosts];
         visible = new long[hosts];
@@ -88,6 +91,7 @@ public final class Sightings {
         sign(host, sentNs, terms);
         request[host][by] = Math.max(request[host][by], sentNs);
         if (byWitness) {
+lastHeard[host][by] = sentNs;
             note(host, heard[host], by, sentNs, nowNs);
         }
     }
@@ -112,7 +116,7 @@ public final class Sightings {
         return lastJoinedWord[host];
     }
 
-    /** The longest time from a last sign to a proof by time under any terms that were published, without drift. */
+    /** The longest time from a last sign to a proof by time under any published terms, without drift or holds. */
     long longestTakeoverNs() {
         return longestTakeoverNs;
     }
@@ -135,8 +139,9 @@ public final class Sightings {
     }
 
     private void sign(int host, long sentNs, Terms terms) {
+        long leaseNs = terms.isOnHold() ? 0 : terms.selfNs();
         longestTakeoverNs =
-                Math.max(longestTakeoverNs, terms.selfNs() + terms.actNs() + 2 * terms.watchdogNs() + terms.marginNs());
+                Math.max(longestTakeoverNs, leaseNs + terms.actNs() + 2 * terms.watchdogNs() + terms.marginNs());
         if (sentNs >= any[host]) {
             // Of two that were sent at one moment, the one that arrives last may be the older.
             selfNs[host] = sentNs > any[host] ? terms.selfNs() : Math.max(selfNs[host], terms.selfNs());
@@ -158,6 +163,10 @@ public final class Sightings {
             visible[host] = nowNs;
         }
     }
+
+    long lastHeard(int host, int by) {
+return lastHeard[host][by];
+}
 
     /** The last sign of any kind. */
     public long any(int host) {

@@ -1,4 +1,7 @@
 package io.quorumfence.sim.world;
+import io.quorumfence.record.StorageList;
+import java.util.HashSet;
+import java.util.Set;
 
 import io.quorumfence.agent.core.AgentCore;
 import io.quorumfence.agent.core.AgentState;
@@ -73,6 +76,9 @@ public final class SimCell {
 
     /** Null where callers ask for the VMs. */
     public @Nullable SimRecovery recovery;
+
+    /** Hosts whose agent is started only after the cell has been judged without it. */
+    public final Set<SimHost> agentsLeftDown = new HashSet<>();
 
     private long disturbedNs;
     private int activeFaults;
@@ -160,6 +166,16 @@ public final class SimCell {
 
     public List<SimStorage> storages() {
         return storages;
+    }
+
+    /** The storages that the newest record names. */
+    List<SimStorage> quorumStorages() {
+        CellRecord record = oracle.latest();
+        if (storages.size() == any.storages().size()) {
+            return storages;
+        }
+        List<StorageId> named = record == null ? any.storageIds() : StorageList.of(record).current();
+        return storages.stream().filter(one -> named.contains(one.id)).toList();
     }
 
     int storageIndex(StorageId id) {
@@ -277,7 +293,7 @@ public final class SimCell {
         disturb();
     }
 
-    /** When a fault was last active. Lasting latency and a host without power count only where they begin. */
+    /** When a fault was last active. Latency, and a host without power or agent, count only where they begin. */
     public long disturbedNs() {
         boolean active = activeFaults > 0 || hosts.stream().anyMatch(SimCell::isDisturbed);
         disturbedNs = active ? time.nowNs() : disturbedNs;
@@ -286,9 +302,8 @@ public final class SimCell {
 
     private static boolean isDisturbed(SimHost host) {
         return host.powered
-                && (!host.agent.isResponsive()
+                && (!host.up
                         || !host.keeper.isRunning()
-                        || host.freezer.waits()
                         || host.tmpfs.isShuttingDown
                         || host.vms.isReceiving());
     }

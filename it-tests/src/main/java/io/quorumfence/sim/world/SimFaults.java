@@ -28,6 +28,9 @@ public final class SimFaults {
 
     private final List<List<Runnable>> waiting = new ArrayList<>();
 
+    private final long[][] tornUntilNs;
+    private final long[][][] lostUntilNs;
+
     public double loss;
     public double duplicates;
     public double torn;
@@ -42,6 +45,8 @@ public final class SimFaults {
         readOnly = new int[hosts][storages];
         slowNs = new long[hosts][storages];
         floorNs = new long[hosts][storages];
+        tornUntilNs = new long[hosts][storages];
+        lostUntilNs = new long[planes][hosts][hosts];
         latencyNs = new long[hosts];
         filtered = new boolean[hosts + 1];
         cut = new int[planes][hosts + 1][hosts + 1];
@@ -139,7 +144,13 @@ public final class SimFaults {
     }
 
     boolean isPathWell(int host, int storage) {
-        return !isHanging(host, storage) && failing[host][storage] == 0 && slowNs[host][storage] == 0 && torn == 0;
+        return !isHanging(host, storage) && failing[host][storage] == 0 && slowNs[host][storage] == 0  && cell.time.nowNs() >= tornUntilNs[host][storage];
+    }
+
+    /** A torn read has cost the host one renewal on this storage. */
+    void tore(SimHost host, int storage) {
+        tornUntilNs[host.index][storage] = cell.time.nowNs() + renewalNs(host);
+        cell.oracle.stops.update();
     }
 
     /** How long one step of an operation takes. */
@@ -160,6 +171,27 @@ public final class SimFaults {
 
     boolean dropsDatagrams(int plane, int from, int to) {
         return cut[plane][from][to] > 0;
+    }
+
+    /** Draws whether a datagram is lost. That spoils one round of the host that asked, with this peer on this plane. */
+    boolean loses(int plane, SimHost from, SimHost to, boolean isRequest) {
+        if (!cell.chance(loss)) {
+            return false;
+        }
+        lostUntilNs[plane][(isRequest ? from : to).index][(isRequest ? to : from).index] =
+                cell.time.nowNs() + 2 * delayNs + 10 * SimCell.MILLI;
+        cell.oracle.stops.update();
+        return true;
+    }
+
+    /** Whether some plane carries the host's present request to the peer, and the answer back. */
+    boolean carriesRound(int host, int peer) {
+        for (int plane = 0; plane < planes; plane++) {
+            if (!dropsDatagrams(plane, host, peer) && !dropsDatagrams(plane, peer, host) && cell.time.nowNs() >= lostUntilNs[plane][host][peer]) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether some plane carries everything between the two at once, in both directions. */

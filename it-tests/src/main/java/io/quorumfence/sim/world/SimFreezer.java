@@ -51,9 +51,10 @@ public final class SimFreezer {
                 queued = Set.copyOf(host.vms.all());
                 closedNs = host.cell.time.nowNs();
                 host.cell.faults.filter(host.index, true);
-                host.cell.oracle.excuses.use(Limit.FROZEN, host.id.value());
                 host.cell.disturb();
-            }
+            } else {
+host.cell.oracle.stops.freezeFailed(host);
+}
             host.agent.run(process, () -> host.agent.offer(new EffectObservation.FreezeFinished(frozen, "")));
         });
     }
@@ -94,13 +95,16 @@ public final class SimFreezer {
         returnedNs = host.cell.time.nowNs();
     }
 
-    /** Whether the host waits to resume, or for peers that may still be frozen. */
-    public boolean waits() {
-        return isClosed()
-                || (host.powered
-                        && host.config.freezes()
-                        && host.cell.time.nowNs() - returnedNs < GRACE_NS
-                        && host.cell.hosts().stream().anyMatch(peer -> !peer.holdsLease()));
+    /** Whether the host has just got a lease again, and waits for peers that may still be frozen. */
+    boolean awaits(SimHost peer) {
+        return host.config.freezes()
+                && host.cell.time.nowNs() - returnedNs < GRACE_NS
+                && host.cell.oracle.sightings.lastHeard(peer.index, host.index) < returnedNs + SECOND;
+    }
+
+    /** Whether the host has waited for a resume as long as it may. */
+    boolean isTimedOut() {
+        return isClosed() && host.cell.time.nowNs() - closedNs > LIMIT_NS - 5 * SECOND;
     }
 
     void look() {

@@ -343,6 +343,9 @@ public final class SimLane {
         }
         if (mine.command instanceof StorageCommand.BeatRound) {
             mine.row = storage.row(host.id);
+            if (host.cell.faults.torn > 0 && mine.row.stream().anyMatch(Slot::unknown)) {
+                host.cell.faults.tore(host, storage.index);
+            }
             if (host.cell.chance(0.25)) {
                 afterwards(() -> complete(mine));
                 return;

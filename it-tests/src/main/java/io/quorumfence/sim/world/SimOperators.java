@@ -45,8 +45,12 @@ public final class SimOperators {
 
     /** {@code qf cell hold}, whoever hears it; 0 releases. */
     public void hold(long forMs) {
-        cell.oracle.excuses.use(Limit.ON_HOLD, "the cell");
-        cell.hosts().forEach(host -> ask(host, id -> new RequestObservation.HoldAsked(id, forMs, NAME)));
+        cell.hosts()
+                .forEach(host -> ask(host, id -> {
+                    cell.oracle.operators.holds(forMs * SimCell.MILLI);
+                    cell.oracle.stops.holdAsked(host, forMs * SimCell.MILLI);
+                    return new RequestObservation.HoldAsked(id, forMs, NAME);
+                }));
     }
 
     public void release(SimHost host) {
@@ -102,7 +106,7 @@ public final class SimOperators {
         }
     }
 
-    /** Takes the ways out that limits.md names: updates lists, releases hosts, ends permits and confirms the dead. */
+    /** Takes the ways out that limits.md names: releases hosts, ends permits and confirms the dead. */
     public void resolve() {
         CellRecord record = cell.oracle.latest();
         if (record == null) {
@@ -110,13 +114,10 @@ public final class SimOperators {
         }
         endsBelow = Math.min(endsBelow, record.nextNumber());
         Obstacles obstacles = new Obstacles(cell, record);
-        for (SimHost host : obstacles.members().filter(one -> one.up).toList()) {
-            if (!host.configured.hosts().containsAll(record.members())) {
-                host.listMembers(cell.host(cell.size() - 1).first.members(), 300 * SimCell.MILLI);
-            } else if (cell.oracle.operators.awaitsRelease(host)) {
-                release(host);
-            }
-        }
+        obstacles
+                .members()
+                .filter(host -> host.up && cell.oracle.operators.awaitsRelease(host))
+                .forEach(this::release);
         cell.oracle.fates.lastHosts().keySet().stream()
                 .flatMap(obstacles::outlived)
                 .filter(permit -> permit.id() < endsBelow)

@@ -50,6 +50,9 @@ public final class SimPower {
     private final Set<List<Object>> ended = new HashSet<>();
 
     private final Set<SimHost> switchedOff = new HashSet<>();
+    /** By host, agent process and peer: the peer's device has reported it on while that agent could see it. */
+    private final Set<List<Object>> trusted = new HashSet<>();
+
     /** Devices on the power of their host. */
     final Set<HostId> dependent = new HashSet<>();
     /** Devices that nobody reaches. */
@@ -237,6 +240,9 @@ public final class SimPower {
             if (from.config.ladder().of(host).powered()) {
                 any = true;
                 PowerAnswer answer = saidOf(host);
+                if (answer == PowerAnswer.ON) {
+                    trustOnceSeen(from, process, cell.host(host));
+                }
                 from.agent.offer(new EffectObservation.PowerChecked(
                         host, answer != PowerAnswer.UNKNOWN, answer, "simulated " + answer));
             }
@@ -244,6 +250,20 @@ public final class SimPower {
         if (any) {
             from.after(LOOK_NS, () -> look(from, process));
         }
+    }
+
+    private void trustOnceSeen(SimHost from, int process, SimHost peer) {
+        long onNs = cell.time.nowNs();
+        from.after(from.config.deadlines().suspect().toNanos(), () -> {
+            if (from.agent.isResponsive() && cell.oracle.sightings.lastHeard(peer.index, from.index) > onNs) {
+                trusted.add(List.of(from.id, process, peer.id));
+            }
+        });
+    }
+
+    /** Whether the device reports the host off, and the judge has had reason to trust it. */
+    boolean reportsOff(SimHost judge, SimHost dead) {
+        return saidOf(dead.id) == PowerAnswer.OFF && trusted.contains(List.of(judge.id, judge.agent.process(), dead.id));
     }
 
     private PowerAnswer saidOf(HostId host) {

@@ -1,12 +1,12 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.model.HostId;
-import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
+import io.quorumfence.record.CellRecord;
 import io.quorumfence.wire.DatagramCodec;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
@@ -23,8 +23,6 @@ public final class SimStandIn {
 
     /** From a killed agent's end to its successor's first step. */
     private static final long RESTART_NS = 2_000 * SimCell.MILLI;
-
-
 
     private final SimHost host;
 
@@ -56,15 +54,15 @@ public final class SimStandIn {
 
     SimStandIn(SimHost host) {
         this.host = host;
-duty = new StandInDuty(host);
+        duty = new StandInDuty(host);
     }
 
     void powerLost() {
         leave(null);
         tripwireIntact = false;
-core = null;
-killsInARow = 0;
-duty.end();
+        core = null;
+        killsInARow = 0;
+        duty.end();
         ticking = false;
         speaking = false;
     }
@@ -171,8 +169,8 @@ duty.end();
             host.cell.network.send(host, new PeerCommand.SendAck(plane, sent.ack()));
         }
         if (orders.kill() > 0 && killedProcess != host.agent.lockHolder()) {
-killedProcess = host.agent.lockHolder();
-killsInARow = orders.kill();
+            killedProcess = host.agent.lockHolder();
+            killsInARow = orders.kill();
             host.note("stand-in kills the stalled agent");
             kills++;
             host.agent.stop();
@@ -190,7 +188,9 @@ killsInARow = orders.kill();
                 Math.max(host.keeper.latched(), host.tmpfs.latched),
                 host.keeper.expiryNs(),
                 host.tmpfs.leaseEndNs,
-                host.agent.movedNs(), holder != 0 && shared, holder != 0 && shared ? notes.announcedNs : 0);
+                host.agent.movedNs(),
+                holder != 0 && shared,
+                holder != 0 && shared ? notes.announcedNs : 0);
     }
 
     private StandInCore follow() {
@@ -217,13 +217,8 @@ killsInARow = orders.kill();
         return needed && host.responds() && duty.exists();
     }
 
-    /** Whether it ought to count that host still. It reads no record. */
-    boolean counts(HostId peer) {
-        return duty.counts(peer);
-    }
-
-    /** Whether it ought to acknowledge that host. */
-    boolean isDueToAcknowledge(SimHost peer) {
-        return isDue() && duty.acknowledges(peer);
+    /** The record that it has to go by; empty while it need not speak. */
+    Optional<CellRecord> dueRecord() {
+        return isDue() ? duty.record() : Optional.empty();
     }
 }

@@ -1,13 +1,14 @@
 package io.quorumfence.sim.world;
 
-import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,15 @@ import org.jspecify.annotations.Nullable;
 public final class StopWatch {
     static final String FOR_ITS_DISK = "its agent, for a lost disk";
 
+    private static final long LONE_OUTAGE_NS = 180_000 * SimCell.MILLI;
     private static final long DOWN = Long.MAX_VALUE / 2;
 
     private final SimCell cell;
     private final Map<SimHost, Chances> hosts = new HashMap<>();
+    final Reach reach;
+    /** Hosts whose last beat may have had the long lease of rule 26. */
+    private final Set<SimHost> lone = new HashSet<>();
+
     private boolean isOn;
 
     /** When a host with power last had no chance to keep its lease. */
@@ -36,12 +42,29 @@ public final class StopWatch {
     private static final class Chances {
         long networkSinceNs = DOWN;
         long storageSinceNs = DOWN;
+        long networkAgeNs;
         long storageAgeNs;
         long renewedNs;
         /** Why it cannot renew, if it cannot. */
         Limit hindrance = Limit.CUT_OFF;
 
         long stalledNs = Sightings.NEVER;
+        /** When a hold was ordered, and its end. */
+        long askedNs;
+
+        long askedUntilNs = Sightings.NEVER;
+        /** The end of the hold that the host has had the chance to publish. */
+        long heldUntilNs = Sightings.NEVER;
+        /** Whether the host has read that the living hosts are no majority, and when that last changed. */
+        boolean isAlone;
+
+        long countedNs;
+        long aloneUntilNs = Sightings.NEVER;
+        /** Whether anything has kept it from freezing since its lease could have ended. */
+        boolean mayStop;
+
+        @Nullable
+        Incarnation life;
 
         @Nullable
         Limit excuse;
@@ -51,6 +74,7 @@ public final class StopWatch {
 
     StopWatch(SimCell cell) {
         this.cell = cell;
+        reach = new Reach(cell);
     }
 
     /** Scripts inject faults that this class does not hear of, so only schedules turn it on. */
@@ -84,7 +108,7 @@ public final class StopWatch {
     /** Accounts for the time since the last update, in which nothing changed. */
     private void advance(SimHost host, Chances c, CellRecord record) {
         long nowNs = cell.time.nowNs();
-        long networkAgeNs = beatNs(host);
+        long networkAgeNs = c.networkAgeNs;
         long firstNs = Math.min(c.networkSinceNs + networkAgeNs, c.storageSinceNs + c.storageAgeNs);
         long silentNs = Math.min(nowNs, firstNs) - c.renewedNs;
         // A simulated agent's timers are coarser than a real one's: a renewal that is due waits for the next tick.
@@ -97,11 +121,12 @@ public final class StopWatch {
         }
         boolean awaitsTick = tickedNs < firstNs && firstNs <= nowNs;
         silentNs = Math.max(silentNs, awaitsTick ? 0 : nowNs - c.renewedNs) + cell.tickNs + cell.quietTickNs;
-        if (silentNs >= host.config.deadlines().self().toNanos()) {
+        boolean held = nowNs + cell.tickNs + cell.quietTickNs < longLeaseEndNs(host, c, tickedNs);
+        if (!held && silentNs >= host.config.deadlines().self().toNanos()) {
             lapsedNs = nowNs;
             excuse(c, c.stalledNs >= nowNs - silentNs ? Limit.AGENT_STALLED : c.hindrance);
         } else if (silentNs >= host.config.deadlines().suspect().toNanos() && c.excuse == null) {
-            if (!host.config.ladder().waitsForLease()) {
+            if (!held && !host.config.ladder().waitsForLease()) {
                 excuse(c, Limit.EARLY_FENCING);
             } else if (cell.oracle.operators.isMistaken(host)) {
                 excuse(c, Limit.WRONG_CONFIRMATION);
@@ -113,6 +138,39 @@ public final class StopWatch {
         } else if (nowNs - c.excusedNs > cell.budgetNs() && !host.resetting) {
             c.excuse = null;
         }
+        if (host.holdsLease() && !Objects.equals(c.life, host.tmpfs.life)) {
+            c.life = host.tmpfs.life;
+            c.heldUntilNs = Sightings.NEVER;
+            c.askedUntilNs = Sightings.NEVER;
+            c.aloneUntilNs = Sightings.NEVER;
+            c.countedNs = nowNs;
+            c.excuse = host.resetting ? c.excuse : null; // the cause has ended with the last incarnation
+        }
+        c.mayStop = c.excuse != null && (c.mayStop || cannotFreeze(host, record));
+    }
+
+    /** The end of a hold, or of a lone host's lease. Each counts once the host has had the time to publish it. */
+    private long longLeaseEndNs(SimHost host, Chances c, long tickedNs) {
+        long publishedNs = tickedNs - c.storageAgeNs;
+        if (publishedNs >= Math.max(c.askedNs, c.storageSinceNs)) {
+            c.heldUntilNs = Math.max(c.heldUntilNs, c.askedUntilNs);
+        }
+        boolean isCountPublished = publishedNs >= Math.max(c.countedNs, c.storageSinceNs);
+        if (c.isAlone) {
+            lone.add(host);
+            long endNs = publishedNs
+                    + LONE_OUTAGE_NS
+                    + 2 * host.config.deadlines().self().toNanos();
+            c.aloneUntilNs = isCountPublished ? endNs : c.aloneUntilNs;
+        } else {
+            c.aloneUntilNs = Sightings.NEVER;
+            lone.removeIf(one -> one == host && isCountPublished);
+        }
+        return Math.max(c.heldUntilNs, c.aloneUntilNs);
+    }
+
+    boolean wasAlone(SimHost host) {
+        return lone.contains(host);
     }
 
     private void excuse(Chances c, Limit limit) {
@@ -123,8 +181,15 @@ public final class StopWatch {
     private void observe(SimHost host, Chances c, CellRecord record) {
         long nowNs = cell.time.nowNs();
         boolean awake = host.agent.isResponsive();
-        boolean network = (awake || host.standIn.isDue()) && reachesPeers(host, record);
-        boolean storage = awake && reachesStorages(host);
+        boolean network = reach.hasPeers(host, record);
+        boolean storage = reach.hasStorages(host, record);
+        long networkAgeNs = beatNs(host) + 2 * cell.faults.delayNs;
+        c.networkSinceNs = networkAgeNs == c.networkAgeNs ? c.networkSinceNs : DOWN;
+        c.networkAgeNs = networkAgeNs;
+        boolean isAlone = host.tmpfs.applied != null && !Reach.hasLivingMajority(host.tmpfs.applied);
+        c.countedNs = isAlone == c.isAlone ? c.countedNs : nowNs;
+        c.isAlone = isAlone;
+        c.askedUntilNs = awake ? c.askedUntilNs : Sightings.NEVER;
         c.networkSinceNs = network ? Math.min(c.networkSinceNs, nowNs) : DOWN;
         c.storageSinceNs = storage ? Math.min(c.storageSinceNs, nowNs) : DOWN;
         c.storageAgeNs = cell.faults.renewalNs(host);
@@ -133,38 +198,43 @@ public final class StopWatch {
         c.hindrance = storage && slow ? Limit.SLOW_STORAGE_WITHOUT_PEERS : Limit.CUT_OFF;
     }
 
-    private boolean reachesPeers(SimHost host, CellRecord record) {
-        CellRecord known = host.tmpfs.applied == null ? record : host.tmpfs.applied;
-        // A host that has not read of a peer's return still counts only itself. That peer cannot tell it from a dead
-        // host, so the majority that it needs is the cell's.
-        Set<HostId> counted =
-                new HashSet<>(known.counted().equals(Set.of(host.id)) ? record.counted() : known.counted());
-        if (!host.agent.isResponsive()) {
-            // The agent may have stopped between storing the record and briefing its stand-in.
-            known.gone().stream().filter(host.standIn::counts).forEach(counted::add);
-        }
-        int reached = 0;
-        for (SimHost peer : cell.hosts()) {
-            CellRecord its = peer.tmpfs.applied;
-            Incarnation life = peer.tmpfs.life;
-            boolean acknowledges = peer.holdsLeaseAt(peer.nowNs())
-                    && (peer.agent.isResponsive() || peer.standIn.isDueToAcknowledge(host))
-                    && its != null
-                    && life != null
-                    && its.isJoined(peer.id, life) // rule 3: a crash may have kept the join's record off tmpfs
-                    && its.membership() == known.membership()
-                    && cell.faults.isLinkWell(host.index, peer.index);
-            reached += counted.contains(peer.id) && (peer == host || acknowledges) ? 1 : 0;
-        }
-        return 2 * reached > counted.size();
+    /** The conditions under which limits.md lets a host with the action freeze stop its VMs instead. */
+    private boolean cannotFreeze(SimHost host, CellRecord record) {
+        CellRecord known = host.tmpfs.applied;
+        return known == null
+                || !host.config.freezes()
+                || !host.agent.isResponsive()
+                || !host.keeper.isBounded()
+                || !Reach.hasLivingMajority(known)
+                || known.counted().size() == 1
+                || (host.vms.isReceiving() && !host.config.hook().isAsked())
+                || host.vms.active().anyMatch(vm -> !host.vms.isRunning(vm))
+                || known.permits().stream()
+                        .anyMatch(permit -> permit.stage() == PermitStage.REDEEMED
+                                && permit.destination().equals(host.id)
+                                && !host.vms.isRunning(permit.vm()))
+                || record.claims().stream()
+                        .anyMatch(claim -> claim.isOpen()
+                                && claim.claimer().equals(host.id)
+                                && host.config.ladder().of(claim.suspect()).powered())
+                || reach.isClaimedAnywhere(host, record);
     }
 
-    private boolean reachesStorages(SimHost host) {
-        long working = cell.storages().stream()
-                .filter(storage -> !storage.isOld() && cell.faults.isPathWell(host.index, storage.index))
-                .filter(storage -> host.lanes.get(storage.index).isOpen())
-                .count();
-        return 2 * working > cell.storages().size();
+    /** The program could not verify the filter. */
+    void freezeFailed(SimHost host) {
+        hosts.computeIfAbsent(host, joining -> begin()).mayStop = true;
+    }
+
+    /** An operator's order has reached the host's agent. An earlier end counts at once. */
+    void holdAsked(SimHost host, long forNs) {
+        update();
+        Chances c = hosts.get(host);
+        if (c != null) {
+            c.askedNs = cell.time.nowNs();
+            long endNs = c.askedNs + forNs - forNs / 1_000_000 * host.config.rhoPpm();
+            c.heldUntilNs = Math.min(c.heldUntilNs, endNs);
+            c.askedUntilNs = host.agent.isResponsive() && host.holdsLease() ? endNs : Sightings.NEVER;
+        }
     }
 
     private static long beatNs(SimHost host) {
@@ -175,7 +245,17 @@ public final class StopWatch {
     void keeperStalled(SimHost host) {
         update();
         // A host that has not joined yet may still join and start a VM before the reset lands.
-        excuse(hosts.computeIfAbsent(host, joining -> begin()), Limit.KEEPER_STALLED);
+        Chances chances = hosts.computeIfAbsent(host, joining -> begin());
+        excuse(chances, Limit.KEEPER_STALLED);
+        chances.mayStop = true;
+    }
+
+    /** A lost lease is no reason to stop VMs that could be frozen. */
+    private static @Nullable Limit excuseOf(SimHost host, Chances c) {
+        if (host.freezer.isTimedOut()) {
+            return Limit.FROZEN;
+        }
+        return c.mayStop ? c.excuse : null;
     }
 
     /** The cell is about to stop these VMs. */
@@ -190,13 +270,13 @@ public final class StopWatch {
         }
         update();
         Chances chances = hosts.get(host);
-        Limit excuse = chances == null ? null : chances.excuse;
+        Limit excuse = chances == null ? null : excuseOf(host, chances);
         stopped += lost.size();
         if (excuse == null) {
             needless += lost.size();
             cell.oracle.broken("STOP", lost + " on " + host.id + " stopped by " + how + ", and no rule required it");
         } else {
-            lost.forEach(vm -> cell.oracle.excuses.use(excuse, "stop of " + vm + " on " + host.id));
+            lost.forEach(vm -> cell.oracle.excuses.use(excuse, "stop of " + vm + " on " + host.id, vm));
         }
     }
 }

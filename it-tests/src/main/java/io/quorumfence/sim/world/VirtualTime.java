@@ -90,7 +90,7 @@ public final class VirtualTime {
             actions[placeOfFirst()].run();
             dropOver();
         }
-        nowNs = stopped ? nowNs : untilNs;
+        nowNs = stopped ? nowNs : Math.max(nowNs, untilNs);
     }
 
     /** Puts an entry at a free place, or above it. */

@@ -1,4 +1,5 @@
 package io.quorumfence.sim.mutant;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -50,6 +51,12 @@ class MutantsTest {
     @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
     void eachGuardOfAPairHoldsAlone(String name) {
         assertThat(MutantCore.brokenAlone(Mutants.named(name), ROOT)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"without-stand-in", "without-hold", "without-freeze"})
+    void theDefaultCampaignFindsANeedlessStop(String name) {
+        assertThat(MutantCore.judge(Mutants.named(name), ROOT).broken()).startsWith("STOP seed");
     }
 
     @Test

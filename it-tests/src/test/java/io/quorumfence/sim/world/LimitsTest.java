@@ -38,6 +38,7 @@ class LimitsTest {
                 "world/Oracle",
                 "world/Obstacles",
                 "world/StopWatch",
+"world/Reach",
                 "world/RecordWatch",
                 "world/OperatorWatch",
                 "world/PowerWatch",
@@ -51,6 +52,6 @@ class LimitsTest {
     void aCheckAsksNoProductionCore(String check) throws IOException {
         assertThat(Files.readString(SOURCES.resolve(check + ".java")))
                 .doesNotContain("io.quorumfence.agent", "io.quorumfence.coordinator", "agent.state()")
-                .doesNotContain("TakeoverTime", "EndedLives");
+                .doesNotContain("TakeoverTime", "EndedLives", "StandInBrief");
     }
 }
