@@ -9,11 +9,21 @@ final class LaneScheduler {
 
     static void pump(AgentState s, long nowNs, Out out) {
         if (s.lease.isFrozen()) {
+            scanWhileEmpty(s, nowNs, out);
             return; // a beat on a storage that the filter does not cover would put off the failover
         }
         for (Lane lane : s.lanes.all()) {
             if (lane.isReady(nowNs)) {
                 next(s, lane, nowNs, out);
+            }
+        }
+    }
+
+    /** An empty host has no filter, and rejoins as soon as it finds that the storages answer. */
+    private static void scanWhileEmpty(AgentState s, long nowNs, Out out) {
+        for (Lane lane : s.lanes.all()) {
+            if (!s.lease.terms().armed() && lane.isReady(nowNs)) {
+                s.lanes.scanIfDue(lane, nowNs, out);
             }
         }
     }
