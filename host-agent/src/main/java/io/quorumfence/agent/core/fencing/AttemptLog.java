@@ -2,6 +2,7 @@ package io.quorumfence.agent.core.fencing;
 
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +14,11 @@ final class AttemptLog {
     /** Since when another host holds the lock without a claim. */
     private final Map<HostId, Long> lockRefusedNs = new HashMap<>();
 
+    /** The incarnation whose claim this host has last left to its peers. */
+    private final Map<HostId, Incarnation> left = new HashMap<>();
+
     void copyFrom(AttemptLog from) {
+        left.putAll(from.left);
         nextAttemptNs.putAll(from.nextAttemptNs);
         lastRefusal.putAll(from.lastRefusal);
         lockRefusedNs.putAll(from.lockRefusedNs);
@@ -29,6 +34,14 @@ final class AttemptLog {
 
     boolean wasEverPostponed(HostId suspect) {
         return nextAttemptNs.containsKey(suspect);
+    }
+
+    void leftToPeers(FenceWork work) {
+        left.put(work.suspect, work.life);
+    }
+
+    boolean wasLeftToPeers(FenceWork work) {
+        return work.life.equals(left.get(work.suspect));
     }
 
     void refused(HostId suspect, String why) {

@@ -17,6 +17,9 @@ final class Ladder {
     /** For so many suspicion times a claim that this host gave up is left to its peers. */
     private static final int LEFT_SUSPICIONS = 5;
 
+    /** A claim that has come back is kept this long, or its changes would keep a slow host from joining. */
+    private static final int KEPT_SUSPICIONS = 30;
+
     final TimeMethod time;
     final SshMethod ssh;
     final OwnIntent intent;
@@ -146,7 +149,14 @@ final class Ladder {
     private void leaveToPeers(String why, long nowNs, Out out) {
         boolean busy = ssh.mayBeRunning(nowNs) || power.isCalling() || hasWaitingProof();
         boolean alone = s.others(work.suspect).stream().allMatch(s.detector::isSuspected);
-        if (!alone && !busy && !operator.isConfirmed() && !time.deadline().possible()) {
+        boolean kept =
+                known.attempts.wasLeftToPeers(work) && nowNs - work.sinceNs < KEPT_SUSPICIONS * s.timing.suspectNs();
+        if (!alone
+                && !busy
+                && !kept
+                && !operator.isConfirmed()
+                && !time.deadline().possible()) {
+            known.attempts.leftToPeers(work);
             withdraw(why, nowNs, out);
             known.attempts.postpone(work.suspect, nowNs + LEFT_SUSPICIONS * s.timing.suspectNs());
         }
