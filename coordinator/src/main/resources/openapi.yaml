@@ -442,6 +442,34 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/hosts/{host}/fence:
+    parameters:
+      - name: host
+        in: path
+        required: true
+        schema: {$ref: "#/components/schemas/HostName"}
+    post:
+      operationId: fenceHost
+      x-role: operate
+      summary: Have a host without an agent fenced, which stops its VMs
+      description: |
+        Every agent that accepts the order ignores the host's stand-in. Once all do, the host loses its lease and is
+        fenced by the usual methods. The host's claims show the proof.
+      parameters:
+        - name: cell
+          in: query
+          description: Needed only when several cells have a host of this name
+          schema: {$ref: "#/components/schemas/CellId"}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/HostFence"}}}
+      responses:
+        "202":
+          description: At least one agent has accepted the order
+          content: {application/json: {schema: {$ref: "#/components/schemas/ConfirmTaken"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
   /v1/hold:
     post:
       operationId: holdCell
@@ -953,7 +981,7 @@ components:
         vm: {$ref: "#/components/schemas/VmId"}
         name: {type: string}
         host: {$ref: "#/components/schemas/HostId"}
-        state: {type: string, enum: [running, waiting, starting, migrating, blocked, held, left-alone]}
+        state: {type: string, enum: [running, waiting, starting, migrating, blocked, held, left-alone, unknown]}
         destination: {$ref: "#/components/schemas/HostId"}
         code: {type: string, description: "Of a running VM: empty, at-risk, risk-accepted or older-agent"}
         detail: {type: string}
@@ -1180,6 +1208,13 @@ components:
       properties:
         by: {type: string, minLength: 1, maxLength: 200, description: Who releases it; kept in the host's journal}
         why: {type: string, minLength: 1, maxLength: 200, description: The reason; kept in the host's journal}
+    HostFence:
+      type: object
+      additionalProperties: false
+      required: [by, why]
+      properties:
+        by: {type: string, minLength: 1, maxLength: 200, description: Who orders it; kept in the journals}
+        why: {type: string, minLength: 1, maxLength: 200, description: The reason; kept in the journals}
     Released:
       type: object
       required: [host, released]
@@ -1817,7 +1852,7 @@ components:
         at: {type: string}
         what:
           type: string
-          enum: [confirm-dead, hold, release-hold]
+          enum: [confirm-dead, fence, hold, release-hold]
           description: A hold or release concerns the whole cell, and is filed under its first host with counter 0
         cell: {type: string}
         host: {type: string}

@@ -11,6 +11,7 @@
 #include "rawclock.h"
 #include "stand_in_host.h"
 #include "stand_in_net.h"
+#include "stand_in_vms.h"
 #include "words.h"
 
 #define TICKS_PER_SECOND (1000 / STAND_IN_TICK_MS)
@@ -18,6 +19,7 @@
 static struct stand_in core;
 static struct stand_in_host host;
 static struct stand_in_net net;
+static struct vm_search vms;
 static bool speaking;
 
 /* Under systemd, standard error is the journal's socket. A journal that hangs loses the line. */
@@ -60,6 +62,7 @@ static void step(size_t plane, size_t peer, struct span datagram) {
         net_close(&net);
         return;
     }
+    view.empty_ns = vms_empty_ns(&vms);
     stand_in_step(&core, &view, peer, datagram.at, datagram.length, &orders, answer);
     if (orders.kill != 0 && host_kill_agent(&host, &view, orders.kill))
         tell("<3>The agent hangs. The stand-in killed it, so that systemd starts the next one.\n");
@@ -70,7 +73,9 @@ static void step(size_t plane, size_t peer, struct span datagram) {
         host_renew(&host, &view, &orders);
     if (orders.round)
         send_round();
-    if (orders.answer_bytes != 0)
+    if (orders.search)
+        vms_search(&vms, view.now_ns);
+    if (orders.answer_bytes != 0 && (orders.give_up == 0 || host_give_up(&host, orders.give_up)))
         net_send(&net, &core.brief, plane, peer, (struct span){answer, (size_t)orders.answer_bytes});
 }
 

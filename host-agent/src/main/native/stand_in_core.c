@@ -5,6 +5,7 @@
 #define NO_EXPIRY INT64_MAX
 #define KILLS_FORGOTTEN_NS INT64_C(600000000000)
 #define DOUBLINGS_MAX 3
+#define SEARCH_BEATS 5
 #define TICK_NS (INT64_C(1000000) * STAND_IN_TICK_MS)
 
 size_t stand_in_size(void) { return sizeof(struct stand_in); }
@@ -101,6 +102,38 @@ static void take_answer(struct stand_in *s, const struct stand_in_view *view, si
     }
 }
 
+static bool is_unused(const struct stand_in_view *view, int64_t permit) {
+    bool listed = permit >= view->unused_from;
+    for (size_t i = 0; i < STAND_IN_PERMITS; i++)
+        listed |= view->unused[i] == permit;
+    return permit > 0 && view->unused_from > 0 && listed;
+}
+
+/* A peer's acknowledgement may name a direct permit of this host. The same token, sent back, lets the peer end it. */
+static void give_up_permit(const struct brief *brief, const struct stand_in_view *view, size_t peer,
+                           struct datagram *asked, struct stand_in_orders *orders, uint8_t *answer) {
+    int64_t permit = (int64_t)(asked->token % TOKEN_PERMIT);
+    bool names = asked->answer == ANSWER_ACKNOWLEDGED && asked->token / TOKEN_PERMIT == 1;
+    if (!names || asked->counter != brief->counter || view->agent != 0 || !is_unused(view, permit))
+        return;
+    asked->answer = ANSWER_ABSTAINED;
+    asked->sequence = 0;
+    asked->nonce = (uint64_t)view->now_ns;
+    orders->give_up = permit;
+    orders->answer_bytes = (int64_t)datagram_answer(brief, peer, asked, answer);
+}
+
+static void search_if_due(struct stand_in *s, const struct stand_in_view *view, struct stand_in_orders *orders) {
+    bool away = view->now_ns - view->moved_ns >= s->brief.lease_ns;
+    orders->search = away && view->now_ns - s->searched_ns >= SEARCH_BEATS * s->brief.beat_ns;
+    s->searched_ns = orders->search ? view->now_ns : s->searched_ns;
+}
+
+/* A search says nothing once an agent has run again, or while the next one hangs. */
+static bool has_no_vms(const struct brief *brief, const struct stand_in_view *view) {
+    return view->empty_ns > view->moved_ns && view->now_ns - view->empty_ns < 2 * SEARCH_BEATS * brief->beat_ns;
+}
+
 static const struct stand_in_round *newest_round(const struct stand_in *s) {
     return &s->rounds[(s->rounds_sent - 1) % STAND_IN_ROUNDS];
 }
@@ -117,6 +150,7 @@ static void send_if_due(struct stand_in *s, const struct stand_in_view *view, st
     int64_t end_ns = view->announced_ns > view->lease_end_ns ? view->announced_ns : view->lease_end_ns;
     int64_t left_ns = end_ns > view->now_ns ? end_ns - view->now_ns : 0;
     *round = (struct stand_in_round){.sent_ns = view->now_ns, .left_ns = left_ns};
+    round->no_vms = has_no_vms(&s->brief, view);
     orders->round = true;
     renew(&s->brief, view, round, orders);
 }
@@ -135,17 +169,21 @@ void stand_in_step(struct stand_in *s, const struct stand_in_view *view, size_t 
     }
     orders->speak = true;
     struct datagram found;
-    if (length == 0)
+    if (length == 0) {
+        search_if_due(s, view, orders);
         send_if_due(s, view, orders);
-    else if (!datagram_read(&s->brief, peer, (struct span){datagram, length}, &found))
+    } else if (!datagram_read(&s->brief, peer, (struct span){datagram, length}, &found)) {
         return;
-    else if (found.kind == DATAGRAM_REQUEST)
+    } else if (found.kind == DATAGRAM_REQUEST) {
         answer_request(s, view, peer, &found, orders, answer);
-    else
+    } else {
         take_answer(s, view, peer, &found, orders);
+        give_up_permit(&s->brief, view, peer, &found, orders, answer);
+    }
 }
 
 size_t stand_in_request(const struct stand_in *s, size_t peer, uint8_t *to) {
     const struct stand_in_round *round = newest_round(s);
-    return datagram_request(&s->brief, peer, (uint64_t)round->sent_ns, s->nonces[peer], round->left_ns, to);
+    uint64_t sequence = (uint64_t)round->sent_ns;
+    return datagram_request(&s->brief, peer, sequence, s->nonces[peer], round->left_ns, round->no_vms, to);
 }

@@ -7,6 +7,7 @@
 
 #define STAND_IN_TICK_MS 100
 #define STAND_IN_ROUNDS 32
+#define STAND_IN_PERMITS 32
 
 /* What the caller saw after the datagram had arrived: first the clock, then the lock, then the rest. */
 struct stand_in_view {
@@ -20,6 +21,9 @@ struct stand_in_view {
     int64_t moved_ns;
     int64_t shared;       /* that agent reads the stand-in's notes, and the stand-in can listen on its port */
     int64_t announced_ns; /* the end of a long lease that such an agent publishes, and may yet give to the keeper */
+    int64_t empty_ns;     /* when the last finished search for VMs began, if it found none; otherwise 0 */
+    int64_t unused_from;  /* no start was allowed under this permit or a later one; 0 if that is unknown */
+    int64_t unused[STAND_IN_PERMITS]; /* nor under these earlier ones */
 };
 
 struct stand_in_orders {
@@ -31,11 +35,14 @@ struct stand_in_orders {
     int64_t expiry_ns;
     int64_t extends;      /* those two replace the words of the view, if these are unchanged */
     int64_t acknowledges; /* the answer renews the peer's lease */
+    int64_t search;       /* begin a search for VMs, unless one is under way */
+    int64_t give_up;      /* send the answer only if this permit's marker was left while no agent could start */
 };
 
 struct stand_in_round {
     int64_t sent_ns; /* also its sequence number */
     int64_t left_ns; /* of the lease, when it was sent */
+    bool no_vms;
     size_t count;
     bool acknowledged[BRIEF_PEERS_MAX];
 };
@@ -50,6 +57,7 @@ struct stand_in {
     bool condemned;     /* that agent is to be killed */
     int64_t kills;      /* in a row, and when the last was */
     int64_t killed_ns;
+    int64_t searched_ns;
     size_t rounds_sent;
     uint64_t nonces[BRIEF_PEERS_MAX];
     struct stand_in_round rounds[STAND_IN_ROUNDS];

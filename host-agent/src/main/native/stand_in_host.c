@@ -1,7 +1,9 @@
 #include "stand_in_host.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <signal.h>
+#include <stdio.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -81,14 +83,18 @@ bool host_is_removed(const struct stand_in_host *host) {
     return fstat(host->file, &file) == 0 && file.st_nlink == 0;
 }
 
-void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_in_view *view) {
+static bool is_tripwire_intact(const struct stand_in_host *host) {
     struct stat wire;
+    return fstatat(host->run, TRIPWIRE, &wire, 0) == 0 && wire.st_size == TRIPWIRE_BYTES;
+}
+
+void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_in_view *view) {
     struct keeper_shm *keeper = host->keeper;
     view->now_ns = raw_now();
     view->agent = holder(host, AGENT_BYTE);
     view->shared = host->can_share && view->agent > 0 && holder(host, SHARING_BYTE) == view->agent;
     view->announced_ns = view->shared ? atomic_load(&host->page->announced_ns) : 0;
-    view->tripwire_intact = fstatat(host->run, TRIPWIRE, &wire, 0) == 0 && wire.st_size == TRIPWIRE_BYTES;
+    view->tripwire_intact = is_tripwire_intact(host);
     view->counter = (int64_t)atomic_load(&keeper->incarnation);
     uint64_t by_keeper = atomic_load(&keeper->latched);
     uint64_t by_agent = atomic_load(&keeper->agent_latched);
@@ -97,6 +103,11 @@ void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_i
     view->lease_end_ns = atomic_load(&keeper->lease_end_ns);
     view->moved_ns = atomic_load(&keeper->moved_ns);
     atomic_store(&host->page->tick_ns, view->now_ns);
+
+    bool listed = atomic_load(&host->page->listed_generation) == host->generation;
+    view->unused_from = listed ? atomic_load(&host->page->unused_from) : 0;
+    for (size_t i = 0; i < STAND_IN_PERMITS; i++)
+        view->unused[i] = atomic_load(&host->page->unused[i]);
 
     uint64_t generation = atomic_load(&host->page->generation);
     if (generation != host->generation) {
@@ -135,6 +146,21 @@ bool host_note(struct stand_in_host *host, const struct stand_in_view *view, con
     bool announced_more = view->shared && atomic_load(&page->announced_ns) > view->announced_ns;
     return !announced_more && atomic_load(&host->keeper->lease_end_ns) <= view->lease_end_ns &&
            atomic_load(&page->generation) == host->generation;
+}
+
+/* Under the agent's lock. An agent that has run since the look has written a brief before it allowed any start. */
+bool host_give_up(struct stand_in_host *host, int64_t permit) {
+    char name[64];
+    (void)snprintf(name, sizeof name, "barriers/00000000-0000-0e4d-%04" PRIx64 "-%012" PRIx64, (uint64_t)permit >> 48,
+                   (uint64_t)permit & UINT64_C(0xffffffffffff));
+    struct flock lock = lock_of(AGENT_BYTE);
+    if (fcntl(host->file, F_SETLK, &lock) != 0)
+        return false;
+    bool unchanged = atomic_load(&host->page->generation) == host->generation && is_tripwire_intact(host);
+    int marker = unchanged ? openat(host->run, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600) : -1;
+    lock.l_type = F_UNLCK;
+    (void)fcntl(host->file, F_SETLK, &lock);
+    return marker >= 0 && close(marker) == 0;
 }
 
 /* An agent may have started or woken since the look. What it has stored stays, such as a lifted expiry. */

@@ -33,7 +33,10 @@ struct stand_in_page {
     /* The notes lie where the slots of earlier releases were longer than any brief. */
     _Atomic int64_t spoke_ns;     /* the newest look under which it may send; stored after the other notes */
     _Atomic int64_t lease_end_ns; /* of its newest renewal */
-    uint64_t spare[1022];
+    _Atomic uint64_t listed_generation; /* AGENT: the next two are current if this is the brief's generation */
+    _Atomic int64_t unused_from;
+    _Atomic int64_t unused[STAND_IN_PERMITS];
+    uint64_t spare[1020 - STAND_IN_PERMITS];
     struct stand_in_slot odd; /* AGENT */
     struct stand_in_note peers[NOTED_PEERS_MAX];
 };
@@ -67,6 +70,10 @@ void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_i
  * has changed nothing since the view, and reads the notes before it relies on a later change. */
 bool host_note(struct stand_in_host *host, const struct stand_in_view *view, const struct stand_in_orders *orders,
                struct span peer);
+
+/* Leaves the marker that keeps every later agent from using the permit (rule 20). False if an agent may have run since
+ * the look. */
+bool host_give_up(struct stand_in_host *host, int64_t permit);
 
 void host_renew(struct stand_in_host *host, const struct stand_in_view *view, const struct stand_in_orders *orders);
 

@@ -4,6 +4,7 @@
 
 #define TAG_BYTES 16
 #define FROM_STAND_IN 1
+#define NO_VMS 2
 #define PHASE_JOINED 2
 #define PHASES 3
 #define ACTIONS 9
@@ -81,10 +82,10 @@ bool datagram_read(const struct brief *brief, size_t peer, struct span bytes, st
     return ours && is_read_whole(&from);
 }
 
-static uint8_t *begin(const struct brief *brief, size_t peer, enum datagram_kind kind, uint8_t *at) {
+static uint8_t *begin(const struct brief *brief, size_t peer, enum datagram_kind kind, uint8_t flags, uint8_t *at) {
     at = put_fixed(at, magic_and_format);
     *at++ = (uint8_t)kind;
-    *at++ = kind == DATAGRAM_REQUEST ? FROM_STAND_IN : 0;
+    *at++ = flags;
     at = put_fixed(put_fixed(at, brief->cell), brief->key_ids[0]);
     return put_bytes(put_bytes(at, brief->self.name), brief->peers[peer].host.name);
 }
@@ -107,14 +108,16 @@ static uint8_t *put_with_hold(uint8_t *at, struct span fields, int64_t left_ns) 
 }
 
 size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequence, uint64_t echo, int64_t left_ns,
-                        uint8_t *to) {
-    uint8_t *at = put_fixed(begin(brief, peer, DATAGRAM_REQUEST, to), brief->before_sequence);
+                        bool no_vms, uint8_t *to) {
+    uint8_t flags = no_vms ? FROM_STAND_IN | NO_VMS : FROM_STAND_IN;
+    uint8_t *at = put_fixed(begin(brief, peer, DATAGRAM_REQUEST, flags, to), brief->before_sequence);
     at = put_number(put_number(at, sequence), echo);
     return seal(brief, to, put_with_hold(at, brief->behind_echo, left_ns));
 }
 
 size_t datagram_answer(const struct brief *brief, size_t peer, const struct datagram *answer, uint8_t *to) {
-    uint8_t *at = put_number(put_number(begin(brief, peer, DATAGRAM_ANSWER, to), answer->counter), answer->sequence);
+    uint8_t *at = begin(brief, peer, DATAGRAM_ANSWER, 0, to);
+    at = put_number(put_number(at, answer->counter), answer->sequence);
     *at++ = (uint8_t)answer->answer;
     at = put_number(put_number(at, answer->nonce), answer->token);
     at = put_number(at, 0); /* it knows no record */

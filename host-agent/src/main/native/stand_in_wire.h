@@ -5,6 +5,8 @@
 #include "stand_in_brief.h"
 
 #define DATAGRAM_BYTES_MAX 1200
+/* Added to the number of a permit in the token of an answer. */
+#define TOKEN_PERMIT (UINT64_C(1) << 62)
 
 enum datagram_kind { DATAGRAM_REQUEST = 1, DATAGRAM_ANSWER = 2 };
 enum answer_kind { ANSWER_ACKNOWLEDGED = 1, ANSWER_FENCED = 2, ANSWER_ABSTAINED = 3, ANSWER_FROZEN = 4 };
@@ -27,7 +29,7 @@ bool datagram_read(const struct brief *brief, size_t peer, struct span bytes, st
 /* Each fills `to`, which has room for DATAGRAM_BYTES_MAX, and returns the length. A request publishes `left_ns`,
  * what is left of the lease, as a hold if the terms name a shorter lease. */
 size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequence, uint64_t echo, int64_t left_ns,
-                        uint8_t *to);
+                        bool no_vms, uint8_t *to);
 size_t datagram_answer(const struct brief *brief, size_t peer, const struct datagram *answer, uint8_t *to);
 
 #endif

@@ -88,6 +88,8 @@ class ModelTest {
                 arguments("StoragesReplaced", Set.of("AddedAnswersFirst"), "NoVoteLost"),
                 arguments("DirectOneVm", Set.of("OwnDecision"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("StoredBeforeOrdered"), "NeverTwice"),
+                arguments("DirectOneVm", Set.of("StandInMarks"), "NeverTwice"),
+                arguments("DirectOneVm", Set.of("UsedBeforeAdmitted"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("AdmitsOnce"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("BeatOmitsVm"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("OrderedIsNotIdle"), "NeverTwice"),

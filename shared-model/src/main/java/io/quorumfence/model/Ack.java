@@ -5,7 +5,8 @@ package io.quorumfence.model;
  *
  * @param nonce opaque to the receiver, echoed in its next request; the sender's own clock reading
  * @param token with FENCED, the claim that binds the sender; otherwise 0, or from a host with the action freeze the
- *     newest record version that it knows or has promised under
+ *     newest record version that it knows or has promised under; between an agent and a stand-in it may name a
+ *     {@link #permit}
  */
 public record Ack(
         HostId from,
@@ -17,6 +18,20 @@ public record Ack(
         long token,
         long recordVersion,
         int membership) {
+
+    private static final long PERMIT = 1L << 62;
+
+    public static long tokenOfPermit(long permit) {
+        return PERMIT + permit;
+    }
+
+    /**
+     * With ACKNOWLEDGED, a direct permit that the stand-in shall give up if it is unused. With ABSTAINED, one that it has
+     * given up; the counter is then its own. 0 for none.
+     */
+    public long permit() {
+        return token > PERMIT ? token - PERMIT : 0;
+    }
 
     /** What the answer says. */
     public enum Kind {

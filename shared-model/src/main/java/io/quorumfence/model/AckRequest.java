@@ -6,7 +6,8 @@ package io.quorumfence.model;
  * @param sequence number of the round; the round's send time is the sender's own secret
  * @param echo the nonce of the newest acknowledgement the sender has from this peer, 0 if none: only an echo of a
  *     recent one makes the request count as seen (rule 19b)
- * @param standIn the sender is the host's stand-in, so no agent runs there
+ * @param standIn the sender is the host's stand-in, so its agent is away or stalled
+ * @param noVms the stand-in has lately found no VM's process on its host
  */
 public record AckRequest(
         HostId from,
@@ -19,7 +20,23 @@ public record AckRequest(
         int membership,
         long epoch,
         Terms terms,
-        boolean standIn) {
+        boolean standIn,
+        boolean noVms) {
+
+    public AckRequest(
+            HostId from,
+            HostId to,
+            Incarnation incarnation,
+            HostPhase phase,
+            long sequence,
+            long echo,
+            long recordVersion,
+            int membership,
+            long epoch,
+            Terms terms,
+            boolean standIn) {
+        this(from, to, incarnation, phase, sequence, echo, recordVersion, membership, epoch, terms, standIn, false);
+    }
 
     /** From an agent. */
     public AckRequest(

@@ -26,6 +26,8 @@ public final class DatagramCodec {
     /** A flag of requests. Agents that do not know it ignore it. */
     private static final int FROM_STAND_IN = 1;
 
+    private static final int NO_VMS = 2;
+
     private final Seals seals;
     private final long cell;
 
@@ -64,7 +66,7 @@ public final class DatagramCodec {
         to.number(request.membership());
         to.number(request.epoch());
         TermsCodec.write(to, request.terms());
-        return seal(REQUEST, request.standIn() ? FROM_STAND_IN : 0, to.toBytes());
+        return seal(REQUEST, (request.standIn() ? FROM_STAND_IN : 0) | (request.noVms() ? NO_VMS : 0), to.toBytes());
     }
 
     public byte[] encode(Ack ack) {
@@ -121,7 +123,7 @@ public final class DatagramCodec {
         try {
             Payload.Reader from = new Payload.Reader(payload.order(ByteOrder.LITTLE_ENDIAN));
             Datagram datagram = switch (kind) {
-                case REQUEST -> new Request(readRequest(from, (flags & FROM_STAND_IN) != 0));
+                case REQUEST -> new Request(readRequest(from, flags));
                 case ANSWER -> new Answer(readAck(from));
                 default -> throw new MalformedException("kind " + kind);
             };
@@ -132,7 +134,7 @@ public final class DatagramCodec {
         }
     }
 
-    private static AckRequest readRequest(Payload.Reader from, boolean standIn) {
+    private static AckRequest readRequest(Payload.Reader from, int flags) {
         return new AckRequest(
                 new HostId(from.text()),
                 new HostId(from.text()),
@@ -144,7 +146,8 @@ public final class DatagramCodec {
                 from.small(),
                 from.number(),
                 TermsCodec.read(from),
-                standIn);
+                (flags & FROM_STAND_IN) != 0,
+                (flags & NO_VMS) != 0);
     }
 
     private static Ack readAck(Payload.Reader from) {

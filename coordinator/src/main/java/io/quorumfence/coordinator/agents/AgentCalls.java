@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,12 @@ public interface AgentCalls {
 
     /** Redeems a permit on its destination's agent, right before the VM is started. May be repeated. */
     Future<PermitAnswer> redeem(AgentAddress agent, long permit, VmId vm);
+
+    /** Has the agent ignore the stand-in of a host, so that the host is fenced. An implementation without it refuses. */
+    default Future<ConfirmAnswer> fence(AgentAddress agent, HostId host, String by, String why) {
+        return Future.succeededFuture(
+                new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "upgrade its agent first"));
+    }
 
     /** Puts the host on hold for so long from now; 0 releases it. An implementation without holds refuses. */
     default Future<HoldAnswer> hold(AgentAddress agent, long forMs, String by) {

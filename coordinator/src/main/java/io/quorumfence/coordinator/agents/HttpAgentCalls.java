@@ -222,9 +222,18 @@ public final class HttpAgentCalls implements AgentCalls {
     public Future<ConfirmAnswer> confirmDead(AgentAddress agent, OperatorSays word) {
         var body = new AgentRequests.ConfirmDead(
                 word.host(), word.counter(), word.bootId(), word.by(), word.why(), word.overridesStorm());
+        return tell(agent, "/v1/hosts/" + word.host() + "/confirm-dead", body);
+    }
+
+    @Override
+    public Future<ConfirmAnswer> fence(AgentAddress agent, HostId host, String by, String why) {
+        return tell(agent, "/v1/hosts/" + host + "/fence", new AgentRequests.Fence(host, by, why));
+    }
+
+    private Future<ConfirmAnswer> tell(AgentAddress agent, String path, Record body) {
         return call(
                 agent,
-                "/v1/hosts/" + word.host() + "/confirm-dead",
+                path,
                 limits.permitMs(),
                 body,
                 response -> Answers.confirmed(agent, response),

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.agents.ConfirmAnswer;
 import io.quorumfence.coordinator.agents.OperatorSays;
 import io.quorumfence.coordinator.core.DeadHostCheck;
+import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.store.History;
@@ -13,6 +14,7 @@ import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.CellRefusal;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Clock;
 import java.util.List;
@@ -21,12 +23,14 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes an operator's confirmation on to the agents. They decide whether it leads to a proof. */
+/** Passes an operator's confirmation or order to fence on to the agents. They decide whether it leads to a proof. */
 final class ConfirmDead {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorumfence.decisions");
     private static final int BY_MAX = 40;
     private static final int WHY_MAX = 120;
     private static final int TAKEN = 202;
+    private static final String CONFIRM = "confirm-dead";
+    private static final String FENCE = "fence";
 
     private final GateLoop gate;
     private final History history;
@@ -43,30 +47,58 @@ final class ConfirmDead {
         Optional<Reply> no = DeadHostCheck.objection(word.host(), word.counter(), word.bootId(), one.view())
                 .map(why -> Reply.refusal(why.code() == ApiRefusal.NO_AGENTS ? 503 : 409, why.code(), why.detail()));
         if (no.isPresent()) {
-            answer(request, cell, word, no.get());
+            answer(request, CONFIRM, cell, word, no.get());
             return;
         }
-        List<HostId> agents = one.view().hosts().stream()
-                .filter(host ->
-                        !host.equals(word.host()) && one.view().answering(host).isPresent())
-                .toList();
         LOG.warn(
                 "{} incarnation={} overrideStorm={}: {}",
-                prefix(word),
+                prefix(CONFIRM, word),
                 word.counter(),
                 word.overridesStorm(),
                 word.why());
-        gate.confirmDead(cell, agents, word)
-                .onSuccess(answers -> answer(request, cell, word, form(word, answers)))
+        gate.confirmDead(cell, peers(one), word)
+                .onSuccess(answers -> answer(request, CONFIRM, cell, word, form(word, answers)))
                 .onFailure(request::fail);
     }
 
+    void fence(RoutingContext request, OneHost one) throws BadBody {
+        var body = Bodies.attributed(request, Requests.HostFence.class);
+        CellId cell = one.view().state().cell();
+        var life = one.view().record().flatMap(record -> record.host(one.host()));
+        OperatorSays order = new OperatorSays(
+                one.host(),
+                life.map(RecordView.RecordHost::counter).orElse(0L),
+                life.map(RecordView.RecordHost::bootId).orElse(new UUID(0, 0)),
+                body.by(),
+                Bodies.line("why", body.why()),
+                false);
+        if (one.view().answering(one.host()).isPresent()) {
+            answer(
+                    request,
+                    FENCE,
+                    cell,
+                    order,
+                    Reply.refusal(409, CellRefusal.AGENT_NOT_AWAY, "the agent of " + one.host() + " answers"));
+            return;
+        }
+        gate.fence(cell, peers(one), order)
+                .onSuccess(answers -> answer(request, FENCE, cell, order, form(order, answers)))
+                .onFailure(request::fail);
+    }
+
+    private static List<HostId> peers(OneHost one) {
+        return one.view().hosts().stream()
+                .filter(host ->
+                        !host.equals(one.host()) && one.view().answering(host).isPresent())
+                .toList();
+    }
+
     /** A refused confirmation is recorded too. */
-    private void answer(RoutingContext request, CellId cell, OperatorSays word, Reply reply) {
-        LOG.warn("{} {}: {}", prefix(word), reply.status(), ApiJson.text(reply.body()));
+    private void answer(RoutingContext request, String what, CellId cell, OperatorSays word, Reply reply) {
+        LOG.warn("{} {}: {}", prefix(what, word), reply.status(), ApiJson.text(reply.body()));
         Problem refused = reply.body() instanceof Problem problem ? problem : null;
         OperatorEntry entry = new OperatorEntry(
-                "confirm-dead",
+                what,
                 cell,
                 word.host(),
                 word.counter(),
@@ -80,8 +112,8 @@ final class ConfirmDead {
         reply.send(request);
     }
 
-    private static String prefix(OperatorSays word) {
-        return "[confirm-dead suspect=" + word.host() + " by=\"" + word.by() + "\"]";
+    private static String prefix(String what, OperatorSays word) {
+        return "[" + what + " suspect=" + word.host() + " by=\"" + word.by() + "\"]";
     }
 
     private static OperatorSays word(Names names, HostId host, Requests.Confirmation body) throws BadBody {

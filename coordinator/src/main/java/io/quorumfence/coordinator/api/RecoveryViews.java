@@ -3,11 +3,18 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.condition.PlannedVms;
 import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.recovery.Catalog;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The public form of recovery's state. Coordinators never hold a VM's definition, so none can appear here. */
@@ -20,6 +27,10 @@ final class RecoveryViews {
             return new Recovery.CellRecovery(cell, "off", true, List.of(), List.of());
         }
         Planner planner = loop.planner();
+        Set<String> away = view.hosts().stream()
+                .filter(host -> view.assessment(host).state() == HostState.AGENT_AWAY)
+                .map(HostId::value)
+                .collect(Collectors.toSet());
         return new Recovery.CellRecovery(
                 cell,
                 planner.settings().mode().name().toLowerCase(Locale.ROOT),
@@ -33,6 +44,25 @@ final class RecoveryViews {
                                 drain.why(),
                                 planner.shutOff(drain.host()).orElse(null)))
                         .toList(),
-                PlannedVms.of(loop.outlooks(), planner.catalog()));
+                PlannedVms.of(loop.outlooks(), planner.catalog()).stream()
+                        .map(vm -> byEvidence(vm, away))
+                        .toList());
+    }
+
+    /** The catalog keeps a VM as running until its host's agent says otherwise. */
+    private static PlannedVm byEvidence(PlannedVm vm, Set<String> away) {
+        if (!vm.state().equals(VmOutlook.Phase.RUNNING.word()) || !away.contains(vm.host())) {
+            return vm;
+        }
+        return new PlannedVm(
+                vm.vm(),
+                vm.name(),
+                vm.host(),
+                "unknown",
+                AlertCode.AGENT_AWAY.code(),
+                "its host has no running agent",
+                null,
+                vm.memoryMiB(),
+                vm.policy());
     }
 }

@@ -2,28 +2,19 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
 import io.quorumfence.coordinator.render.ApiJson;
-import io.quorumfence.coordinator.view.Claim;
-import io.quorumfence.coordinator.view.Failover;
 import io.quorumfence.coordinator.view.Host;
 import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.coordinator.view.VmCondition;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,9 +28,6 @@ import picocli.CommandLine.ParentCommand;
                 + " powered off. A host that is only cut off may be frozen or on hold, and write to the VMs' disks"
                 + " again when its link returns. Exit code 0 fenced, 3 refused, 4 not fenced yet.")
 final class ConfirmDeadCommand implements Callable<Integer> {
-    private static final int ROUNDS_PER_PROOF = 48;
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
-
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private HostCommand parent;
@@ -76,29 +64,20 @@ final class ConfirmDeadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        HostDetail shown = look().value();
+        FencingDialog dialog = new FencingDialog(parent.qf(), host, 45_000);
+        HostDetail shown = dialog.look().value();
         HostDetail.Incarnation life = shown.life();
         if (life == null) {
             throw new CliFault(Exit.REFUSED, "NOT confirmed: " + host.name() + " has never joined the cell");
         }
-        if (!parent.qf().wantsJson()) {
-            statement(shown).forEach(line -> parent.qf().out().println(Text.printable(line)));
-            parent.qf().out().flush();
-        }
-        if (!host.name().equals(confirmed == null ? typed() : confirmed)) {
-            throw new CliFault(Exit.USAGE, "NOT confirmed: the host's name was not given; nothing was changed");
-        }
+        dialog.confirm(statement(shown), confirmed, "NOT confirmed: ");
         Requests.Confirmation body = new Requests.Confirmation(
                 host.name(), life.counter(), String.valueOf(life.bootId()), by, why, overrideStorm);
         Answer answer = parent.qf().client().post(host.path("/confirm-dead"), ApiJson.object(body), Duration.ZERO);
         if (answer.status() != 202) {
             throw Received.fault(answer, "NOT confirmed: ");
         }
-        return awaitProof(life.counter());
-    }
-
-    private Received<HostDetail> look() {
-        return Received.get(parent.qf(), host.path(""), HostDetail.class);
+        return dialog.awaitProof(life.counter(), limit);
     }
 
     private List<String> statement(HostDetail shown) {
@@ -123,52 +102,5 @@ final class ConfirmDeadCommand implements Callable<Integer> {
         lines.add("If it is still running, they run twice and damage their disks."
                 + (overrideStorm ? " The storm guard is overridden." : ""));
         return lines;
-    }
-
-    private String typed() {
-        parent.qf().out().print("Type the host's name to confirm: ");
-        parent.qf().out().flush();
-        try {
-            String line = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
-            return line == null ? "" : line.strip();
-        } catch (IOException e) {
-            return "";
-        }
-    }
-
-    private int awaitProof(long counter) {
-        Received<HostDetail> shown = look();
-        long roundMs = Optional.ofNullable(shown.value().failover())
-                .map(Failover::storageRoundMs)
-                .orElse(0L);
-        long limitMs = limit == null ? 45_000 + ROUNDS_PER_PROOF * roundMs : TimeUnit.SECONDS.toMillis(limit);
-        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
-        while (proof(shown.value(), counter).isEmpty() && System.nanoTime() < endNs) {
-            LockSupport.parkNanos(LOOK_AGAIN_NS);
-            shown = look();
-        }
-        Optional<Claim> proof = proof(shown.value(), counter);
-        shown.print(
-                parent.qf(),
-                List.of(proof.map(claim -> "PROVEN by " + claim.rung() + " (" + claim.level() + "), token "
-                                + claim.token() + ": " + claim.evidence())
-                        .orElse("NOT PROVEN yet: " + refusals(shown.value().summary()))));
-        return proof.isEmpty() ? Exit.PENDING : Exit.OK;
-    }
-
-    private static Optional<Claim> proof(HostDetail shown, long counter) {
-        return shown.claims().stream()
-                .filter(claim -> claim.stage().equals("PROVEN") && claim.counter() == counter)
-                .findFirst();
-    }
-
-    private static String refusals(Host shown) {
-        List<String> said = shown.seenBy().stream()
-                .filter(sight -> sight.lastRefusal() != null)
-                .map(sight -> sight.who() + " reports " + sight.lastRefusal())
-                .toList();
-        return said.isEmpty()
-                ? "the agents are still fencing it; qf host show gives their progress"
-                : String.join("; ", said);
     }
 }

@@ -9,14 +9,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code qf host show|release|confirm-dead|evacuate HOST}. */
+/** {@code qf host show|release|fence|confirm-dead|evacuate HOST}. */
 @Command(
         name = "host",
-        description = "Shows, drains, releases or confirms dead one host.",
+        description = "Shows, drains, releases, fences or confirms dead one host.",
         subcommands = {
             HostCommand.Show.class,
             HostCommand.Release.class,
             ConfirmDeadCommand.class,
+            FenceHostCommand.class,
             EvacuateCommand.class,
             DrainCommands.Drain.class,
             DrainCommands.Resume.class

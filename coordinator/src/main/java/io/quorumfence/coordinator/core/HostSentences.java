@@ -19,7 +19,8 @@ public final class HostSentences {
             case UP -> id + " is up.";
             case JOINING -> id + " is joining the cell and takes no VMs yet.";
             case AWAITING_RELEASE -> id + " is back after fencing, and takes no VMs until it is released.";
-            case AGENT_AWAY -> "The agent of " + id + " is not running. The host is alive, and its VMs run on.";
+            case AGENT_AWAY ->
+                "The agent of " + id + " is not running. The host is alive, but its VMs are not watched.";
             case UNREACHABLE ->
                 "The agent of " + id + " does not answer the coordinator (" + view.silence(id) + ")."
                         + (host.sights().isEmpty() ? "" : " No other host reports it as failed.");

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -218,9 +219,19 @@ public final class GateLoop {
 
     /** Tells an operator's word about one host to these agents of its cell; what they make of it is theirs. */
     public Future<List<ConfirmAnswer>> confirmDead(CellId cell, List<HostId> agents, OperatorSays word) {
+        return tell(cell, agents, agent -> calls.confirmDead(agent, word));
+    }
+
+    /** Passes on an operator's order to fence a host without an agent. */
+    public Future<List<ConfirmAnswer>> fence(CellId cell, List<HostId> agents, OperatorSays order) {
+        return tell(cell, agents, agent -> calls.fence(agent, order.host(), order.by(), order.why()));
+    }
+
+    private Future<List<ConfirmAnswer>> tell(
+            CellId cell, List<HostId> agents, Function<AgentAddress, Future<ConfirmAnswer>> call) {
         List<Future<ConfirmAnswer>> answers = agents.stream()
                 .flatMap(host -> address(cell, host).stream())
-                .map(agent -> calls.confirmDead(agent, word))
+                .map(call)
                 .toList();
         return Future.all(answers)
                 .map(all -> answers.stream().map(Future::result).toList());

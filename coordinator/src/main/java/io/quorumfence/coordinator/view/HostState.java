@@ -8,7 +8,7 @@ public enum HostState implements Word {
     JOINING,
     /** It is back after fencing, and takes no VM until an operator releases it. */
     AWAITING_RELEASE,
-    /** Its agent is not running, while the host lives and its VMs run on. */
+    /** Its agent is not running, while the host lives. Nothing shows whether its VMs run. */
     AGENT_AWAY,
     /** Its agent does not answer this coordinator, and no peer suspects it. */
     UNREACHABLE,

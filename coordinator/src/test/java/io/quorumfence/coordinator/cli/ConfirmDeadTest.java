@@ -106,6 +106,24 @@ class ConfirmDeadTest {
         assertThat(confirm("h1")).as(qf.err).isZero();
     }
 
+    @Test
+    void anOrderToFenceReachesThePeersOnlyWithTheNameAndWhileTheAgentIsSilent() {
+        assertThat(fence("h1")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("NOT fenced: agent-not-away");
+        assertThat(qf.out).contains("All its VMs stop without a shutdown.\n  vm-1\n");
+        h1IsSuspected();
+        assertThat(fence("h2")).isEqualTo(Exit.USAGE);
+        assertThat(words()).isEmpty();
+
+        assertThat(fence("h1")).as(qf.err).isZero();
+        assertThat(words()).hasSize(2).allMatch(word -> word.getString("why").equals("dead disk"));
+        Waits.until("recorded", () -> run("decisions") == 0 && qf.out.contains("fence  host h1 incarnation 1  taken"));
+    }
+
+    private int fence(String name) {
+        return run("host", "fence", "h1", "--why", "dead disk", "--confirm", name);
+    }
+
     private boolean suspects(String observer) {
         return new JsonObject(rig.get("/v1/hosts/h1").body())
                 .getJsonArray("seenBy").stream()

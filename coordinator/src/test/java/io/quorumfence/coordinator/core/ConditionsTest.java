@@ -108,7 +108,7 @@ class ConditionsTest {
 
         CellPicture picture = picture();
         assertThat(host(picture, bench.h1).state()).isEqualTo(HostState.AGENT_AWAY);
-        assertThat(vm(picture).state()).isEqualTo(VmState.RUNNING);
+        assertThat(vm(picture).state()).isEqualTo(VmState.UNKNOWN);
         assertThat(picture.status().incidents()).isEmpty();
         assertThat(picture.status().verdict()).isEqualTo(Health.DEGRADED);
         assertThat(picture.status().alerts()).singleElement().satisfies(alert -> {

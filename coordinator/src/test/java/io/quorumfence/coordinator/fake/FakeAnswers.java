@@ -29,7 +29,7 @@ final class FakeAnswers {
             send(request, 200, agent.pages.get(path));
         } else if (path.matches("/v1/vms/[^/]+/absence")) {
             send(request, 200, absence(agent, VmId.of(part(path))));
-        } else if (path.matches("/v1/hosts/[^/]+/confirm-dead")) {
+        } else if (path.matches("/v1/hosts/[^/]+/(confirm-dead|fence)")) {
             agent.words.add(body);
             cell.provenByOperator(part(path), agent.host().value(), body.getString("by"), body.getString("why"));
             send(request, 202, new JsonObject());

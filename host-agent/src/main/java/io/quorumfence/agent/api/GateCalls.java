@@ -99,6 +99,11 @@ final class GateCalls {
                 Boolean.TRUE.equals(asked.overrideStorm()));
     }
 
+    static RequestObservation fence(ReplyId reply, String host, JsonObject body) throws MalformedJson {
+        var asked = read(body, AgentRequests.Fence.class);
+        return new RequestObservation.FenceAsked(reply, repeated(host, asked.host()), asked.by(), asked.why());
+    }
+
     static Optional<Answer> confirmed(ReplyCommand reply) {
         return reply instanceof ReplyCommand.ReplyConfirmed taken
                 ? answer(

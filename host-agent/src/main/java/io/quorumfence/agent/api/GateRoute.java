@@ -18,6 +18,7 @@ enum GateRoute {
     END,
     RELEASE,
     CONFIRM_DEAD,
+    FENCE,
     VM_CLASS,
     SIBLINGS,
     MEMBER;
@@ -38,6 +39,7 @@ enum GateRoute {
             case RELEASE -> GateCalls.release(id, Routes.caller(request).name(), body);
             case CONFIRM_DEAD ->
                 GateCalls.confirmDead(id, Routes.caller(request).name(), request.pathParam("host"), body);
+            case FENCE -> GateCalls.fence(id, request.pathParam("host"), body);
             case SIBLINGS -> GateCalls.siblings(id, request.pathParam("host"), body);
             case VM_CLASS -> GateCalls.vmClass(id, Routes.caller(request).name(), request.pathParam("vm"), body);
             case MEMBER -> GateCalls.member(id, Routes.caller(request).name(), request.pathParam("host"), body);
@@ -53,7 +55,7 @@ enum GateRoute {
             case REDEEM -> GateCalls.changed(reply);
             case END -> GateCalls.changed(reply).or(() -> GateCalls.ending(reply));
             case RELEASE -> GateCalls.released(reply);
-            case CONFIRM_DEAD -> GateCalls.confirmed(reply);
+            case CONFIRM_DEAD, FENCE -> GateCalls.confirmed(reply);
             case VM_CLASS -> GateCalls.classed(reply);
             case SIBLINGS -> GateCalls.siblings(reply);
             case MEMBER -> GateCalls.member(reply);

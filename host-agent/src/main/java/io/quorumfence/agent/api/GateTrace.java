@@ -32,7 +32,7 @@ final class GateTrace {
                         text(asked, "requestId", "-"),
                         text(answer.body(), "reason", text(answer.body(), "detail", ""))));
             case GRANT, REDEEM, END -> Optional.of(permit(self, route, asked, answer));
-            case REACTION, HOLD, RELEASE, CONFIRM_DEAD, VM_CLASS, SIBLINGS, MEMBER -> Optional.empty();
+            case REACTION, HOLD, RELEASE, CONFIRM_DEAD, FENCE, VM_CLASS, SIBLINGS, MEMBER -> Optional.empty();
         };
     }
 

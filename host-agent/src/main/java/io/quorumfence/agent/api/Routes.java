@@ -119,6 +119,7 @@ final class Routes {
         gate(router, "/v1/permits/:permit/end", GateRoute.END);
         gate(router, "/v1/release", GateRoute.RELEASE);
         gate(router, "/v1/hosts/:host/confirm-dead", GateRoute.CONFIRM_DEAD);
+        gate(router, "/v1/hosts/:host/fence", GateRoute.FENCE);
         gate(router, "/v1/vms/:vm/class", GateRoute.VM_CLASS);
         gate(router, "/v1/hosts/:host/siblings", GateRoute.SIBLINGS);
         gate(router, "/v1/members/:host", GateRoute.MEMBER);

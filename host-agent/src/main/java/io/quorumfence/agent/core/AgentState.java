@@ -27,6 +27,7 @@ import io.quorumfence.agent.core.storage.StorageLanes;
 import io.quorumfence.agent.core.vmclass.VmClasses;
 import io.quorumfence.agent.core.witness.Acknowledging;
 import io.quorumfence.agent.core.witness.Briefing;
+import io.quorumfence.agent.core.witness.IgnoredStandIns;
 import io.quorumfence.agent.core.witness.Witness;
 import io.quorumfence.config.CellConfig;
 
@@ -53,6 +54,7 @@ public final class AgentState {
     final Witness witness;
     final Acknowledging acknowledging;
     final Briefing briefing;
+    final IgnoredStandIns standIns;
     final Fencing fencing;
     final VmDisks disks;
     final Permits permits;
@@ -82,6 +84,7 @@ public final class AgentState {
         fitness = new Fitness(context, peers, replica, local, lease, detector);
         witness = Witness.start(context, lanes, peers, replica, local, detector, fitness);
         acknowledging = new Acknowledging(context, peers, replica, local, lease, witness);
+        standIns = new IgnoredStandIns(context, lanes, peers, replica, lease, detector);
         briefing = new Briefing(context, peers, replica, local, lease, witness);
         fencing = Fencing.start(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness);
         disks = VmDisks.start(context, lanes, replica, inventory, barriers, policy, lease);
@@ -125,6 +128,8 @@ public final class AgentState {
         fitness = new Fitness(context, peers, replica, local, lease, detector);
         witness = from.witness.copy(context, lanes, peers, replica, local, detector, fitness);
         acknowledging = new Acknowledging(context, peers, replica, local, lease, witness);
+        standIns = new IgnoredStandIns(context, lanes, peers, replica, lease, detector);
+        standIns.copyFrom(from.standIns);
         briefing = from.briefing.copy(context, peers, replica, local, lease, witness);
         fencing = from.fencing.copy(context, lanes, peers, replica, local, policy, lease, detector, fitness, witness);
         disks = from.disks.copy(context, lanes, replica, inventory, barriers, policy, lease);

@@ -11,14 +11,16 @@ final class PeerDesk {
     static void take(AgentState s, PeerObservation observation, long nowNs, Out out) {
         if (observation instanceof PeerObservation.AckRequestArrived arrived) {
             AckRequest request = arrived.request();
-            if (s.peers.accept(arrived.plane(), request, nowNs)) {
+            if (!s.standIns.drops(request, nowNs, out) && s.peers.accept(arrived.plane(), request, nowNs)) {
                 s.replica.shownBy(request.from(), request.recordVersion(), nowNs);
-                s.acknowledging.answer(arrived.plane(), request, nowNs, out);
+                s.acknowledging.answer(arrived.plane(), request, s.permits.toAskAbout(request, nowNs), nowNs, out);
             }
         } else if (observation instanceof PeerObservation.AckArrived arrived) {
             if (s.peers.accept(arrived.plane(), arrived.ack(), nowNs)) {
                 s.replica.heardOf(arrived.ack().recordVersion(), nowNs);
-                if (s.lease.isFrozen()) {
+                if (arrived.ack().permit() != 0) {
+                    s.permits.peerAnswered(arrived.ack(), nowNs);
+                } else if (s.lease.isFrozen()) {
                     s.lease.answeredWhileFrozen(arrived.ack(), s.acknowledging.promisedVersion(), nowNs, out);
                 } else {
                     s.lease.acknowledged(arrived.ack());

@@ -34,6 +34,8 @@ final class RequestDesk {
             s.policy.asked(asked, s.lease.isEndPromised(), nowNs, out);
         } else if (observation instanceof RequestObservation.HoldAsked asked) {
             s.lease.holdAsked(asked, nowNs, out);
+        } else if (observation instanceof RequestObservation.FenceAsked asked) {
+            s.standIns.asked(asked, nowNs, out);
         } else {
             s.permits.take(observation, nowNs, out); // the gate and libvirt's hook
         }

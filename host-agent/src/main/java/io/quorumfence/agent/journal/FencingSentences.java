@@ -28,6 +28,7 @@ import io.quorumfence.model.event.JournalEvent.ShellLent;
 import io.quorumfence.model.event.JournalEvent.SiblingAnswered;
 import io.quorumfence.model.event.JournalEvent.SiblingAsked;
 import io.quorumfence.model.event.JournalEvent.SshAttempted;
+import io.quorumfence.model.event.JournalEvent.StandInIgnored;
 import io.quorumfence.model.event.JournalEvent.SuspicionCleared;
 import io.quorumfence.model.message.CellRefusal;
 import io.quorumfence.model.message.Phrases;
@@ -107,6 +108,7 @@ final class FencingSentences {
                         e.host(),
                         e.overridesStorm() ? ", overriding the storm guard" : "",
                         because(e.why())));
+        table.add(StandInIgnored.class, e -> warn("{} has no agent and will be fenced: {}.", e.host(), e.why()));
         table.add(
                 ConfirmationDropped.class,
                 e -> warn(

@@ -150,7 +150,8 @@ public final class AgentProcess {
                         latencies.before(command -> toPeers(command, datagrams, calls)),
                         command -> toHost(command, port, keeper, start.config(), local),
                         callers.guard().before(replies::deliver)),
-                () -> crash(journal), port::notes);
+                () -> crash(journal),
+                port::notes);
         loop = agent;
         local.watch(); // the first step may ask for a list
         observe(keeper, agent);
@@ -178,13 +179,16 @@ public final class AgentProcess {
         return new StandInCodec(cell, keys, config.ports().datagram(), NetUtil::createByteArrayFromIpAddressString);
     }
 
-    private static void toHost(LocalCommand command, StandInPort standIn, KeeperPort keeper, CellConfig held, LocalEffects local) {
+    private static void toHost(
+            LocalCommand command, StandInPort standIn, KeeperPort keeper, CellConfig held, LocalEffects local) {
         if (command instanceof LocalCommand.BriefStandIn brief) {
             standIn.brief(brief);
-} else if (command instanceof LocalCommand.SetExpiry expiry) {
-standIn.setExpiry(keeper, expiry, held.deadlines().act().toNanos());
-} else if (command instanceof LocalCommand.AnnounceLease lease) {
-standIn.announce(lease);
+        } else if (command instanceof LocalCommand.SetExpiry expiry) {
+            standIn.setExpiry(keeper, expiry, held.deadlines().act().toNanos());
+        } else if (command instanceof LocalCommand.AnnounceLease lease) {
+            standIn.announce(lease);
+        } else if (command instanceof LocalCommand.ListUnusedPermits unused) {
+            standIn.listUnused(unused);
         } else {
             local.execute(command);
         }

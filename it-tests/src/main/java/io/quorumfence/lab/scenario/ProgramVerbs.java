@@ -16,9 +16,11 @@ final class ProgramVerbs {
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("kill-agent", ProgramVerbs::killAgent);
         verbs.put("start-agent", signal("start-agent", box -> {
-box.keepAgentDown(false);
-box.continueAgent();
-}));
+            box.keepAgentDown(false);
+            if (box.agentRuns()) {
+                box.continueAgent();
+            }
+        }));
         verbs.put("pause-agent", ProgramVerbs::pauseAgent);
         verbs.put("continue-agent", signal("continue-agent", Box::continueAgent));
         verbs.put("kill-libvirtd", signal("kill-libvirtd", box -> box.signalProgram("KILL", "libvirtd")));

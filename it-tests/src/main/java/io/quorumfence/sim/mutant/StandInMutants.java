@@ -10,23 +10,77 @@ final class StandInMutants {
     private StandInMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(stalls(), handover(), lease(), agent()).flatMap(List::stream).toList();
+        return Stream.of(stalls(), agentless(), handover(), lease(), agent())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static List<Mutant> stalls() {
         return List.of(
-Mutant.of("stand-in-speaks-beside-an-older-agent", "21").inC(CORE, "!view->shared || ", "").shownBy("AWAYSLOW"),
-Mutant.of("stand-in-waits-for-a-kill", "21").inC(CORE, "!view->shared || ", "true || ").shownBy("stall-on-disk"),
-Mutant.of("stalled-agent-is-spared", "21").inC(CORE, "s->condemned = true;", "").shownBy("stall-on-disk"),
-Mutant.of("frozen-host-has-a-stalled-agent", "21").inC(CORE, "(passed_ns < 2 * TICK_NS ? passed_ns : 2 * TICK_NS)", "passed_ns").shownBy("AWAYFROZEN"),
-Mutant.of("older-agent-is-killed-late", "21").inC(CORE, "urgent || ", "").shownBy("AWAYSLOW"),
-Mutant.of("starting-agent-is-killed", "21").inC(CORE, "#define DOUBLINGS_MAX 3", "#define DOUBLINGS_MAX 0").shownBy("stall-at-start"),
-Mutant.of("stand-in-ignores-the-announcement", "24").inC(CORE, "view->announced_ns > view->lease_end_ns", "false").shownBy("stall-before-hold"),
-Mutant.of("woken-agent-keeps-its-sequence", "21").core("BesideStandIn.java", "Math.max(s.sequence, spoke.spokeNs())", "s.sequence").shownBy("stall-then-hold"),
-Mutant.of("woken-agent-trusts-its-beats", "21").core("BesideStandIn.java", "s.lanes.forgetTerms();", "").shownBy("stall-before-beat"),
-Mutant.of("woken-agent-ignores-renewals", "21").core("BesideStandIn.java", "if (renewed) {", "if (nowNs < 0) {").shownBy("stall-before-expiry"),
-Mutant.of("woken-agent-stores-an-old-expiry", "21").model("StandInNotes.java", "leaseEndNs == toldEndNs", "leaseEndNs >= 0").shownBy("stall-before-expiry"),
-Mutant.of("woken-agent-ignores-acknowledgements", "2").core("AgentCore.java", "s.peers.standInSpoke(spoke);", "").shownBy("stall-of-witnesses"));
+                Mutant.of("stand-in-speaks-beside-an-older-agent", "21")
+                        .inC(CORE, "!view->shared || ", "")
+                        .shownBy("AWAYSLOW"),
+                Mutant.of("stand-in-waits-for-a-kill", "21")
+                        .inC(CORE, "!view->shared || ", "true || ")
+                        .shownBy("stall-on-disk"),
+                Mutant.of("stalled-agent-is-spared", "21")
+                        .inC(CORE, "s->condemned = true;", "")
+                        .shownBy("stall-on-disk"),
+                Mutant.of("frozen-host-has-a-stalled-agent", "21")
+                        .inC(CORE, "(passed_ns < 2 * TICK_NS ? passed_ns : 2 * TICK_NS)", "passed_ns")
+                        .shownBy("AWAYFROZEN"),
+                Mutant.of("older-agent-is-killed-late", "21")
+                        .inC(CORE, "urgent || ", "")
+                        .shownBy("AWAYSLOW"),
+                Mutant.of("starting-agent-is-killed", "21")
+                        .inC(CORE, "#define DOUBLINGS_MAX 3", "#define DOUBLINGS_MAX 0")
+                        .shownBy("stall-at-start"),
+                Mutant.of("stand-in-ignores-the-announcement", "24")
+                        .inC(CORE, "view->announced_ns > view->lease_end_ns", "false")
+                        .shownBy("stall-before-hold"),
+                Mutant.of("woken-agent-keeps-its-sequence", "21")
+                        .core("BesideStandIn.java", "Math.max(s.sequence, spoke.spokeNs())", "s.sequence")
+                        .shownBy("stall-then-hold"),
+                Mutant.of("woken-agent-trusts-its-beats", "21")
+                        .core("BesideStandIn.java", "s.lanes.forgetTerms();", "")
+                        .shownBy("stall-before-beat"),
+                Mutant.of("woken-agent-ignores-renewals", "21")
+                        .core("BesideStandIn.java", "if (renewed) {", "if (nowNs < 0) {")
+                        .shownBy("stall-before-expiry"),
+                Mutant.of("woken-agent-stores-an-old-expiry", "21")
+                        .model("StandInNotes.java", "leaseEndNs == toldEndNs", "leaseEndNs >= 0")
+                        .shownBy("stall-before-expiry"),
+                Mutant.of("woken-agent-ignores-acknowledgements", "2")
+                        .core("AgentCore.java", "s.peers.standInSpoke(spoke);", "")
+                        .shownBy("stall-of-witnesses"));
+    }
+
+    private static List<Mutant> agentless() {
+        return List.of(
+                Mutant.of("stand-in-is-never-ignored", "27")
+                        .core("PeerDesk.java", "!s.standIns.drops(request, nowNs, out) && ", "")
+                        .shownBy("agentless-vms-gone"),
+                Mutant.of("host-with-vms-is-ignored", "27")
+                        .core("IgnoredStandIns.java", "request.noVms() ?", "request.standIn() ?")
+                        .shownBy("agentless-vms-gone"),
+                Mutant.of("empty-host-is-ignored", "27")
+                        .core("IgnoredStandIns.java", "&& hadVms(request)", "")
+                        .shownBy("agentless-empty"),
+                Mutant.of("needed-host-is-ignored", "27")
+                        .core("IgnoredStandIns.java", "!keepsMajority && ", "nowNs < 0 && ")
+                        .shownBy("agentless-needed"),
+                Mutant.of("order-outlasts-the-absence", "27")
+                        .core("IgnoredStandIns.java", "orderedNs.remove(host);", "return false;")
+                        .shownBy("agentless-ordered"),
+                Mutant.of("stand-in-gives-up-a-used-permit", "27")
+                        .inC(CORE, "bool listed = permit >= view->unused_from;", "bool listed = true;")
+                        .shownBy("agentless-permit-used"),
+                Mutant.of("permit-without-an-agent-never-expires", "27")
+                        .core("Permits.java", "found.add(host);", "")
+                        .shownBy("agentless-granted"),
+                Mutant.of("used-permit-stays-listed", "27")
+                        .core("VmEnds.java", "unused.tell(out);", "")
+                        .shownBy("agentless-permit-used"));
     }
 
     private static List<Mutant> handover() {

@@ -1,5 +1,4 @@
 package io.quorumfence.sim.script;
-import java.util.stream.Stream;
 
 import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
@@ -17,17 +16,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Schedules in which stand-ins speak for hosts whose agents are away (rule 21). */
 final class StandInAttacks {
     private static final long TEN_MINUTES_MS = 600_000;
 
-
-
     private StandInAttacks() {}
 
     static List<Attack> all() {
-        return Stream.of(away(), StallAttacks.all()).flatMap(List::stream).toList();
+        return Stream.of(away(), StallAttacks.all(), AgentlessAttacks.all())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static List<Attack> away() {

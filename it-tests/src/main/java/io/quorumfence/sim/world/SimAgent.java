@@ -1,6 +1,4 @@
 package io.quorumfence.sim.world;
-import io.quorumfence.model.observation.PeerObservation;
-import java.util.function.Predicate;
 
 import io.quorumfence.agent.core.AgentCore;
 import io.quorumfence.agent.core.AgentFacts;
@@ -10,11 +8,13 @@ import io.quorumfence.model.command.Command;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.step.Step;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ public final class SimAgent {
     /** What happens after so many commands of a step; null for nothing. */
     private @Nullable Interruption armed;
 
-private @Nullable Trap trap;
+    private @Nullable Trap trap;
 
     /** Looked up when it is taken in: a paused agent sees what is there when it goes on. */
     interface Look {
@@ -276,6 +276,7 @@ private @Nullable Trap trap;
 
     /** Nothing that was planned for a later step happens. */
     public void spare() {
+        trap = null;
         armed = null;
     }
 

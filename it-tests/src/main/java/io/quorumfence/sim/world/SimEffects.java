@@ -169,8 +169,10 @@ public final class SimEffects {
         SimTmpfs files = host.tmpfs;
         if (command instanceof LocalCommand.BriefStandIn c) {
             host.standIn.briefed(c.brief());
-} else if (command instanceof LocalCommand.AnnounceLease c) {
-host.standIn.notes.announcedNs = c.endNs();
+        } else if (command instanceof LocalCommand.ListUnusedPermits c) {
+            host.standIn.listed(c);
+        } else if (command instanceof LocalCommand.AnnounceLease c) {
+            host.standIn.notes.announcedNs = c.endNs();
         } else if (command instanceof LocalCommand.StoreLatch c) {
             files.latched = Math.max(files.latched, c.counter());
         } else if (command instanceof LocalCommand.StoreCleared c) {

@@ -1,8 +1,11 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.StandInBrief;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.LocalCommand.ListUnusedPermits;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
@@ -13,6 +16,7 @@ import io.quorumfence.wire.StandInCodec;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One host's stand-in: the production core in C, the production codecs, and the files and ticks around them. */
@@ -46,6 +50,9 @@ public final class SimStandIn {
     private boolean ticking;
     private boolean speaking;
     private boolean shared;
+    private long emptyNs;
+    private ListUnusedPermits unused = StandInCore.NO_LIST;
+
     private int killedProcess;
     private long killsInARow;
 
@@ -61,6 +68,8 @@ public final class SimStandIn {
         leave(null);
         tripwireIntact = false;
         core = null;
+        emptyNs = 0;
+        unused = StandInCore.NO_LIST;
         killsInARow = 0;
         duty.end();
         ticking = false;
@@ -76,6 +85,7 @@ public final class SimStandIn {
         tripwireIntact = !agentIsOlder;
         shared = !agentIsOlder && !nextAgentReadsNoNotes;
         notes = new StandInNotes();
+        unused = shared ? unused : StandInCore.NO_LIST;
         duty.agentStarts();
         if (agentIsOlder) {
             duty.end();
@@ -100,6 +110,10 @@ public final class SimStandIn {
         if (!agentIsOlder) {
             leave(next.orElse(null));
         }
+    }
+
+    void listed(ListUnusedPermits next) {
+        unused = shared ? next : StandInCore.NO_LIST;
     }
 
     private void leave(@Nullable StandInBrief next) {
@@ -154,6 +168,12 @@ public final class SimStandIn {
         if (speaking) {
             notes.spoke(orders.leaseEndNs(), host.nowNs());
         }
+        if (orders.search()) {
+            emptyNs = host.vms.isEmpty() ? host.nowNs() : 0;
+        }
+        if (orders.giveUp() != 0) {
+            host.tmpfs.bar(new VmId(new UUID(StartBarriers.PERMIT_MARKER, orders.giveUp())));
+        }
         if (orders.extendsLease()) {
             host.keeper.set(host.keeper.counter(), orders.expiryNs());
             host.tmpfs.leaseEndNs = orders.leaseEndNs();
@@ -190,7 +210,9 @@ public final class SimStandIn {
                 host.tmpfs.leaseEndNs,
                 host.agent.movedNs(),
                 holder != 0 && shared,
-                holder != 0 && shared ? notes.announcedNs : 0);
+                holder != 0 && shared ? notes.announcedNs : 0,
+                emptyNs,
+                unused);
     }
 
     private StandInCore follow() {

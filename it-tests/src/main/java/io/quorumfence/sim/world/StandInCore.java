@@ -4,11 +4,13 @@ import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Pointer;
+import io.quorumfence.model.command.LocalCommand.ListUnusedPermits;
 import java.io.File;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 
 /** The production core of the stand-in, {@code stand_in_core.c}, called as a library. */
 public final class StandInCore {
@@ -17,6 +19,8 @@ public final class StandInCore {
 
     static final int TICK_MS = 100;
     private static final int DATAGRAM_BYTES = 1200;
+    private static final int PERMITS = 32;
+    static final ListUnusedPermits NO_LIST = new ListUnusedPermits(0, List.of());
 
     static {
         Native.register(StandInCore.class, NativeLibrary.getInstance(library().toString()));
@@ -34,11 +38,25 @@ public final class StandInCore {
             long latched,
             long expiryNs,
             long leaseEndNs,
-            long movedNs, boolean shared, long announcedNs) {}
+            long movedNs,
+            boolean shared,
+            long announcedNs,
+            long emptyNs,
+            ListUnusedPermits unused) {}
 
     /** As {@code struct stand_in_orders}; the answer is empty if there is none. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Orders(boolean speak, long kill, boolean round, byte[] answer, long leaseEndNs, long expiryNs, boolean extendsLease, boolean acknowledges) {}
+    record Orders(
+            boolean speak,
+            long kill,
+            boolean round,
+            byte[] answer,
+            long leaseEndNs,
+            long expiryNs,
+            boolean extendsLease,
+            boolean acknowledges,
+            boolean search,
+            long giveUp) {}
 
     StandInCore() {
         state.clear();
@@ -58,12 +76,29 @@ public final class StandInCore {
             view.latched,
             view.expiryNs,
             view.leaseEndNs,
-            view.movedNs, view.shared ? 1 : 0, view.announcedNs
+            view.movedNs,
+            view.shared ? 1 : 0,
+            view.announcedNs,
+            view.emptyNs,
+            view.unused.from()
         };
-        long[] told = new long[8];
-        stand_in_step(state, seen, peer, datagram, datagram.length, told, out);
+        long[] whole = Arrays.copyOf(seen, seen.length + PERMITS);
+        for (int i = 0; i < Math.min(PERMITS, view.unused.earlier().size()); i++) {
+            whole[seen.length + i] = view.unused.earlier().get(i);
+        }
+        long[] told = new long[10];
+        stand_in_step(state, whole, peer, datagram, datagram.length, told, out);
         return new Orders(
-                told[0] != 0, told[1], told[2] != 0, Arrays.copyOf(out, (int) told[3]), told[4], told[5], told[6] != 0, told[7] != 0);
+                told[0] != 0,
+                told[1],
+                told[2] != 0,
+                Arrays.copyOf(out, (int) told[3]),
+                told[4],
+                told[5],
+                told[6] != 0,
+                told[7] != 0,
+                told[8] != 0,
+                told[9]);
     }
 
     byte[] request(int peer) {

@@ -43,8 +43,8 @@ class StandInCoreTest {
     private static final Incarnation LIFE = new Incarnation(7, new UUID(-1, 2));
     private static final Terms TERMS =
             new Terms(SelfFenceAction.STOP_VMS, 10_000_000_000L, 3, 5, WatchdogKind.DEVICE, true, 3_000_000_000L, 6);
-    private static final StandInCore.View ALONE =
-            new StandInCore.View(NOW_NS, 0, true, LIFE.counter(), 0, NOW_NS + 4, NOW_NS + 1, 0, false, 0);
+    private static final StandInCore.View ALONE = new StandInCore.View(
+            NOW_NS, 0, true, LIFE.counter(), 0, NOW_NS + 4, NOW_NS + 1, 0, false, 0, 0, StandInCore.NO_LIST);
 
     private final MacKeys keys = new MacKeys(MacKey.ofHex(WRITING), List.of(MacKey.ofHex(ACCEPTED)));
     private final DatagramCodec codec = new DatagramCodec(keys, CELL.cell());

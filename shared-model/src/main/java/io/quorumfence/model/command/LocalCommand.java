@@ -49,6 +49,17 @@ public sealed interface LocalCommand extends Command {
      */
     record AnnounceLease(long endNs) implements LocalCommand {}
 
+    /**
+     * Tell the stand-in under which permits this host has allowed no start; a plain store to shared memory.
+     *
+     * @param from this one and all later ones
+     */
+    record ListUnusedPermits(long from, List<Long> earlier) implements LocalCommand {
+        public ListUnusedPermits {
+            earlier = List.copyOf(earlier);
+        }
+    }
+
     /** Replace the stand-in's brief; a plain store to shared memory. Without a brief the stand-in stays silent. */
     record BriefStandIn(Optional<StandInBrief> brief) implements LocalCommand {}
 

@@ -49,6 +49,9 @@ public sealed interface JournalEvent {
     record DeathConfirmed(HostId host, Incarnation life, String caller, String by, String why, boolean overridesStorm)
             implements JournalEvent {}
 
+    /** This host stops listening to the stand-in of a peer, so that the peer is fenced. */
+    record StandInIgnored(HostId host, Incarnation life, String why) implements JournalEvent {}
+
     record ConfirmationDropped(HostId host, Incarnation life, String by, String code, String why)
             implements JournalEvent {}
 

@@ -7,8 +7,9 @@ import java.util.stream.Stream;
 public enum AlertCode implements Message {
     AGENT_AWAY(
             "agent-away",
-            "The host has no running agent. Its stand-in keeps its VMs running, but it cannot vote or start a VM.",
-            "Run systemctl start quorumfence-agent on the host. If it fails, read journalctl -u quorumfence-agent."),
+            "The host has no running agent. Its stand-in keeps its lease, but it cannot vote, or watch or start a VM.",
+            "Run systemctl start quorumfence-agent on the host. If it cannot start, qf host fence HOST --why TEXT"
+                    + " stops its VMs so that they can restart elsewhere."),
     AGENT_HANGS(
             "agent-hangs",
             "Several agents of the host hung in a row, and the stand-in killed them.",

@@ -6,6 +6,14 @@ public enum CellRefusal implements RefusalCode {
             "host-seen",
             "The host is still sending heartbeats.",
             "Power it off, or wait until its peers no longer see it."),
+    AGENT_NOT_AWAY(
+            "agent-not-away",
+            "Only a host that lives by its stand-in can be fenced on request.",
+            "Move the VMs of a working host with qf host drain HOST."),
+    HOST_NEEDED(
+            "host-needed",
+            "Too few other hosts have an agent and storage to do without the host.",
+            "Start the other agents, or restore their storages, and try again."),
     ALREADY_PROVEN("already-proven", "The host is already fenced.", "No action is needed."),
     STALE_INCARNATION(
             "stale-incarnation",

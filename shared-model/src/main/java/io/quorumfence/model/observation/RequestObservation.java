@@ -154,4 +154,7 @@ public sealed interface RequestObservation extends Observation {
 
     /** Operator: keep the lease for so long from now, and fence no peer. 0 releases the hold. */
     record HoldAsked(ReplyId reply, long forMs, String by) implements RequestObservation {}
+
+    /** An operator wants a host fenced that has no agent, although its stand-in is heard. */
+    record FenceAsked(ReplyId reply, HostId host, String by, String why) implements RequestObservation {}
 }

@@ -111,6 +111,12 @@ public final class AgentRequests {
             @Size(max = REASON_MAX) String by,
             @Size(max = REASON_MAX) String why) {}
 
+    /** {@code /v1/hosts/{host}/fence}: ignores the stand-in of a host without an agent. */
+    public record Fence(
+            HostId host,
+            @Size(max = REASON_MAX) String by,
+            @Size(max = REASON_MAX) String why) {}
+
     /** {@code /v1/hosts/{host}/confirm-dead}. Both texts must fit into the proof's line of evidence. */
     public record ConfirmDead(
             HostId host,

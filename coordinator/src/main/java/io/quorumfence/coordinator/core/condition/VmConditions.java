@@ -12,7 +12,6 @@ import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.view.Alert;
-import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.coordinator.view.VmState;
@@ -237,7 +236,7 @@ final class VmConditions {
                     : condition(vm, VmState.WAITING, host.host(), destination(outlook), VmReasons.NONE);
         }
         // The catalog shows a start sooner than the host's list does.
-        boolean runs = host.state() == HostState.AGENT_AWAY || (host.own().isPresent() && outlook != null);
+        boolean runs = host.own().isPresent() && outlook != null;
         return condition(vm, runs ? VmState.RUNNING : VmState.UNKNOWN, host.host(), null, VmReasons.NONE);
     }
 

@@ -19,8 +19,9 @@ final class AbsentAgents {
         long agents = living.stream().filter(other -> !away.contains(other)).count();
         boolean keepsMajority = living.size() - 1 >= Quorum.majority(counted);
         boolean failsOver = agents - 1 >= Quorum.blocking(living.size());
-        String text = host + " has no running agent. Its stand-in keeps its VMs running while it reaches "
-                + Quorum.majority(counted) + " of " + counted + " hosts, itself included. No VM can start there. "
+        String text = host + " has no running agent. Its stand-in keeps its lease while it reaches "
+                + Quorum.majority(counted) + " of " + counted
+                + " hosts, itself included. Its VMs are not watched, and none can start. "
                 + "If another host fails, "
                 + (failsOver ? "its VMs are still recovered" : "its VMs stay down until you run `qf host confirm-dead`")
                 + (keepsMajority ? "." : ", and " + host + " fences itself.");

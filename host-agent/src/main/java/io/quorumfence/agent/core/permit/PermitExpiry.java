@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * A permit that nobody came to use ends on its destination's clock. Peers end it if they suspect the destination, or if
- * it reports that it has no storage majority; a redemption meanwhile wins in the record. One that was redeemed too late
+ * it has no agent or no storage majority; a redemption meanwhile wins in the record. One that was redeemed too late
  * for its caller ends on the destination's clock too, because the caller may not come back.
  */
 final class PermitExpiry {

@@ -14,6 +14,9 @@ import io.quorumfence.agent.core.lease.LeaseView;
 import io.quorumfence.agent.core.reaction.PolicyView;
 import io.quorumfence.agent.core.replica.RecordClient;
 import io.quorumfence.agent.core.storage.StorageView;
+import io.quorumfence.model.Ack;
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmList;
@@ -27,6 +30,7 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RegisterOutcome;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +43,7 @@ public final class Permits implements PermitsView {
     private final GrantRules rules;
     private final DirectGrants grants;
     private final NamedInBeats beats;
+    private final UnusedPermits unused;
     private final VmEnds ends;
     private final Redemptions redemptions;
     private final HookStarts hook;
@@ -55,7 +60,8 @@ public final class Permits implements PermitsView {
         rules = new GrantRules(agent, permits, reports);
         grants = new DirectGrants(agent, permits, rules);
         beats = new NamedInBeats(agent);
-        ends = new VmEnds(agent, permits, reports);
+        unused = new UnusedPermits(agent, permits);
+        ends = new VmEnds(agent, permits, reports, unused);
         redemptions = new Redemptions(agent, permits, rules, ends);
         hook = new HookStarts(agent, permits, rules, ends, new Migrations(agent, permits, rules), beats);
         forced = new ForcedStarts(agent);
@@ -127,6 +133,7 @@ public final class Permits implements PermitsView {
         twin.reports.copyFrom(reports);
         twin.grants.copyFrom(grants);
         twin.beats.copyFrom(beats);
+        twin.unused.copyFrom(unused);
         twin.ends.copyFrom(ends);
         twin.redemptions.copyFrom(redemptions);
         twin.hook.copyFrom(hook);
@@ -137,7 +144,7 @@ public final class Permits implements PermitsView {
     }
 
     public void progress(long nowNs, Out out) {
-        expiry.progress(reports.reporters(nowNs), nowNs, out);
+        expiry.progress(withoutStorage(nowNs), nowNs, out);
         expiry.endUnfounded(nowNs);
         if (isGateWaiting()) {
             absences.progress(nowNs, out);
@@ -150,6 +157,29 @@ public final class Permits implements PermitsView {
             running.claimRunning(nowNs);
         }
         reports.progress(out);
+        unused.progress(out);
+    }
+
+    /** The permit that the stand-in behind this request shall give up if it is unused; 0 for none. */
+    public long toAskAbout(AckRequest request, long nowNs) {
+        return unused.toAskAbout(request, nowNs);
+    }
+
+    /** A stand-in's answer may give a permit up. */
+    public void peerAnswered(Ack ack, long nowNs) {
+        unused.answered(ack, nowNs);
+    }
+
+    /** The peers that are heard but cannot end their own permits. */
+    private Set<HostId> withoutStorage(long nowNs) {
+        Set<HostId> found = reports.reporters(nowNs);
+        for (HostId host : agent.context.hosts()) {
+            if (agent.detector.hasNoAgent(host)) {
+                found = new HashSet<>(found);
+                found.add(host);
+            }
+        }
+        return found;
     }
 
     /** Answers a request of the gate or of libvirt's hook. */

@@ -27,6 +27,7 @@ final class VmEnds {
     private final PermitContext agent;
     private final LocalPermits permits;
     private final Reports reports;
+    private final UnusedPermits unused;
 
     /** VMs that seem to have ended, and the list that was begun behind their start barrier. */
     private final Map<VmId, Long> endsFrom = new HashMap<>();
@@ -37,10 +38,11 @@ final class VmEnds {
     /** Ends of which libvirt spoke before this agent knew its life and the record. */
     private final Map<VmId, VmReleased> early = new LinkedHashMap<>();
 
-    VmEnds(PermitContext agent, LocalPermits permits, Reports reports) {
+    VmEnds(PermitContext agent, LocalPermits permits, Reports reports, UnusedPermits unused) {
         this.agent = agent;
         this.permits = permits;
         this.reports = reports;
+        this.unused = unused;
     }
 
     void copyFrom(VmEnds other) {
@@ -57,6 +59,7 @@ final class VmEnds {
     long allow(Permit permit, Out out) {
         long question = agent.nextId();
         permits.of(permit.id()).allow(question);
+        unused.tell(out);
         endsFrom.remove(permit.vm());
         agent.barriers.lift(permit.vm(), out);
         return question;

@@ -34,6 +34,11 @@ public final class Acknowledging {
     }
 
     public void answer(PlaneId plane, AckRequest request, long nowNs, Out out) {
+        answer(plane, request, 0, nowNs, out);
+    }
+
+    /** @param permit one that a stand-in shall give up if it is unused; 0 for none */
+    public void answer(PlaneId plane, AckRequest request, long permit, long nowNs, Out out) {
         Ack.Kind kind = judge(request, nowNs);
         long token = kind == Ack.Kind.FENCED ? witness.bindingToken(request) : newestVersion();
         if (kind == Ack.Kind.ACKNOWLEDGED || kind == Ack.Kind.FROZEN) {
@@ -48,7 +53,7 @@ public final class Acknowledging {
                         request.sequence(),
                         kind,
                         nowNs,
-                        token,
+                        kind == Ack.Kind.ACKNOWLEDGED && permit != 0 ? Ack.tokenOfPermit(permit) : token,
                         replica.knownVersion(),
                         replica.known().map(CellRecord::membership).orElse(0))));
     }

@@ -1,7 +1,6 @@
 package io.quorumfence.agent.effect.local;
-import java.nio.charset.StandardCharsets;
-import io.quorumfence.model.HostId;
 
+import io.quorumfence.model.HostId;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -10,9 +9,11 @@ import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ final class StandInPage {
 
     static final int SPOKE_NS = SLOTS + SLOT_BYTES - NOTES_BYTES;
     static final int LEASE_END_NS = SPOKE_NS + Long.BYTES;
+    private static final int LISTED_GENERATION = LEASE_END_NS + Long.BYTES;
+    private static final int UNUSED_FROM = LISTED_GENERATION + Long.BYTES;
+    private static final int UNUSED_MAX = 32;
     private static final int PEERS = SIZE - NOTES_BYTES;
 
     private static final int AGENT_BYTE = 0;
@@ -109,6 +113,21 @@ final class StandInPage {
         return bytes == null ? 0 : (long) WORD.getVolatile(bytes, offset);
     }
 
+    /** Whether the last agent that wrote a brief also kept the list of unused permits. */
+    boolean isListKept() {
+        return load(LISTED_GENERATION) == load(GENERATION);
+    }
+
+    /** A mix of this list and the last is true too, because a start is allowed only after this call. */
+    void listUnused(long from, List<Long> earlier) {
+        if (bytes != null) {
+            for (int i = 0; i < UNUSED_MAX; i++) {
+                WORD.setVolatile(bytes, UNUSED_FROM + (1 + i) * Long.BYTES, i < earlier.size() ? earlier.get(i) : 0L);
+            }
+            WORD.setVolatile(bytes, UNUSED_FROM, from);
+        }
+    }
+
     void announce(long endNs) {
         if (bytes != null) {
             WORD.setVolatile(bytes, ANNOUNCED_NS, endNs);
@@ -145,5 +164,6 @@ final class StandInPage {
         WORD.setVolatile(bytes, slot, (long) length);
         bytes.put(slot + Long.BYTES, brief, 0, length);
         WORD.setVolatile(bytes, GENERATION, next);
+        WORD.setVolatile(bytes, LISTED_GENERATION, next);
     }
 }

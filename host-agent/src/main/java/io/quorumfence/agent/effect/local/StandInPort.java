@@ -1,20 +1,20 @@
 package io.quorumfence.agent.effect.local;
-import java.util.Optional;
-import java.util.List;
-import io.quorumfence.model.observation.LocalObservation;
-import io.quorumfence.model.command.LocalCommand;
-import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
 
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
+import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.BriefStandIn;
+import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.LocalObservation.StandInChecked;
+import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.StandInCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -94,7 +94,11 @@ public final class StandInPort {
         spokeNs = page.load(StandInPage.SPOKE_NS);
         leaseEndNs = page.load(StandInPage.LEASE_END_NS);
         Path tripwire = run.resolve(TRIPWIRE);
-        if (tripwire.toFile().length() != TRIPWIRE_BYTES) {
+        boolean tripped = tripwire.toFile().length() != TRIPWIRE_BYTES;
+        if (tripped || !page.isListKept()) {
+            page.listUnused(0, List.of());
+        }
+        if (tripped) {
             page.store(NO_BRIEF); // an agent without a stand-in has run, and may have made promises
             try {
                 Files.write(tripwire, new byte[TRIPWIRE_BYTES]);
@@ -108,7 +112,7 @@ public final class StandInPort {
         long renewedNs = page.load(StandInPage.RENEWED_NS);
         long killedNs = page.takeKill();
         if (killedNs > 0) {
-killedAgents = page.load(StandInPage.KILLS);
+            killedAgents = page.load(StandInPage.KILLS);
             LOG.warn("The stand-in killed a stalled agent of this host {} s ago.", secondsSince(killedNs));
         }
         if (renewedNs > 0 && clock.nowNs() - renewedNs < STALE_NS) {
@@ -143,6 +147,10 @@ killedAgents = page.load(StandInPage.KILLS);
         });
     }
 
+    public void listUnused(LocalCommand.ListUnusedPermits command) {
+        page.listUnused(command.from(), command.earlier());
+    }
+
     public void announce(LocalCommand.AnnounceLease command) {
         page.announce(command.endNs());
     }
@@ -165,8 +173,8 @@ killedAgents = page.load(StandInPage.KILLS);
             return;
         }
         if (killedAgents > 0) {
-inbox.accept(new LocalObservation.StandInKilled(killedAgents));
-}
+            inbox.accept(new LocalObservation.StandInKilled(killedAgents));
+        }
         Threads.start("stand-in-watch", () -> keepRunning(program, inbox));
     }
 

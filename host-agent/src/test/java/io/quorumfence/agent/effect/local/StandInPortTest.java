@@ -1,47 +1,52 @@
 package io.quorumfence.agent.effect.local;
-import java.util.UUID;
-import java.util.Set;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.Arrays;
-import java.net.NetworkInterface;
-import java.net.InetAddress;
-import java.net.DatagramSocket;
-import java.net.DatagramPacket;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
-import java.util.function.Predicate;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.io.IOException;
-import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
-import io.quorumfence.model.command.LocalCommand.SetExpiry;
-import io.quorumfence.model.HostPhase;
-import io.quorumfence.model.Ack;
-import io.quorumfence.model.AckRequest;
-import io.quorumfence.model.command.LocalCommand;
-import io.quorumfence.model.StandInBrief;
-import io.quorumfence.wire.StandInCodec;
-import io.quorumfence.wire.DatagramCodec;
-import io.quorumfence.config.Profile;
-import io.quorumfence.config.Member;
-import io.quorumfence.model.CellId;
-import io.quorumfence.config.CellConfig;
-import io.quorumfence.model.WatchdogKind;
-import io.quorumfence.model.SelfFenceAction;
-import io.quorumfence.model.Terms;
-import io.quorumfence.wire.MacKeys;
-import io.quorumfence.model.Incarnation;
-import io.quorumfence.model.PlaneId;
-import io.quorumfence.model.HostId;
-import io.quorumfence.agent.probe.clock.RawClock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorumfence.agent.core.host.StartBarriers;
+import io.quorumfence.agent.probe.clock.RawClock;
+import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Member;
+import io.quorumfence.config.Profile;
+import io.quorumfence.model.Ack;
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.CellId;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PlaneId;
+import io.quorumfence.model.SelfFenceAction;
+import io.quorumfence.model.StandInBrief;
+import io.quorumfence.model.Terms;
+import io.quorumfence.model.WatchdogKind;
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.command.LocalCommand.SetExpiry;
+import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
+import io.quorumfence.wire.DatagramCodec;
+import io.quorumfence.wire.MacKeys;
+import io.quorumfence.wire.StandInCodec;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real stand-in beside this process, which holds the agent's locks and port. The peer has the same address. */
 class StandInPortTest {
@@ -52,10 +57,23 @@ class StandInPortTest {
     private static final PlaneId PLANE = new PlaneId("management");
     private static final Incarnation LIFE = new Incarnation(7, new UUID(1, 2));
     private static final MacKeys KEYS = MacKeys.ofHex("5a".repeat(32));
-    private static final Terms TERMS = new Terms(SelfFenceAction.STOP_VMS, LEASE_NS, 4, 6, WatchdogKind.DEVICE, true, 8, 10);
-    private static final CellConfig CELL = new CellConfig(new CellId("lab1"), SELF,
-            List.of(new Member(SELF, Map.of(PLANE, "127.0.0.1"), Optional.empty()), new Member(PEER, Map.of(PLANE, "127.0.0.2"), Optional.empty())),
-            List.of(PLANE), List.of(), Profile.FAST.deadlines(), 1000, Duration.ofSeconds(1), SelfFenceAction.STOP_VMS, WatchdogKind.DEVICE, 0, Duration.ofMinutes(10));
+    private static final Terms TERMS =
+            new Terms(SelfFenceAction.STOP_VMS, LEASE_NS, 4, 6, WatchdogKind.DEVICE, true, 8, 10);
+    private static final CellConfig CELL = new CellConfig(
+            new CellId("lab1"),
+            SELF,
+            List.of(
+                    new Member(SELF, Map.of(PLANE, "127.0.0.1"), Optional.empty()),
+                    new Member(PEER, Map.of(PLANE, "127.0.0.2"), Optional.empty())),
+            List.of(PLANE),
+            List.of(),
+            Profile.FAST.deadlines(),
+            1000,
+            Duration.ofSeconds(1),
+            SelfFenceAction.STOP_VMS,
+            WatchdogKind.DEVICE,
+            0,
+            Duration.ofMinutes(10));
 
     @TempDir(factory = InMemoryTempDir.class)
     Path run;
@@ -73,13 +91,18 @@ class StandInPortTest {
         assumeTrue(NetworkInterface.getByInetAddress(address) != null, "skipped: no interface has " + literal);
         socket = new DatagramSocket(0, address);
         socket.setSoTimeout(30_000);
-        keeper = KeeperPort.open(new KeeperSpec(run.resolve("none"), run.resolve("keeper"), WatchdogKind.NONE, run, Duration.ofSeconds(2)), CLOCK);
+        keeper = KeeperPort.open(
+                new KeeperSpec(
+                        run.resolve("none"), run.resolve("keeper"), WatchdogKind.NONE, run, Duration.ofSeconds(2)),
+                CLOCK);
         long endNs = CLOCK.nowNs() + LEASE_NS;
         first = new SetExpiry(LIFE.counter(), endNs + TERMS.actNs(), endNs);
         keeper.setExpiry(first);
-        port = StandInPort.takeOver(run, new StandInCodec(CELL, KEYS, socket.getLocalPort(), any -> address.getAddress()), CLOCK);
+        port = StandInPort.takeOver(
+                run, new StandInCodec(CELL, KEYS, socket.getLocalPort(), any -> address.getAddress()), CLOCK);
         // Patience 0: it never kills this process.
-        port.brief(new LocalCommand.BriefStandIn(Optional.of(new StandInBrief(LIFE, 1, 1, CELL.hosts(), Set.of(), TERMS, LEASE_NS, TERMS.actNs(), 0, true, List.of()))));
+        port.brief(new LocalCommand.BriefStandIn(Optional.of(new StandInBrief(
+                LIFE, 1, 1, CELL.hosts(), Set.of(), TERMS, LEASE_NS, TERMS.actNs(), 0, true, List.of()))));
         standIn = new ProcessBuilder(Natives.program("qf-stand-in").toString(), "--run", run.toString()).start();
     }
 
@@ -117,7 +140,9 @@ class StandInPortTest {
 
         assertThat(port.notes().orElseThrow().leaseEndNs()).isEqualTo(sentNs + LEASE_NS);
         port.setExpiry(keeper, first, TERMS.actNs());
-        assertThat(keeper.words().expiryNs()).as("an informed core has the last word").isEqualTo(first.expiryNs());
+        assertThat(keeper.words().expiryNs())
+                .as("an informed core has the last word")
+                .isEqualTo(first.expiryNs());
     }
 
     @Test
@@ -130,12 +155,40 @@ class StandInPortTest {
         assertThat(round.sequence() + round.terms().selfNs()).isBetween(endNs, endNs + 1);
     }
 
+    @Test
+    void withoutAnAgentItMarksAndGivesUpOnlyUnusedPermits() throws Exception {
+        stallOn("127.0.0.1");
+        Path barriers = Files.createDirectory(run.resolve(TmpfsState.BARRIERS));
+        port.listUnused(new LocalCommand.ListUnusedPermits(300, List.of(42L)));
+        awaitRound(any -> true);
+        SocketAddress own = socket.getLocalSocketAddress();
+        socket.close();
+        socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"));
+        Files.readAllBytes(run.resolve("stand-in")); // closing it ends this process's locks
+
+        List<Path> markers = Stream.of(42L, 300L)
+                .map(id -> barriers.resolve(new UUID(StartBarriers.PERMIT_MARKER, id).toString()))
+                .toList();
+        for (int round = 0; round < 600 && !markers.stream().allMatch(Files::exists); round++) {
+            for (long id : List.of(41L, 42L, 299L, 300L)) {
+                byte[] asked = codec.encode(
+                        new Ack(PEER, SELF, LIFE.counter(), 1, Ack.Kind.ACKNOWLEDGED, 1, Ack.tokenOfPermit(id), 0, 1));
+                socket.send(new DatagramPacket(asked, asked.length, own));
+            }
+            Thread.sleep(50);
+        }
+        try (Stream<Path> found = Files.list(barriers)) {
+            assertThat(found).containsExactlyInAnyOrderElementsOf(markers);
+        }
+    }
+
     private void send(byte[] bytes) throws IOException {
         socket.send(new DatagramPacket(bytes, bytes.length, socket.getLocalSocketAddress()));
     }
 
     private AckRequest awaitRound(Predicate<AckRequest> wanted) throws IOException {
-        return await(DatagramCodec.Request.class, found -> wanted.test(found.request())).request();
+        return await(DatagramCodec.Request.class, found -> wanted.test(found.request()))
+                .request();
     }
 
     private <T> T await(Class<T> kind, Predicate<T> wanted) throws IOException {

@@ -1,0 +1,188 @@
+package io.quorumfence.agent.core.witness;
+
+import io.quorumfence.agent.core.base.AgentContext;
+import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.Refusal;
+import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.detection.DetectorView;
+import io.quorumfence.agent.core.lease.LeaseView;
+import io.quorumfence.agent.core.network.NetworkView;
+import io.quorumfence.agent.core.network.PeerView;
+import io.quorumfence.agent.core.replica.RecordView;
+import io.quorumfence.agent.core.storage.StorageView;
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.Permit;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.command.ReplyCommand;
+import io.quorumfence.model.event.JournalEvent;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.CellRefusal;
+import io.quorumfence.model.message.HostRefusal;
+import io.quorumfence.model.observation.RequestObservation.FenceAsked;
+import io.quorumfence.quorum.Quorum;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.EndedLives;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Drops the requests of a stand-in whose host has lost all its VMs, or that an operator wants fenced (rule 27). The
+ * host is then silent, loses its lease and is fenced like any other. To the protocol this is only a loss of datagrams.
+ */
+public final class IgnoredStandIns {
+    /** An agent that returns sooner restarts the VMs without a reset. */
+    private static final int AWAY_LEASES = 3;
+    /** By then the host has lost its lease, unless other peers still acknowledge it. */
+    private static final int ORDER_LEASES = 6;
+
+    private final AgentContext context;
+    private final StorageView lanes;
+    private final NetworkView peers;
+    private final RecordView replica;
+    private final LeaseView lease;
+    private final DetectorView detector;
+
+    private final Map<HostId, Long> orderedNs = new HashMap<>();
+    private final Set<HostId> ignored = new HashSet<>();
+
+    public IgnoredStandIns(
+            AgentContext context,
+            StorageView lanes,
+            NetworkView peers,
+            RecordView replica,
+            LeaseView lease,
+            DetectorView detector) {
+        this.context = context;
+        this.lanes = lanes;
+        this.peers = peers;
+        this.replica = replica;
+        this.lease = lease;
+        this.detector = detector;
+    }
+
+    public void copyFrom(IgnoredStandIns other) {
+        orderedNs.putAll(other.orderedNs);
+        ignored.addAll(other.ignored);
+    }
+
+    public void asked(FenceAsked asked, long nowNs, Out out) {
+        HostId host = asked.host();
+        Optional<Refusal> no = detector.hasNoAgent(host)
+                ? objection(host, nowNs)
+                : no(CellRefusal.AGENT_NOT_AWAY.code(), "host " + host + " was not last heard through its stand-in");
+        if (no.isPresent()) {
+            out.event(new JournalEvent.RequestRefused(
+                    "order by " + asked.by() + " to fence " + host,
+                    no.get().code(),
+                    no.get().detail()));
+            out.command(new ReplyCommand.ReplyRefused(
+                    asked.reply(), no.get().code(), no.get().detail(), false));
+            return;
+        }
+        Incarnation life =
+                replica.known().orElseThrow().host(host).orElseThrow().incarnation();
+        orderedNs.put(host, nowNs);
+        out.event(new JournalEvent.StandInIgnored(host, life, asked.by() + " ordered it (" + asked.why() + ")"));
+        out.command(new ReplyCommand.ReplyConfirmed(asked.reply(), host, life));
+    }
+
+    /** Whether the request counts as lost. Judged anew each time, because another host may come to need its sender. */
+    public boolean drops(AckRequest request, long nowNs, Out out) {
+        HostId host = request.from();
+        if (!request.standIn()) {
+            orderedNs.remove(host);
+        }
+        boolean ordered = nowNs - orderedNs.getOrDefault(host, Timing.NEVER) < ORDER_LEASES * lease.lengthNs();
+        if (!(ordered || hasLostVms(request, nowNs)) || objection(host, nowNs).isPresent()) {
+            ignored.remove(host);
+            return false;
+        }
+        if (ignored.add(host) && !ordered) {
+            out.event(new JournalEvent.StandInIgnored(host, request.incarnation(), "all its VMs have ended"));
+        }
+        return true;
+    }
+
+    /** A host that was empty before its agent ended has lost nothing, and goes on acknowledging its peers. */
+    private boolean hasLostVms(AckRequest request, long nowNs) {
+        PeerView peer = request.noVms() ? peers.get(request.from()) : null;
+        return peer != null
+                && peer.isStandIn()
+                && nowNs - peer.agentHeardNs() > AWAY_LEASES * lease.lengthNs()
+                && !request.terms().isOnHold()
+                && hadVms(request);
+    }
+
+    private boolean hadVms(AckRequest request) {
+        HostId host = request.from();
+        Stream<VmId> listed = lanes.newestBeat(host).stream().flatMap(beat -> beat.vms().vms().stream());
+        Stream<VmId> owned = replica.permits().stream()
+                .filter(permit -> permit.isHeldBy(host, request.incarnation()))
+                .map(Permit::vm);
+        return Stream.concat(listed, owned).anyMatch(vm -> !replica.spares(vm));
+    }
+
+    /** Why fencing the host would restart none of its VMs, or would cost those of another host. */
+    private Optional<Refusal> objection(HostId host, long nowNs) {
+        if (!lease.lives(nowNs) || !replica.isRead() || !hasStorage(host, nowNs)) {
+            return no(
+                    HostRefusal.AGENT_UNFIT.code(), "host " + context.self() + " has no lease or no storage majority");
+        }
+        if (context.config().reaction().shadow()) {
+            return no("shadow", "host " + context.self() + " is in shadow mode and fences no host");
+        }
+        if (lease.isOnHold(nowNs)) {
+            return no(AlertCode.FAILOVER_SUSPENDED.code(), "the cell is on hold");
+        }
+        CellRecord record = replica.known().orElseThrow();
+        Set<HostId> living = EndedLives.living(record);
+        if (!living.contains(host) || record.host(host).isEmpty()) {
+            return no(CellRefusal.ALREADY_PROVEN.code(), "host " + host + " is already fenced");
+        }
+        List<HostId> others = peers.hosts().stream()
+                .filter(other -> !other.equals(host)
+                        && living.contains(other)
+                        && detector.networkAge(other, nowNs) < detector.suspectNs(other))
+                .toList();
+        long voters =
+                1 + others.stream().filter(other -> !detector.hasNoAgent(other)).count();
+        if (voters < Quorum.blocking(living.size())) {
+            return no(CellRefusal.HOST_NEEDED.code(), "only " + voters + " of " + living.size() + " hosts can vote");
+        }
+        boolean keepsMajority =
+                1 + others.size() >= Quorum.majority(record.counted().size());
+        return others.stream()
+                .filter(other -> !keepsMajority && !beats(other, record, nowNs))
+                .findFirst()
+                .flatMap(other ->
+                        no(CellRefusal.HOST_NEEDED.code(), "host " + other + " would lose its lease without " + host));
+    }
+
+    private boolean hasStorage(HostId host, long nowNs) {
+        long windowNs = detector.suspectNs(host);
+        return lanes.all().stream().filter(lane -> lane.serves(windowNs, nowNs)).count()
+                >= Quorum.majority(lanes.size());
+    }
+
+    private boolean beats(HostId host, CellRecord record, long nowNs) {
+        long limitNs = detector.suspectNs(host) + lanes.sightingDelayNs();
+        return record.host(host)
+                .filter(entry -> lanes.all().stream()
+                                .map(lane -> lane.sighting(host))
+                                .filter(seen -> seen != null && nowNs - seen.seenNs(entry.incarnation()) < limitNs)
+                                .count()
+                        >= Quorum.majority(lanes.size()))
+                .isPresent();
+    }
+
+    private static Optional<Refusal> no(String code, String detail) {
+        return Optional.of(new Refusal(code, detail));
+    }
+}
