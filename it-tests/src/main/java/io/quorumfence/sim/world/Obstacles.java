@@ -1,6 +1,5 @@
 package io.quorumfence.sim.world;
 
-
 import io.quorumfence.config.Hook;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Beat;
@@ -197,9 +196,14 @@ public final class Obstacles {
                 Stream.ofNullable(cell.oracle.sightings.lastWord(host.index)).map(AckRequest::terms));
     }
 
-    /** Whether a fence device that is asked without delay tells a judge that the host is off. That needs no votes. */
+    /** Whether a fence device that is asked without delay reports the host off, and most running agents can answer. */
     private boolean isReportedOff(SimHost dead, List<SimHost> judges) {
-        return dead.config.ladder().of(dead.id).power().after().isZero()
+        long awake = members().filter(host -> host.agent.isResponsive()).count();
+        long frozen = members()
+                .filter(host -> host.agent.isResponsive() && host.freezer.isClosed())
+                .count();
+        return 2 * frozen < awake
+                && dead.config.ladder().of(dead.id).power().after().isZero()
                 && judges.stream().anyMatch(judge -> isWell(judge) && seesOff(judge, dead));
     }
 

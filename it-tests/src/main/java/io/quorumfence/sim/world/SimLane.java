@@ -158,7 +158,7 @@ public final class SimLane {
 
     /** The lane's process dies; the kernel still holds what it was doing. */
     public void kill() {
-        if (host.agent.state() == null || shut) {
+        if (host.agent.state() == null || shut || !host.config.storageIds().contains(storage.id)) {
             return;
         }
         shut = true;

@@ -11,6 +11,7 @@ import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PowerAnswer;
+import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.observation.EffectObservation.PowerChecked;
@@ -33,7 +34,8 @@ import java.util.stream.IntStream;
  * for a running host is trusted only after an off that this host sent.
  */
 final class FenceDevices {
-    private record SaidOff(Incarnation life, long sinceNs) {}
+    /** @param lastBeatNs by storage: when this host read the last beat that can be from before the answer */
+    private record SaidOff(Incarnation life, long sinceNs, Map<StorageId, Long> lastBeatNs) {}
 
     /**
      * The life is that of when it was asked: an answer may be of any moment since then.
@@ -89,7 +91,7 @@ final class FenceDevices {
         saidOnNs.remove(host);
         SaidOff before = saidOff.get(host);
         if (before == null || !before.life().equals(life)) {
-            saidOff.put(host, new SaidOff(life, nowNs));
+            saidOff.put(host, new SaidOff(life, nowNs, Map.of()));
         }
     }
 
@@ -105,8 +107,9 @@ final class FenceDevices {
                 saidOn.add(host);
             }
         });
+        saidOff.replaceAll(this::withLastBeats);
         saidOff.forEach((host, off) -> {
-            if (signNs(host, off.life()) > off.sinceNs() + s.timing.suspectNs()) {
+            if (isContradicted(host, off)) {
                 wrong.add(host);
             }
         });
@@ -219,6 +222,28 @@ final class FenceDevices {
         }
     }
 
+    /** The first read after a storage stall may show a beat that the host wrote long before it went off. */
+    private SaidOff withLastBeats(HostId host, SaidOff off) {
+        if (off.lastBeatNs().size() == s.lanes.size()) {
+            return off;
+        }
+        Map<StorageId, Long> last = new HashMap<>(off.lastBeatNs());
+        for (Lane lane : s.lanes.all()) {
+            if (lane.beatsReadNs() > off.sinceNs() + s.timing.flightNs()) {
+                last.putIfAbsent(lane.id(), seenNs(lane, host, off.life()));
+            }
+        }
+        return new SaidOff(off.life(), off.sinceNs(), Map.copyOf(last));
+    }
+
+    private boolean isContradicted(HostId host, SaidOff off) {
+        long fromNs = off.sinceNs() + s.timing.suspectNs();
+        return heardNs(host, off.life()) > fromNs
+                || s.lanes.all().stream()
+                        .anyMatch(lane -> seenNs(lane, host, off.life())
+                                > Math.max(fromNs, off.lastBeatNs().getOrDefault(lane.id(), Long.MAX_VALUE)));
+    }
+
     private boolean isSeenSince(HostId host, long sinceNs) {
         return life(host).filter(life -> signNs(host, life) > sinceNs).isPresent();
     }
@@ -229,20 +254,25 @@ final class FenceDevices {
 
     /** When this very life was last heard or seen. */
     private long signNs(HostId host, Incarnation life) {
-        long newest = Timing.NEVER;
+        long newest = heardNs(host, life);
         for (Lane lane : s.lanes.all()) {
-            Sighting sighting = lane.sighting(host);
-            if (sighting != null && sighting.moved()) {
-                newest = Math.max(newest, sighting.seenNs(life));
-            }
+            newest = Math.max(newest, seenNs(lane, host, life));
         }
+        return newest;
+    }
+
+    private static long seenNs(Lane lane, HostId host, Incarnation life) {
+        Sighting sighting = lane.sighting(host);
+        return sighting != null && sighting.moved() ? sighting.seenNs(life) : Timing.NEVER;
+    }
+
+    private long heardNs(HostId host, Incarnation life) {
         PeerView peer = s.peers.get(host);
-        if (peer == null
-                || peer.request() == null
-                || !peer.request().incarnation().equals(life)) {
-            return newest;
-        }
-        return Math.max(newest, peer.lastSignNs());
+        return peer != null
+                        && peer.request() != null
+                        && peer.request().incarnation().equals(life)
+                ? peer.lastSignNs()
+                : Timing.NEVER;
     }
 
     /**
