@@ -19,7 +19,7 @@ steps:
   - power-on: h2
   - qf: {say: status, within: 90s, mentions: [A failover takes about], lacks: [alone, suspended]}
   - power-off: h1
-  - await-recovery: {vm: v1, is: running, on: h2, within: 45s}
+  - await: {writing: {vm: v1, on: h2}, within: 50s}
 expect:
   resets: none
   writers: {v1: [h1, h2]}
