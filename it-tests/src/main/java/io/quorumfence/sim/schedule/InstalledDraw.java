@@ -138,7 +138,11 @@ final class InstalledDraw {
     /** A change of storages cannot end without the agents, so none stays away beside one. */
     private void agentsAway(long atNs) {
         if (oneIn(2) && !changesStorages) {
-            add(Fault.Kind.AGENT_STAYS_AWAY, atNs, Fault.FOR_GOOD, random.nextInt(hosts), 0);
+            int host = random.nextInt(hosts);
+            add(Fault.Kind.AGENT_STAYS_AWAY, atNs, Fault.FOR_GOOD, host, 0);
+            if (oneIn(3)) {
+                add(Fault.Kind.VM_CRASHES, atNs + seconds(0, 2), 0, host, 0);
+            }
             return;
         }
         long forNs = outageNs();

@@ -111,7 +111,7 @@ public final class Obstacles {
                         .flatMap(host -> ofDead(host).stream())
                         .findFirst())
                 .or(() -> members()
-                        .filter(host -> host.powered && proof(host).isEmpty())
+                        .filter(host -> host.powered && proof(host).isEmpty() && !isDueToBeFenced(host, vm))
                         .flatMap(host -> absence(host).filter(limit -> host == last || mayHave(host, vm)).stream())
                         .findFirst())
                 .or(() -> when(
@@ -163,6 +163,30 @@ public final class Obstacles {
         return when(!host.agent.isResponsive(), Limit.AGENT_STALLED)
                 .or(() -> when(
                         host.freezer.isClosed() && !cell.oracle.stops.reach.mayResume(host, record), Limit.FROZEN));
+    }
+
+    /** Rule 27: the host has lost its agent and all its VMs, and enough peers can do without it. */
+    private boolean isDueToBeFenced(SimHost host, VmId vm) {
+        if (!cell.agentsLeftDown.contains(host)
+                || !host.standIn.isDue()
+                || !host.vms.isIdle()
+                || !host.keeper.isBounded()) {
+            return false;
+        }
+        List<SimHost> peers =
+                members().filter(peer -> peer != host && peer.powered).toList();
+        return cell.time.nowNs() - cell.disturbedNs()
+                        > 3 * host.config.deadlines().self().toNanos()
+                && (beats(host).allMatch(beat -> beat.vms().names(vm))
+                        || record.openPermits(vm).stream()
+                                .anyMatch(permit -> permit.stage() == PermitStage.REDEEMED
+                                        && permit.destination().equals(host.id)))
+                && peers.stream().allMatch(this::isWell)
+                && peers.stream().flatMap(this::published).noneMatch(Terms::isOnHold)
+                && 2L * peers.size()
+                        >= members()
+                                .filter(one -> isCounted(one) && !hasEnded(one))
+                                .count();
     }
 
     /** Whether the proof of a dead host waits for a time that will pass. */

@@ -266,6 +266,8 @@ public final class Oracle {
             if (host.tmpfs.latched > 0) {
                 host.freezer.returned();
             }
+        } else if (event instanceof JournalEvent.VmsResumed) {
+            host.freezer.returned(); // an empty host has no filter to open
         } else if (event instanceof JournalEvent.HostSuspected e) {
             suspectedNs.put(new Suspicion(host.index, cell.host(e.suspect()).index), cell.time.nowNs());
         }

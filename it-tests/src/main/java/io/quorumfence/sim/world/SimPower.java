@@ -53,6 +53,9 @@ public final class SimPower {
     /** By host, agent process and peer: the peer's device has reported it on while that agent could see it. */
     private final Set<List<Object>> trusted = new HashSet<>();
 
+    /** By device: when the last call whose answer was lost times out. */
+    private final Map<HostId, Long> unansweredUntilNs = new HashMap<>();
+
     /** Devices on the power of their host. */
     final Set<HostId> dependent = new HashSet<>();
     /** Devices that nobody reaches. */
@@ -209,8 +212,19 @@ public final class SimPower {
         target.powerOn();
     }
 
+    private boolean losesAnswer(SimHost asker, HostId about) {
+        boolean loses = chance(lost);
+        if (loses) {
+            asker.note("gets no answer from the fence device of " + about);
+            unansweredUntilNs.put(
+                    about,
+                    cell.time.nowNs() + asker.config.ladder().powerTimeout().toNanos());
+        }
+        return loses;
+    }
+
     private void back(Child child, PowerAnswer answer) {
-        if (!chance(lost)) {
+        if (!losesAnswer(child.on, child.command.suspect())) {
             child.on.after(upTo(50 * SimCell.MILLI), () -> end(child, answer));
         }
     }
@@ -263,7 +277,9 @@ public final class SimPower {
 
     /** Whether the device reports the host off, and the judge has had reason to trust it. */
     boolean reportsOff(SimHost judge, SimHost dead) {
-        return saidOf(dead.id) == PowerAnswer.OFF && trusted.contains(List.of(judge.id, judge.agent.process(), dead.id));
+        return saidOf(dead.id) == PowerAnswer.OFF
+                && cell.time.nowNs() >= unansweredUntilNs.getOrDefault(dead.id, 0L)
+                && trusted.contains(List.of(judge.id, judge.agent.process(), dead.id));
     }
 
     private PowerAnswer saidOf(HostId host) {
@@ -276,7 +292,7 @@ public final class SimPower {
         int process = from.agent.process();
         from.after(20 * SimCell.MILLI + upTo(200 * SimCell.MILLI), () -> {
             PowerAnswer answer = saidOf(command.host());
-            if (chance(lost)) {
+            if (losesAnswer(from, command.host())) {
                 return;
             }
             Runnable deliver = () -> from.agent.run(

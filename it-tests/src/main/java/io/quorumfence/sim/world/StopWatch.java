@@ -4,6 +4,7 @@ import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -89,6 +90,9 @@ public final class StopWatch {
             return;
         }
         for (SimHost host : cell.hosts()) {
+            if (isAlone(host)) {
+                lone.add(host);
+            }
             if (!host.powered || (!host.tmpfs.joined && !hosts.containsKey(host))) {
                 hosts.remove(host);
             } else {
@@ -157,7 +161,6 @@ public final class StopWatch {
         }
         boolean isCountPublished = publishedNs >= Math.max(c.countedNs, c.storageSinceNs);
         if (c.isAlone) {
-            lone.add(host);
             long endNs = publishedNs
                     + LONE_OUTAGE_NS
                     + 2 * host.config.deadlines().self().toNanos();
@@ -167,6 +170,10 @@ public final class StopWatch {
             lone.removeIf(one -> one == host && isCountPublished);
         }
         return Math.max(c.heldUntilNs, c.aloneUntilNs);
+    }
+
+    private static boolean isAlone(SimHost host) {
+        return host.tmpfs.applied != null && !Reach.hasLivingMajority(host.tmpfs.applied);
     }
 
     boolean wasAlone(SimHost host) {
@@ -186,7 +193,7 @@ public final class StopWatch {
         long networkAgeNs = beatNs(host) + 2 * cell.faults.delayNs;
         c.networkSinceNs = networkAgeNs == c.networkAgeNs ? c.networkSinceNs : DOWN;
         c.networkAgeNs = networkAgeNs;
-        boolean isAlone = host.tmpfs.applied != null && !Reach.hasLivingMajority(host.tmpfs.applied);
+        boolean isAlone = isAlone(host);
         c.countedNs = isAlone == c.isAlone ? c.countedNs : nowNs;
         c.isAlone = isAlone;
         c.askedUntilNs = awake ? c.askedUntilNs : Sightings.NEVER;
@@ -205,7 +212,9 @@ public final class StopWatch {
                 || !host.config.freezes()
                 || !host.agent.isResponsive()
                 || !host.keeper.isBounded()
-                || !Reach.hasLivingMajority(known)
+                || isAlone(host)
+                || !StorageList.of(known).isOpenOn(host.config.storageIds())
+                || !StorageList.of(record).isOpenOn(host.config.storageIds())
                 || known.counted().size() == 1
                 || (host.vms.isReceiving() && !host.config.hook().isAsked())
                 || host.vms.active().anyMatch(vm -> !host.vms.isRunning(vm))
