@@ -39,6 +39,7 @@ public final class Oracle {
     private final Map<VmId, Long> outageNs = new HashMap<>();
     private final Map<Suspicion, Long> suspectedNs = new HashMap<>();
 
+    private final Map<Suspicion, Long> agentHeardNs = new HashMap<>();
     /** VMs that began while their host could promise no end; they are not bound before it arms. */
     private final Set<Place> begunUnarmed = new HashSet<>();
     /** Hosts whose new configuration has an action, and whose new process has not armed yet. */
@@ -233,9 +234,22 @@ public final class Oracle {
         if (request.phase() == HostPhase.JOINED
                 && from.powered
                 && request.incarnation().equals(from.tmpfs.life)) {
-            boolean byWitness = isWitness(by) && Sightings.echoes(by, request);
+            boolean byWitness = isWitness(by) && Sightings.echoes(by, request) && !mayIgnore(by, from, request);
+            if (byWitness && !request.standIn()) {
+                agentHeardNs.put(new Suspicion(by.index, from.index), sentNs);
+            }
             sightings.heard(from.index, by.index, sentNs, cell.time.nowNs(), request.terms(), byWitness);
         }
+    }
+
+    /** Rule 27: a host without VMs whose agent has been away for three leases is seen only if it is acknowledged. */
+    private boolean mayIgnore(SimHost by, SimHost from, AckRequest request) {
+        if (!request.standIn() || !from.vms.isEmpty()) {
+            return false;
+        }
+        long awayNs = cell.time.nowNs() - agentHeardNs.getOrDefault(new Suspicion(by.index, from.index), 0L);
+        return awayNs + awayNs / 1_000_000 * by.config.rhoPpm()
+                > 3 * by.config.deadlines().self().toNanos();
     }
 
     /** Rule 4 holds for a stand-in's requests too. */
