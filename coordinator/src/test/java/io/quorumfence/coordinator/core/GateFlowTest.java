@@ -21,9 +21,12 @@ class GateFlowTest {
 
     @Test
     void aSilentHostThatOnlyTheCoordinatorListsHoldsUpNoStart() {
-        List<HostId> listed = List.of(bench.h1.id, bench.h2.id, bench.h3.id, new HostId("h4"));
+        HostDouble h4 = new HostDouble("h4");
+        bench.vmEnded().hosts.put(h4.id, h4);
+        bench.silent.add(h4.id);
+        List<HostId> listed = List.copyOf(bench.hosts.keySet());
         bench.state = GateState.of(Policies.judgingAtOnce(), Map.of(GateBench.CELL, listed), List.of());
-        bench.vmEnded().ask().hostSays(Word.ABSENT);
+        bench.ask().hostSays(Word.ABSENT);
         assertThat(bench.said(GateCommand.AskPermit.class)).isNotEmpty();
     }
 
