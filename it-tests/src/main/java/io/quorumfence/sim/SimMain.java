@@ -79,7 +79,9 @@ public final class SimMain {
                 description = "all callers ask coordinators; without it those of one seed in 32")
         boolean coordinated;
 
-        @Option(names = "--varied", description = "no seed has the install guide's settings; without it every third has")
+        @Option(
+                names = "--varied",
+                description = "no seed has the install guide's settings; without it every third has")
         boolean varied;
 
         Schedule.Wish wish() {
@@ -95,7 +97,8 @@ public final class SimMain {
             if (incidents > 1 && story != Story.ANY) {
                 throw new BadInput("a story has its own incidents; leave out --incidents or --story");
             }
-            return new Schedule.Wish(hosts, storages, Optional.ofNullable(profile), story, coordinated, incidents, varied);
+            return new Schedule.Wish(
+                    hosts, storages, Optional.ofNullable(profile), story, coordinated, incidents, varied);
         }
     }
 

@@ -109,7 +109,9 @@ public final class Run {
         checks.put("vms", cell.oracle.fates.lastHosts().size());
         checks.put("vmsExcused", cell.oracle.excuses.vms());
         checks.put("seedsInstalled", schedule.installed() ? 1 : 0);
-        checks.put("storageChanges", cell.hosts().stream().anyMatch(host -> !host.config.storages().equals(host.first.storages())) ? 1 : 0);
+        checks.put(
+                "storageChanges",
+                cell.hosts().stream().anyMatch(host -> !host.config.storages().equals(host.first.storages())) ? 1 : 0);
         checks.put("comebacks", rest.comebacks());
         checks.put("seedsWithRecovery", recovery == null ? 0 : 1);
         checks.put("recoveryStarts", recovery == null ? 0 : recovery.starts);

@@ -89,7 +89,8 @@ public final class Summary {
 
     /** The share of VMs that needed an excuse. */
     public double vmsExcusedPercent() {
-        return Math.round(1_000.0 * checks.getOrDefault("vmsExcused", 0L) / Math.max(1, checks.getOrDefault("vms", 0L))) / 10.0;
+        return Math.round(1_000.0 * checks.getOrDefault("vmsExcused", 0L) / Math.max(1, checks.getOrDefault("vms", 0L)))
+                / 10.0;
     }
 
     public long falseFences() {

@@ -48,7 +48,7 @@ public final class Mutants {
                         FewHostsMutants.all(),
                         FreezeMutants.all(),
                         BlocklistMutants.all(),
-FeatureMutants.all(),
+                        FeatureMutants.all(),
                         FailoverMutants.ofIdleHosts())
                 .flatMap(List::stream)
                 .toList();

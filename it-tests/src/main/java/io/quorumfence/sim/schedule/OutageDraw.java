@@ -31,8 +31,7 @@ final class OutageDraw {
     }
 
     /** The ports go down within {@code downNs}, and after {@code forNs} they return within {@code upNs}. */
-    static List<Fault> outage(
-            SplittableRandom random, int hosts, long atNs, long downNs, long forNs, long upNs) {
+    static List<Fault> outage(SplittableRandom random, int hosts, long atNs, long downNs, long forNs, long upNs) {
         return IntStream.range(0, hosts)
                 .mapToObj(host -> new Fault(
                         Fault.Kind.ISOLATION, atNs + random.nextLong(downNs), forNs + random.nextLong(upNs), host, 0))

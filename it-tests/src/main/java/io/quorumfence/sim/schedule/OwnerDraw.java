@@ -21,7 +21,8 @@ public final class OwnerDraw {
 
     public static SimOwners.Setup setup(Schedule schedule, VmId vm) {
         SplittableRandom random = new SplittableRandom((schedule.seed() ^ SALT) * 31 + vm.hashCode());
-        return new SimOwners.Setup(random.nextInt(4) > 0, random.nextInt(schedule.installed() ? 48 : 8) == 0, random.nextInt(3) == 0);
+        return new SimOwners.Setup(
+                random.nextInt(4) > 0, random.nextInt(schedule.installed() ? 48 : 8) == 0, random.nextInt(3) == 0);
     }
 
     /** Owners change running VMs shortly before a fault of their host, and VMs that are down after it. */

@@ -47,7 +47,8 @@ public record Schedule(
         Story story,
         boolean coordinated,
         boolean shortOutages,
-        boolean recovers, boolean installed) {
+        boolean recovers,
+        boolean installed) {
     public static final long FINE_TICK_NS = 100 * SimCell.MILLI;
 
     /** Every host has joined and its VM runs. */
@@ -64,7 +65,13 @@ public record Schedule(
      * @param varied whether every seed draws its settings, so that none has those of the install guide
      */
     public record Wish(
-            int hosts, int storages, Optional<Profile> profile, Story story, boolean coordinated, int incidents, boolean varied) {
+            int hosts,
+            int storages,
+            Optional<Profile> profile,
+            Story story,
+            boolean coordinated,
+            int incidents,
+            boolean varied) {
         public static final Wish NONE = new Wish(0, Optional.empty(), Story.ANY);
 
         public Wish(int hosts, Optional<Profile> profile, Story story) {
@@ -96,12 +103,17 @@ public record Schedule(
     }
 
     public static Schedule of(long seed, Wish wish) {
-        return seed % 3 == 0 && wish.allowsInstalled() ? new InstalledDraw(seed, wish.hosts()).draw() : varied(seed, wish);
+        return seed % 3 == 0 && wish.allowsInstalled()
+                ? new InstalledDraw(seed, wish.hosts()).draw()
+                : varied(seed, wish);
     }
 
     /** How many storages its change of storages adds. */
     public int spareStorages() {
-        return faults.stream().filter(fault -> fault.kind() == Fault.Kind.STORAGE_CHANGE).mapToInt(Fault::other).sum();
+        return faults.stream()
+                .filter(fault -> fault.kind() == Fault.Kind.STORAGE_CHANGE)
+                .mapToInt(Fault::other)
+                .sum();
     }
 
     private static Schedule varied(long seed, Wish wish) {
@@ -153,7 +165,7 @@ public record Schedule(
                 configs,
                 List.copyOf(faults),
                 until,
-simple ? Math.max(0, pausesEndNs(faults) - until) : 0,
+                simple ? Math.max(0, pausesEndNs(faults) - until) : 0,
                 1 + random.nextInt(hosts),
                 any && random.nextInt(3) == 0 && !ordinary && !failover.recovers,
                 any && random.nextInt(8) == 0 && !ordinary,
@@ -161,7 +173,8 @@ simple ? Math.max(0, pausesEndNs(faults) - until) : 0,
                 wish.story(),
                 wish.coordinated(),
                 shortOutages,
-                failover.recovers, false);
+                failover.recovers,
+                false);
     }
 
     public Schedule with(List<Fault> fewer) {
@@ -178,7 +191,8 @@ simple ? Math.max(0, pausesEndNs(faults) - until) : 0,
                 story,
                 coordinated,
                 shortOutages,
-recovers, installed);
+                recovers,
+                installed);
     }
 
     /** A paused agent decides nothing, nor does a host without power; the cell has its time from when they are back. */

@@ -43,7 +43,8 @@ final class DefinitionWatch {
                     .filter(other -> !other.equals(spec.vm()))
                     .flatMap(other -> recovery.domains(host).running(other).stream())
                     .filter(other -> uses(other, spec.disk()) || uses(spec, other.disk()))
-                    .forEach(other -> judge(on, spec.vm(), "DISK", history.from(other.vm(), DefinitionWatch::isRun), start));
+                    .forEach(other ->
+                            judge(on, spec.vm(), "DISK", history.from(other.vm(), DefinitionWatch::isRun), start));
         }
     }
 

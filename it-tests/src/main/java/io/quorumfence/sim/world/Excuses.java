@@ -1,6 +1,6 @@
 package io.quorumfence.sim.world;
-import io.quorumfence.model.VmId;
 
+import io.quorumfence.model.VmId;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;

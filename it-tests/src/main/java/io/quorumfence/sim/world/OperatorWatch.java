@@ -68,8 +68,8 @@ public final class OperatorWatch {
     }
 
     void holds(long forNs) {
-longestHoldNs = Math.max(longestHoldNs, forNs);
-}
+        longestHoldNs = Math.max(longestHoldNs, forNs);
+    }
 
     void errs(Incarnation life) {
         mistaken.add(life);

@@ -91,7 +91,7 @@ public final class Sightings {
         sign(host, sentNs, terms);
         request[host][by] = Math.max(request[host][by], sentNs);
         if (byWitness) {
-lastHeard[host][by] = sentNs;
+            lastHeard[host][by] = sentNs;
             note(host, heard[host], by, sentNs, nowNs);
         }
     }
@@ -165,8 +165,8 @@ lastHeard[host][by] = sentNs;
     }
 
     long lastHeard(int host, int by) {
-return lastHeard[host][by];
-}
+        return lastHeard[host][by];
+    }
 
     /** The last sign of any kind. */
     public long any(int host) {

@@ -1,7 +1,4 @@
 package io.quorumfence.sim.world;
-import io.quorumfence.record.StorageList;
-import java.util.HashSet;
-import java.util.Set;
 
 import io.quorumfence.agent.core.AgentCore;
 import io.quorumfence.agent.core.AgentState;
@@ -15,11 +12,14 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import io.quorumfence.step.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -174,7 +174,8 @@ public final class SimCell {
         if (storages.size() == any.storages().size()) {
             return storages;
         }
-        List<StorageId> named = record == null ? any.storageIds() : StorageList.of(record).current();
+        List<StorageId> named =
+                record == null ? any.storageIds() : StorageList.of(record).current();
         return storages.stream().filter(one -> named.contains(one.id)).toList();
     }
 
@@ -302,10 +303,7 @@ public final class SimCell {
 
     private static boolean isDisturbed(SimHost host) {
         return host.powered
-                && (!host.up
-                        || !host.keeper.isRunning()
-                        || host.tmpfs.isShuttingDown
-                        || host.vms.isReceiving());
+                && (!host.up || !host.keeper.isRunning() || host.tmpfs.isShuttingDown || host.vms.isReceiving());
     }
 
     /** The published time to a permit under the longest terms seen, plus 60 requests of the slowest host. */

@@ -144,7 +144,10 @@ public final class SimFaults {
     }
 
     boolean isPathWell(int host, int storage) {
-        return !isHanging(host, storage) && failing[host][storage] == 0 && slowNs[host][storage] == 0  && cell.time.nowNs() >= tornUntilNs[host][storage];
+        return !isHanging(host, storage)
+                && failing[host][storage] == 0
+                && slowNs[host][storage] == 0
+                && cell.time.nowNs() >= tornUntilNs[host][storage];
     }
 
     /** A torn read has cost the host one renewal on this storage. */
@@ -187,7 +190,9 @@ public final class SimFaults {
     /** Whether some plane carries the host's present request to the peer, and the answer back. */
     boolean carriesRound(int host, int peer) {
         for (int plane = 0; plane < planes; plane++) {
-            if (!dropsDatagrams(plane, host, peer) && !dropsDatagrams(plane, peer, host) && cell.time.nowNs() >= lostUntilNs[plane][host][peer]) {
+            if (!dropsDatagrams(plane, host, peer)
+                    && !dropsDatagrams(plane, peer, host)
+                    && cell.time.nowNs() >= lostUntilNs[plane][host][peer]) {
                 return true;
             }
         }

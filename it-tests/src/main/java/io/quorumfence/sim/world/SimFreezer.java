@@ -53,8 +53,8 @@ public final class SimFreezer {
                 host.cell.faults.filter(host.index, true);
                 host.cell.disturb();
             } else {
-host.cell.oracle.stops.freezeFailed(host);
-}
+                host.cell.oracle.stops.freezeFailed(host);
+            }
             host.agent.run(process, () -> host.agent.offer(new EffectObservation.FreezeFinished(frozen, "")));
         });
     }

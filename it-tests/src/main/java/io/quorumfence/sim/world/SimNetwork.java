@@ -29,7 +29,9 @@ final class SimNetwork {
 
     private void datagram(SimHost from, SimHost to, int plane, Observation what) {
         SimFaults faults = cell.faults;
-        if (faults.dropsDatagrams(plane, from.index, to.index) || !to.powered || faults.loses(plane, from, to, what instanceof PeerObservation.AckRequestArrived)) {
+        if (faults.dropsDatagrams(plane, from.index, to.index)
+                || !to.powered
+                || faults.loses(plane, from, to, what instanceof PeerObservation.AckRequestArrived)) {
             return;
         }
         long sentNs = cell.time.nowNs();

@@ -1,10 +1,10 @@
 package io.quorumfence.sim.world;
-import io.quorumfence.model.ReplyId;
-import io.quorumfence.model.observation.RequestObservation;
-import io.quorumfence.record.StorageList;
-import io.quorumfence.record.CellRecord;
-import io.quorumfence.model.StorageId;
 
+import io.quorumfence.model.ReplyId;
+import io.quorumfence.model.StorageId;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.record.CellRecord;
+import io.quorumfence.record.StorageList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -19,12 +19,15 @@ public final class SimStorageOperator {
     /** @param replaced how many of the first storages give way to the cell's spare ones */
     public SimStorageOperator(SimCell cell, int replaced) {
         this.cell = cell;
-        change = new SimStorageChange(cell, cell.storages().stream().skip(replaced).map(one -> one.id).toList());
+        change = new SimStorageChange(
+                cell, cell.storages().stream().skip(replaced).map(one -> one.id).toList());
     }
 
     /** Takes one step on one host, and plans the next. */
     public void work() {
-        List<SimHost> left = cell.hosts().stream().filter(host -> host.powered && !change.isUsedBy(host)).toList();
+        List<SimHost> left = cell.hosts().stream()
+                .filter(host -> host.powered && !change.isUsedBy(host))
+                .toList();
         CellRecord record = cell.oracle.latest();
         if (record != null && !left.isEmpty()) {
             if (StorageList.of(record).names(change.next())) {

@@ -38,7 +38,7 @@ class LimitsTest {
                 "world/Oracle",
                 "world/Obstacles",
                 "world/StopWatch",
-"world/Reach",
+                "world/Reach",
                 "world/RecordWatch",
                 "world/OperatorWatch",
                 "world/PowerWatch",
