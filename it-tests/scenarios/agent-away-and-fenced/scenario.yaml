@@ -4,7 +4,7 @@ storages: 1
 profile: normal
 recovery: restart
 watchdog-action: "off"
-settings: {hook: {mode: enforce}, storm: {limit: 2}}
+settings: {hook: {mode: enforce}}
 vms: [{name: v1, on: h1}]
 steps:
   - await-recovery: {vm: v1, is: running, on: h1}
