@@ -26,8 +26,8 @@ public record Ack(
     }
 
     /**
-     * With ACKNOWLEDGED, a direct permit that the stand-in shall give up if it is unused. With ABSTAINED, one that it has
-     * given up; the counter is then its own. 0 for none.
+     * With ACKNOWLEDGED, a direct permit that the stand-in shall give up if it is unused. With ABSTAINED, one that it
+     * has given up; the counter is then its own. 0 for none.
      */
     public long permit() {
         return token > PERMIT ? token - PERMIT : 0;

@@ -59,7 +59,7 @@ public interface AgentCalls {
     /** Redeems a permit on its destination's agent, right before the VM is started. May be repeated. */
     Future<PermitAnswer> redeem(AgentAddress agent, long permit, VmId vm);
 
-    /** Has the agent ignore the stand-in of a host, so that the host is fenced. An implementation without it refuses. */
+    /** Has the agent ignore the stand-in of a host, which is then fenced. An implementation without it refuses. */
     default Future<ConfirmAnswer> fence(AgentAddress agent, HostId host, String by, String why) {
         return Future.succeededFuture(
                 new ConfirmAnswer(agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "upgrade its agent first"));

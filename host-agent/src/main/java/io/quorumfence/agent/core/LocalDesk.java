@@ -34,8 +34,8 @@ final class LocalDesk {
             s.watchdog.report(reported, out);
         } else if (observation instanceof LocalObservation.StandInChecked checked) {
             s.briefing.checked(checked.trouble());
-} else if (observation instanceof LocalObservation.StandInKilled killed) {
-s.briefing.killed(killed.agents());
+        } else if (observation instanceof LocalObservation.StandInKilled killed) {
+            s.briefing.killed(killed.agents());
         } else if (observation instanceof LocalObservation.FreezeChecked checked) {
             s.lease.freezeChecked(checked.obstacle());
         } else if (observation instanceof LocalObservation.FreezeFound) {

@@ -1,8 +1,8 @@
 package io.quorumfence.agent.process;
-import io.vertx.core.Context;
 
 import io.quorumfence.agent.probe.net.PeerDatagrams;
 import io.quorumfence.agent.shell.LoopOptions;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.datagram.DatagramSocket;
 

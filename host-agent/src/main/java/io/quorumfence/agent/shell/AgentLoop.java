@@ -1,7 +1,4 @@
 package io.quorumfence.agent.shell;
-import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
-import java.util.function.Supplier;
-import java.util.Optional;
 
 import io.quorumfence.agent.core.AgentCore;
 import io.quorumfence.agent.core.AgentState;
@@ -11,16 +8,19 @@ import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.command.StorageCommand;
 import io.quorumfence.model.observation.LocalObservation;
+import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.step.Core;
 import io.quorumfence.step.Step;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +60,14 @@ public final class AgentLoop {
     }
 
     /** @param standIn what the stand-in has noted since the last call; must not block */
-    public AgentLoop(Vertx vertx, LongSupplier clock, EventLog log, AgentState initial, Effectors effectors, Runnable crash, Supplier<Optional<StandInSpoke>> standIn) {
+    public AgentLoop(
+            Vertx vertx,
+            LongSupplier clock,
+            EventLog log,
+            AgentState initial,
+            Effectors effectors,
+            Runnable crash,
+            Supplier<Optional<StandInSpoke>> standIn) {
         this.standIn = standIn;
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();

@@ -1,13 +1,14 @@
 package io.quorumfence.sim.script;
-import io.quorumfence.sim.world.SimCell;
-import io.quorumfence.model.command.StorageCommand;
-import java.util.List;
-import io.quorumfence.model.observation.RequestObservation;
-import io.quorumfence.model.command.LocalCommand;
-import io.quorumfence.sim.world.SimHost;
 
 import static io.quorumfence.sim.script.InstalledCell.attack;
 import static io.quorumfence.sim.world.SimCell.MILLI;
+
+import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.command.StorageCommand;
+import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
+import java.util.List;
 
 /** Schedules in which a stand-in speaks beside an agent that is stalled, starting or cannot be killed (rule 21). */
 final class StallAttacks {
@@ -22,7 +23,7 @@ final class StallAttacks {
                 attack("stall-in-turn", "the two agents of a majority stall in turn", 3, StallAttacks::inTurn),
                 attack("stall-before-expiry", "an agent wakes with an old expiry", 3, StallAttacks::beforeExpiry),
                 attack("stall-before-hold", "an agent stalls as its hold begins", 3, StallAttacks::beforeHold),
-attack("stall-before-beat", "an agent stalls before it publishes a hold", 3, StallAttacks::beforeBeat),
+                attack("stall-before-beat", "an agent stalls before it publishes a hold", 3, StallAttacks::beforeBeat),
                 attack("stall-then-hold", "an agent wakes, and begins a hold", 3, StallAttacks::thenHold),
                 attack("stall-of-witnesses", "only stand-ins heard a host's last rounds", 3, StallAttacks::witnesses));
     }
@@ -77,7 +78,10 @@ attack("stall-before-beat", "an agent stalls before it publishes a hold", 3, Sta
     /** The stand-in's requests are the last that the peers have of h1. */
     private static void beforeHold(InstalledCell cell) {
         SimHost host = cell.h(1);
-        host.agent.pauseBefore(command -> command instanceof LocalCommand.SetExpiry set && set.leaseEndNs() > host.nowNs() + 60 * SECOND, 6 * SECOND);
+        host.agent.pauseBefore(
+                command ->
+                        command instanceof LocalCommand.SetExpiry set && set.leaseEndNs() > host.nowNs() + 60 * SECOND,
+                6 * SECOND);
         holdAlone(cell);
         cell.run(5_000);
         cell.stage.isolate(1, 1);
@@ -91,12 +95,14 @@ attack("stall-before-beat", "an agent stalls before it publishes a hold", 3, Sta
         holdAlone(cell);
         cell.run(5_000);
         cell.stage.cell.cutAll(host, 1);
-        host.agent.pauseBefore(command -> {
-            if (command instanceof StorageCommand.BeatRound beat) {
-                cell.stage.hang(1, host.config.storageIds().indexOf(beat.storage()), 1);
-            }
-            return false;
-        }, 0);
+        host.agent.pauseBefore(
+                command -> {
+                    if (command instanceof StorageCommand.BeatRound beat) {
+                        cell.stage.hang(1, host.config.storageIds().indexOf(beat.storage()), 1);
+                    }
+                    return false;
+                },
+                0);
         cell.mustMove(1, 200_000);
     }
 
@@ -113,7 +119,11 @@ attack("stall-before-beat", "an agent stalls before it publishes a hold", 3, Sta
     private static void holdAlone(InstalledCell cell) {
         cell.run(10_000);
         SimCell world = cell.stage.cell;
-world.calls.call(world.faults.gates(), cell.h(1), id -> new RequestObservation.HoldAsked(id, 120_000, "operator"), reply -> {});
+        world.calls.call(
+                world.faults.gates(),
+                cell.h(1),
+                id -> new RequestObservation.HoldAsked(id, 120_000, "operator"),
+                reply -> {});
     }
 
     /** The agents wake with no trace of those rounds, because their sockets were full. */

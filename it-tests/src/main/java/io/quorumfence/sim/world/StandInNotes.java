@@ -1,11 +1,12 @@
 package io.quorumfence.sim.world;
-import org.jspecify.annotations.Nullable;
-import java.util.TreeMap;
-import java.util.Map;
-import io.quorumfence.model.command.LocalCommand;
+
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** What one agent process and the stand-in beside it tell each other, as StandInPort reads and writes it. */
 final class StandInNotes {
@@ -28,19 +29,25 @@ final class StandInNotes {
     }
 
     /** Null if nothing is new. */
-    @Nullable StandInSpoke read(CellConfig config) {
+    @Nullable
+    StandInSpoke read(CellConfig config) {
         if (!unread) {
             return null;
         }
         unread = false;
         toldEndNs = leaseEndNs;
-        return new StandInSpoke(spokeNs, leaseEndNs, acknowledgedNs.entrySet().stream()
-                .filter(peer -> config.hosts().contains(peer.getKey()))
-                .map(peer -> new StandInSpoke.Acknowledged(peer.getKey(), peer.getValue()))
-                .toList());
+        return new StandInSpoke(
+                spokeNs,
+                leaseEndNs,
+                acknowledgedNs.entrySet().stream()
+                        .filter(peer -> config.hosts().contains(peer.getKey()))
+                        .map(peer -> new StandInSpoke.Acknowledged(peer.getKey(), peer.getValue()))
+                        .toList());
     }
 
     LocalCommand.SetExpiry amend(LocalCommand.SetExpiry command, CellConfig config) {
-        return leaseEndNs == toldEndNs ? command : command.notBefore(leaseEndNs, config.deadlines().act().toNanos());
+        return leaseEndNs == toldEndNs
+                ? command
+                : command.notBefore(leaseEndNs, config.deadlines().act().toNanos());
     }
 }

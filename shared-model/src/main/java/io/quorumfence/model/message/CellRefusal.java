@@ -8,7 +8,7 @@ public enum CellRefusal implements RefusalCode {
             "Power it off, or wait until its peers no longer see it."),
     AGENT_NOT_AWAY(
             "agent-not-away",
-            "Only a host that lives by its stand-in can be fenced on request.",
+            "Only a host whose agent is away can be fenced on request.",
             "Move the VMs of a working host with qf host drain HOST."),
     HOST_NEEDED(
             "host-needed",

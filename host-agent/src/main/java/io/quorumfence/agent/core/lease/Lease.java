@@ -1,5 +1,4 @@
 package io.quorumfence.agent.core.lease;
-import io.quorumfence.model.observation.LocalObservation;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
@@ -19,6 +18,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.Terms;
 import io.quorumfence.model.observation.EffectObservation;
+import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;

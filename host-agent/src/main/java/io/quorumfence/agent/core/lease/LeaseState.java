@@ -81,7 +81,7 @@ final class LeaseState {
         twin.longLease = longLease.copy();
         twin.freeze = freeze.copy();
         twin.sequence = sequence;
-twin.standIn = standIn.copy();
+        twin.standIn = standIn.copy();
         twin.leaseLossTold = leaseLossTold;
         twin.leaseWarned = leaseWarned;
         twin.isMisled = isMisled;

@@ -42,7 +42,7 @@ public final class PeerView {
         twin.lastAcked = lastAcked;
         twin.ackFromNs.copy(ackFromNs);
         twin.nonce = nonce;
-twin.standInAckNs = standInAckNs;
+        twin.standInAckNs = standInAckNs;
         twin.agentHeardNs = agentHeardNs;
         return twin;
     }

@@ -1,5 +1,4 @@
 package io.quorumfence.agent.core.network;
-import io.quorumfence.model.observation.LocalObservation;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Timing;
@@ -8,6 +7,7 @@ import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.PlaneId;
+import io.quorumfence.model.observation.LocalObservation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,21 +1,19 @@
 package io.quorumfence.agent.core.witness;
-import java.util.List;
-import io.quorumfence.agent.core.base.Timing;
-import io.quorumfence.model.message.AlertCode;
-import io.quorumfence.agent.core.base.StandingAlert;
-import io.quorumfence.model.HostId;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
+import io.quorumfence.agent.core.base.StandingAlert;
+import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.host.HostView;
 import io.quorumfence.agent.core.lease.LeaseView;
 import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.replica.RecordView;
-import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.StandInBrief;
-import io.quorumfence.model.Terms;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.record.CellRecord;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,7 @@ public final class Briefing {
 
     private @Nullable LocalCommand told;
     private String trouble = "";
-private long killedAgents;
+    private long killedAgents;
 
     public Briefing(
             AgentContext context,
@@ -62,7 +60,7 @@ private long killedAgents;
             Witness witness) {
         Briefing twin = new Briefing(context, peers, replica, local, lease, witness);
         twin.told = told;
-twin.killedAgents = killedAgents;
+        twin.killedAgents = killedAgents;
         twin.trouble = trouble;
         return twin;
     }

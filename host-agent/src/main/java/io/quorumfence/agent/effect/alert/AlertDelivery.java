@@ -1,10 +1,8 @@
 package io.quorumfence.agent.effect.alert;
-import java.util.concurrent.Executor;
-import io.quorumfence.agent.host.Threads;
-import io.vertx.core.Context;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.message.VmNames;
@@ -17,6 +15,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -44,7 +43,7 @@ public final class AlertDelivery implements AutoCloseable {
     private final AtomicInteger pending = new AtomicInteger();
     private volatile boolean closed;
     private final Vertx vertx = Vertx.vertx(LoopOptions.small());
-private final Executor encoder = Threads.queueing("alert-encoder", 1);
+    private final Executor encoder = Threads.queueing("alert-encoder", 1);
     private final List<AlertChannel> channels = new ArrayList<>();
 
     /** @param inbox takes observations on any thread; must not block */
@@ -85,7 +84,8 @@ private final Executor encoder = Threads.queueing("alert-encoder", 1);
             } else {
                 encoder.execute(() -> {
                     String json = encode(alert, at);
-                    vertx.runOnContext(ignored -> attempt(channel, alert, json, untilNs, 1, spec.firstPause().toMillis()));
+                    vertx.runOnContext(ignored -> attempt(
+                            channel, alert, json, untilNs, 1, spec.firstPause().toMillis()));
                 });
             }
         }

@@ -1,5 +1,4 @@
 package io.quorumfence.agent.effect.local;
-import java.util.function.LongSupplier;
 
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.function.LongSupplier;
 
 /**
  * The page of words that the agent and the keeper share; see docs/native.md for the layout. Loads and stores are plain

@@ -1,5 +1,4 @@
 package io.quorumfence.agent.effect.local;
-import java.util.function.Supplier;
 
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.WatchdogKind;
@@ -10,6 +9,7 @@ import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,7 +115,7 @@ public final class KeeperPort {
         }
         // The stand-in publishes a hold by the lease's end, so a crash here must not leave the expiry far beyond it.
         if (command.counter() == counter && command.expiryNs() > page.load(KeeperPage.EXPIRY_NS)) {
-page.update(KeeperPage.LEASE_END_NS, () -> current.get().leaseEndNs());
+            page.update(KeeperPage.LEASE_END_NS, () -> current.get().leaseEndNs());
         }
         // The expiry before the counter. The keeper reads the counter first: if it sees the new one, it sees an expiry
         // at least as new. The other way round it could judge the new incarnation by the old, expired one and latch

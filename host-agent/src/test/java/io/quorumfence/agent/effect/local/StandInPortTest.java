@@ -49,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real stand-in beside this process, which holds the agent's locks and port. The peer has the same address. */
+@SuppressWarnings("NullAway.Init") // each test begins with stallOn
 class StandInPortTest {
     private static final RawClock CLOCK = new RawClock();
     private static final long LEASE_NS = Duration.ofMinutes(10).toNanos();
