@@ -5,18 +5,24 @@ import io.quorumfence.coordinator.agents.HttpAgentCalls;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has one agent per cell deliver alerts about two writers, with or without recovery. Runs on the gate's loop. */
+/** Has one agent per cell deliver alerts about two writers and about VMs that stay down under CloudStack. Runs on the gate's loop. */
 final class AlertRelay {
     private static final Logger LOG = LoggerFactory.getLogger(AlertRelay.class);
     private static final long PERIOD_MS = 1_000;
@@ -42,11 +48,29 @@ final class AlertRelay {
                         .forEach(cell -> pictures.latest(cell).ifPresent(picture -> relay(cell, picture))));
     }
 
+    /** Without the reasons: they change, and each new text would be delivered as a new alert. */
+    private static Optional<RecoveryCalls.Notice> downInCloud(CellPicture picture) {
+        List<String> names = picture.vms().values().stream()
+                .filter(vm -> vm.state() == VmState.DOWN)
+                .filter(vm ->
+                        RecoveryRefusal.CLOUD_WAITING.is(vm.code()) || RecoveryRefusal.CLOUD_START_FAILED.is(vm.code()))
+                .map(VmCondition::name)
+                .toList();
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RecoveryCalls.Notice(
+                        AlertCode.RECOVERY_BLOCKED.code(),
+                        "CloudStack has not restarted " + Phrases.some(names) + "; qf status shows why"));
+    }
+
     /** All coordinators try the agents in one order, so that an alert is delivered once. An older agent refuses. */
     private void relay(CellId cell, CellPicture picture) {
-        RecoveryCalls.Alerts body = new RecoveryCalls.Alerts(picture.status().alerts().stream()
-                .filter(alert -> AlertCode.TWO_WRITERS.is(alert.code()))
-                .map(alert -> new RecoveryCalls.Notice(alert.code(), Phrases.joined(alert.text(), alert.nextStep())))
+        RecoveryCalls.Alerts body = new RecoveryCalls.Alerts(Stream.concat(
+                        picture.status().alerts().stream()
+                                .filter(alert -> AlertCode.TWO_WRITERS.is(alert.code()))
+                                .map(alert -> new RecoveryCalls.Notice(
+                                        alert.code(), Phrases.joined(alert.text(), alert.nextStep()))),
+                        downInCloud(picture).stream())
                 .toList());
         if (body.alerts().isEmpty() || !busy.add(cell)) {
             return;

@@ -13,6 +13,7 @@ import io.quorumfence.coordinator.api.PageFiles;
 import io.quorumfence.coordinator.api.PermitRedemption;
 import io.quorumfence.coordinator.api.RecoveryApi;
 import io.quorumfence.coordinator.api.StatusApi;
+import io.quorumfence.coordinator.cloudstack.CloudStackChecks;
 import io.quorumfence.coordinator.cloudstack.CloudStackLoops;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.config.Spans;
@@ -167,7 +168,12 @@ public final class Coordinator implements AutoCloseable {
             gate.listen(new GateMetrics(registry, history, gate::state));
             Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, config, registry);
             CoordinatorWatch others = new CoordinatorWatch(vertx, config.cells());
-            CellPictures pictures = new CellPictures(gate, recovery, others::of);
+            Map<CellId, CloudStackChecks> clouds = CloudStackLoops.startAll(vertx, gate, config, history, registry);
+            CellPictures pictures = new CellPictures(
+                    gate,
+                    recovery,
+                    others::of,
+                    cell -> clouds.containsKey(cell) ? clouds.get(cell).outlooks() : List.of());
             new AlertRelay(gate, calls, pictures).start(vertx);
             FailoverMetrics.bind(registry, gate, pictures::risks, others::of);
             config.cells().keySet().forEach(cell -> ConditionMetrics.bind(registry, pictures, cell));
@@ -177,7 +183,7 @@ public final class Coordinator implements AutoCloseable {
             new RecoveryApi(gate, recovery).mount(router);
             new LiveFeed(vertx, gate, history, access, pictures).mount(router);
             new StatusApi(gate, pictures, history).mount(router);
-            new CloudStackApi(CloudStackLoops.startAll(vertx, gate, config, history, registry)).mount(router);
+            new CloudStackApi(clouds).mount(router);
             page.mount(router);
             HttpServerOptions options = new HttpServerOptions()
                     .setHost(config.listen().address())

@@ -15,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code qf cloudstack}. */
 @Command(
         name = "cloudstack",
-        description = "Checks the connection to CloudStack, and shows the latest calls. Exit code 1 for a problem.")
+        description = "Checks CloudStack, and shows VMs to restart and the latest calls. Exit code 1 for a problem.")
 final class CloudStackCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")

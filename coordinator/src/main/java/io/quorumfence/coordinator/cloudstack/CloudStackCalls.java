@@ -1,69 +1,123 @@
 package io.quorumfence.coordinator.cloudstack;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Call;
 import io.quorumfence.coordinator.core.cloudstack.CloudEvent;
 import io.quorumfence.coordinator.core.cloudstack.CloudHost;
+import io.quorumfence.coordinator.core.cloudstack.CloudHost.Guests;
 import io.quorumfence.coordinator.core.cloudstack.CloudHost.Mark;
 import io.quorumfence.coordinator.core.cloudstack.CloudVm;
+import io.quorumfence.coordinator.core.cloudstack.VmKind;
 import io.quorumfence.model.VmId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Translates between the planner's values and CloudStack's commands. A missing field fails the whole reading. */
-record CloudStackCalls(ManagementApi api) {
+record CloudStackCalls(ManagementApi api, RuleReader rules) {
     /** Marks stay in CloudStack across upgrades, so every later release must read this beginning. */
     private static final Pattern MARK = Pattern.compile("Quorumfence: incarnation (\\d{1,18}) ");
 
     private static final String MARK_TEXT = "Quorumfence: incarnation %s of this host is proven gone."
             + " The state Degraded ends when the host has rejoined. Delete this comment to keep it.";
 
+    /** CloudStack takes at most 255 characters, so each VM has its own comment. Older releases ignore it. */
+    private static final Pattern VM_MARK = Pattern.compile(
+            "Quorumfence: VM (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}) was lost with incarnation (\\d{1,18}) ");
+
+    private static final String VM_MARK_TEXT = "Quorumfence: VM %s was lost with incarnation %s of this host."
+            + " It is started again unless its owner stops it. This comment is then removed.";
+
+    CloudStackCalls(ManagementApi api) {
+        this(api, new RuleReader(api));
+    }
+
     Future<List<JsonObject>> listHosts() {
         return api.list("listHosts", "host", Map.of("type", "Routing", "hypervisor", "KVM", "details", "min"));
     }
 
-    Future<List<CloudHost>> hosts() {
+    /** If it lists the VMs of any host, it reads the hosts' states again afterwards. */
+    Future<List<CloudHost>> hosts(Predicate<CloudHost> isGone) {
         Future<List<JsonObject>> hosts = listHosts();
         Future<List<JsonObject>> comments =
                 api.list("listAnnotations", "annotation", Map.of("entitytype", "HOST", "keyword", "Quorumfence"));
+        Map<String, Future<Guests>> guests = new HashMap<>();
         return Future.all(hosts, comments)
-                .compose(both -> Future.all(hosts.result().stream()
-                        .map(host -> withDetails(host, marks(text(host, "id"), comments.result())))
+                .compose(both -> {
+                    hosts.result().stream()
+                            .map(host -> host(host, List.of(), List.of(), Guests.NONE))
+                            .filter(isGone)
+                            .forEach(host -> guests.put(host.id(), guests(host.id(), comments.result())));
+                    return guests.isEmpty()
+                            ? hosts
+                            : Future.all(List.copyOf(guests.values())).compose(all -> listHosts());
+                })
+                .compose(latest -> Future.all(latest.stream()
+                        .map(host -> withDetails(host, comments.result(), guests.get(text(host, "id"))))
                         .toList()))
                 .map(all -> all.<CloudHost>list());
     }
 
-    private Future<CloudHost> withDetails(JsonObject host, List<Mark> marks) {
-        CloudHost plain = host(host, marks, List.of(), 0);
-        if (!plain.isDegraded() || marks.isEmpty()) {
-            return Future.succeededFuture(plain);
-        }
-        Future<List<CloudEvent>> events = events("Host", plain.id(), Map.of("type", "HOST.DECLARE.DEGRADED"));
-        Future<JsonObject> vms = api.request(
-                "listVirtualMachines",
-                Map.of(
-                        "hostid",
-                        plain.id(),
-                        "state",
-                        "Running",
-                        "listall",
-                        "true",
-                        "projectid",
-                        "-1",
-                        "details",
-                        "min"));
-        return Future.all(events, vms)
-                .map(both -> host(host, marks, events.result(), vms.result().getInteger("count", 0)));
+    private Future<CloudHost> withDetails(JsonObject host, List<JsonObject> comments, @Nullable Future<Guests> read) {
+        String id = text(host, "id");
+        Guests guests =
+                read == null ? new Guests(Map.of(), Set.of(VmKind.values()), vmMarks(id, comments)) : read.result();
+        CloudHost plain = host(host, marks(id, comments), List.of(), guests);
+        return !plain.isDegraded() || plain.marks().isEmpty()
+                ? Future.succeededFuture(plain)
+                : events("Host", id, Map.of("type", "HOST.DECLARE.DEGRADED"))
+                        .map(events -> host(host, plain.marks(), events, guests));
     }
 
-    static CloudHost host(JsonObject host, List<Mark> marks, List<CloudEvent> declarations, int runningVms) {
+    /** Never fails, because the declaration works without these lists. */
+    private Future<Guests> guests(String host, List<JsonObject> comments) {
+        Map<VmId, CloudVm> vms = new TreeMap<>();
+        Set<VmKind> unread = EnumSet.noneOf(VmKind.class);
+        List<Future<?>> lists = new ArrayList<>();
+        for (VmKind kind : VmKind.values()) {
+            Map<String, String> filter = kind == VmKind.SYSTEM
+                    ? Map.of("hostid", host)
+                    : Map.of("hostid", host, "listall", "true", "projectid", "-1");
+            lists.add(ManagementApi.ifRefused(list(kind, filter), ManagementApi.Refused::isDenial, List.of())
+                    .compose(found -> Future.all(found.stream()
+                            .map(vm -> plain(kind, vm).map(read -> vms.put(VmId.of(text(vm, "id")), read)))
+                            .toList()))
+                    .map(true)
+                    .otherwise(cause -> unread.add(kind)));
+        }
+        return Future.all(lists).map(all -> new Guests(vms, unread, vmMarks(host, comments)));
+    }
+
+    private Future<List<JsonObject>> list(VmKind kind, Map<String, String> filter) {
+        return switch (kind) {
+            case USER -> api.list("listVirtualMachines", "virtualmachine", with(filter, "details", "min"));
+            case ROUTER -> api.list("listRouters", "router", filter);
+            case SYSTEM -> api.list("listSystemVms", "systemvm", filter);
+        };
+    }
+
+    private static Map<String, String> with(Map<String, String> parameters, String name, String value) {
+        Map<String, String> more = new HashMap<>(parameters);
+        more.put(name, value);
+        return more;
+    }
+
+    static CloudHost host(JsonObject host, List<Mark> marks, List<CloudEvent> declarations, Guests guests) {
         return new CloudHost(
                 text(host, "id"),
                 host.getString("name", ""),
@@ -74,7 +128,8 @@ record CloudStackCalls(ManagementApi api) {
                 host.containsKey("jobid"),
                 marks,
                 declarations,
-                runningVms);
+                (int) guests.vms().values().stream().filter(CloudVm::isRunning).count(),
+                guests);
     }
 
     private static List<Mark> marks(String host, List<JsonObject> comments) {
@@ -82,35 +137,86 @@ record CloudStackCalls(ManagementApi api) {
         for (JsonObject comment : comments) {
             Matcher mark = MARK.matcher(comment.getString("annotation", ""));
             if (host.equals(comment.getString("entityid")) && mark.lookingAt()) {
-                long incarnation = Long.parseLong(mark.group(1));
-                marks.add(new Mark(text(comment, "id"), incarnation, comment.getString("username", ""), time(comment)));
+                marks.add(mark(comment, mark.group(1)));
             }
         }
         return marks;
     }
 
-    /** Empty if CloudStack has no such user VM: it may be a router, a system VM or none of its own. */
-    Future<Optional<CloudVm>> vm(VmId vm) {
-        return api.list("listVirtualMachines", "virtualmachine", Map.of("id", vm.toString(), "details", "min"))
-                .recover(
-                        cause -> cause instanceof ManagementApi.Refused no && no.code == ManagementApi.Refused.PARAMETER
-                                ? Future.succeededFuture(List.of())
-                                : Future.failedFuture(cause))
-                .compose(found -> found.isEmpty()
-                        ? Future.succeededFuture(Optional.empty())
-                        : withEvents(found.get(0)).map(Optional::of));
+    private static Map<Mark, VmId> vmMarks(String host, List<JsonObject> comments) {
+        Map<Mark, VmId> marks = new LinkedHashMap<>();
+        for (JsonObject comment : comments) {
+            Matcher mark = VM_MARK.matcher(comment.getString("annotation", ""));
+            if (host.equals(comment.getString("entityid")) && mark.lookingAt()) {
+                marks.put(mark(comment, mark.group(2)), VmId.of(mark.group(1)));
+            }
+        }
+        return marks;
     }
 
-    private Future<CloudVm> withEvents(JsonObject vm) {
-        CloudVm plain = new CloudVm(text(vm, "state"), vm.getBoolean("haenable", false), List.of());
-        if (!plain.isStoppedHa()) {
-            return Future.succeededFuture(plain);
+    private static Mark mark(JsonObject comment, String incarnation) {
+        return new Mark(
+                text(comment, "id"), Long.parseLong(incarnation), comment.getString("username", ""), time(comment));
+    }
+
+    /** Empty if CloudStack has no such VM, or if it is a router or system VM that the user may not list. */
+    Future<Optional<CloudVm>> vm(VmId vm, Predicate<CloudVm> needsStarts) {
+        Future<Optional<CloudVm>> found = Future.succeededFuture(Optional.empty());
+        for (VmKind kind : List.of(VmKind.USER, VmKind.ROUTER, VmKind.SYSTEM)) {
+            found = found.compose(
+                    known -> known.isPresent() ? Future.succeededFuture(known) : vm(kind, vm, needsStarts));
         }
+        return found;
+    }
+
+    private Future<Optional<CloudVm>> vm(VmKind kind, VmId vm, Predicate<CloudVm> needsStarts) {
+        Predicate<ManagementApi.Refused> isUnknown =
+                no -> no.code == ManagementApi.Refused.PARAMETER || (kind != VmKind.USER && no.isDenial());
+        return ManagementApi.ifRefused(list(kind, Map.of("id", vm.toString())), isUnknown, List.of())
+                .compose(found -> found.isEmpty()
+                        ? Future.succeededFuture(Optional.empty())
+                        : plain(kind, found.get(0))
+                                .compose(plain -> withEvents(plain, found.get(0), needsStarts))
+                                .map(Optional::of));
+    }
+
+    private Future<CloudVm> plain(VmKind kind, JsonObject vm) {
+        return rules.of(text(vm, "zoneid"))
+                .map(zone -> new CloudVm(
+                        text(vm, "state"),
+                        zone.isHa(kind, vm.getBoolean("haenable", false)),
+                        List.of(),
+                        vm.getString("instancename", vm.getString("name", "")),
+                        kind,
+                        vm.getString("hostid", ""),
+                        vm.containsKey("jobid"),
+                        zone.way(kind, vm.getString("pooltype", ""))));
+    }
+
+    private Future<CloudVm> withEvents(CloudVm plain, JsonObject vm, Predicate<CloudVm> needsStarts) {
+        return !plain.isStoppedHa()
+                ? Future.succeededFuture(plain)
+                : vmEvents(plain.kind(), vm, ".STOP")
+                        .map(plain::withMore)
+                        .compose(read -> needsStarts.test(read)
+                                ? vmEvents(plain.kind(), vm, ".START").map(read::withMore)
+                                : Future.succeededFuture(read));
+    }
+
+    private Future<List<CloudEvent>> vmEvents(VmKind kind, JsonObject vm, String action) {
         // Without the project, the list silently lacks the events of its VMs.
         Map<String, String> project =
                 vm.containsKey("projectid") ? Map.of("projectid", text(vm, "projectid")) : Map.of();
-        return events("VirtualMachine", text(vm, "id"), project)
-                .map(events -> new CloudVm(plain.state(), plain.isHa(), events));
+        String id = text(vm, "id");
+        return switch (kind) {
+            case USER -> events("VirtualMachine", id, with(project, "type", "VM" + action));
+            case ROUTER -> events("DomainRouter", id, with(project, "type", "ROUTER" + action));
+            case SYSTEM ->
+                events(
+                        "SystemVm",
+                        id,
+                        Map.of("type", (text(vm, "systemvmtype").equals("consoleproxy") ? "PROXY" : "SSVM") + action));
+        };
     }
 
     private Future<List<CloudEvent>> events(String type, String id, Map<String, String> filter) {
@@ -136,10 +242,23 @@ record CloudStackCalls(ManagementApi api) {
                         "adminsonly",
                         "true",
                         "annotation",
-                        MARK_TEXT.formatted(call.incarnation()));
-            case UNMARK, DISCONNECT, DECLARE, CANCEL, START -> Map.of("id", call.id());
+                        call.vm() == null
+                                ? MARK_TEXT.formatted(call.incarnation())
+                                : VM_MARK_TEXT.formatted(call.vm(), call.incarnation()));
+            case STOP, STOP_ROUTER, STOP_SYSTEM_VM ->
+                Map.of("id", call.id(), "forced", "true", "customjobid", stopJob(call));
+            case UNMARK, DISCONNECT, DECLARE, CANCEL, START, START_ROUTER, START_SYSTEM_VM -> Map.of("id", call.id());
         };
-        return api.change(call.api().command(), parameters);
+        String command = call.api().command();
+        return call.vm() == null ? api.change(command, parameters) : api.changeVm(command, parameters);
+    }
+
+    /**
+     * CloudStack's database refuses a second job with the same id. So of all coordinators' stops for one loss of a VM only the first runs, and none after the restart. Every release must derive the same id.
+     */
+    private static String stopJob(Call call) {
+        String loss = "quorumfence stop " + call.id() + " " + call.host() + " " + call.incarnation();
+        return UUID.nameUUIDFromBytes(loss.getBytes(UTF_8)).toString();
     }
 
     private static long time(JsonObject entry) {

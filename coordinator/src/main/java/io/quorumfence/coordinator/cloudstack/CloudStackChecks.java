@@ -1,12 +1,16 @@
 package io.quorumfence.coordinator.cloudstack;
 
-import io.quorumfence.coordinator.core.cloudstack.CloudCommand;
+import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
 import io.quorumfence.coordinator.core.cloudstack.CloudHost;
+import io.quorumfence.coordinator.core.cloudstack.CloudHost.Guests;
+import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
 import io.quorumfence.coordinator.core.cloudstack.HostMapping;
 import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -15,9 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +34,29 @@ public final class CloudStackChecks {
     private static final String HOSTS = "cloudstack-hosts";
     private static final String SETTINGS = "cloudstack-settings";
     private static final String STATE = "cloudstack-state";
-    private static final List<String> COMMANDS = Stream.concat(
-                    Stream.of(
-                            "listHosts", "listAnnotations", "listEvents", "listVirtualMachines", "queryAsyncJobResult"),
-                    Arrays.stream(CloudCommand.Api.values()).map(CloudCommand.Api::command))
+    private static final String VMS = "cloudstack-vms";
+    private static final List<String> REQUIRED = List.of(
+            "listHosts",
+            "listAnnotations",
+            "listEvents",
+            "listVirtualMachines",
+            "queryAsyncJobResult",
+            Api.MARK.command(),
+            Api.UNMARK.command(),
+            Api.DISCONNECT.command(),
+            Api.DECLARE.command(),
+            Api.CANCEL.command(),
+            Api.START.command());
+    private static final List<String> COMMANDS = Stream.of(
+                    REQUIRED.stream(),
+                    Stream.of("listRouters", "listSystemVms", "listConfigurations"),
+                    Arrays.stream(Api.values()).map(Api::command))
+            .flatMap(Function.identity())
+            .distinct()
             .toList();
+
+    /** CloudStack's defaults give 40 minutes. */
+    private static final long RETRY_SPAN_MIN_SECONDS = 1_800;
 
     /** The command line waits for 15 s. */
     private static final long LIMIT_SECONDS = 12;
@@ -41,6 +66,7 @@ public final class CloudStackChecks {
     private final CloudStackPlanner planner;
     private final BiPredicate<HostId, String> isNamed;
     private final ManagementApi api;
+    private final RuleReader rules;
     private @Nullable Future<List<Finding>> running;
 
     /** One result, in the doctor's form. The level is OK, NOTE, WARN or FAIL. */
@@ -57,6 +83,7 @@ public final class CloudStackChecks {
         this.planner = planner;
         this.isNamed = isNamed;
         this.api = api;
+        rules = new RuleReader(api);
     }
 
     /** Never fails. Callers at the same time share one run, which spares the management server. */
@@ -67,11 +94,8 @@ public final class CloudStackChecks {
                             release(answer.getJsonObject("capability").getString("cloudstackversion", "")),
                             joined(COMMANDS.stream().map(this::permission).toList()),
                             hosts(),
-                            advice(
-                                    "restart.retry.interval",
-                                    seconds -> Long.parseLong(seconds.strip()) > 60,
-                                    "CloudStack repeats a failed restart only after %s s",
-                                    "60"),
+                            retries(),
+                            haTag(),
                             advice(
                                     "ha.vm.restart.hostup",
                                     "false"::equalsIgnoreCase,
@@ -83,8 +107,8 @@ public final class CloudStackChecks {
                             API,
                             "CloudStack does not take our requests: " + cause.getMessage(),
                             "check urls, ca, both key files and this machine's clock, then restart the coordinator"));
-            running = checks.map(
-                    found -> Stream.concat(found.stream(), state().stream()).toList());
+            running = checks.map(found ->
+                    Stream.of(vms(), found, state()).flatMap(List::stream).toList());
         }
         return running;
     }
@@ -110,17 +134,112 @@ public final class CloudStackChecks {
     }
 
     private Future<List<Finding>> permission(String command) {
-        return api.list("listApis", "api", Map.of("name", command))
-                .recover(cause -> cause instanceof ManagementApi.Refused
-                        ? Future.succeededFuture(List.of())
-                        : Future.failedFuture(cause))
-                .map(found -> found.isEmpty()
-                        ? one(
-                                "FAIL",
+        boolean isRequired = REQUIRED.contains(command);
+        String effect = isRequired ? "" : ", so CloudStack frees the VMs concerned one by one, in 2 s each";
+        return rules.mayCall(command)
+                .map(may -> may
+                        ? List.of()
+                        : one(
+                                isRequired ? "FAIL" : "WARN",
                                 API,
-                                "the user may not call " + command,
-                                "allow it and listApis in the user's role")
-                        : List.of());
+                                "the user may not call " + command + effect,
+                                "allow it and listApis in the user's role"));
+    }
+
+    /** They matter while no coordinator runs. A shorter interval alone makes CloudStack give up sooner. */
+    private Future<List<Finding>> retries() {
+        Future<Long> interval = number("restart.retry.interval", 600);
+        Future<Long> tries = number("max.retries", 5);
+        Future<Long> sleep = number("time.to.sleep", 60);
+        return Future.all(interval, tries, sleep)
+                .map(all -> {
+                    long pauseSeconds = Math.max(1, Math.max(interval.result(), sleep.result()));
+                    long spanSeconds = Math.max(0, tries.result() - 1) * pauseSeconds;
+                    String text =
+                            "without a coordinator, CloudStack repeats a failed restart about every %d s and gives up after %d min"
+                                    .formatted(pauseSeconds, spanSeconds / 60);
+                    long enough = (RETRY_SPAN_MIN_SECONDS + pauseSeconds - 1) / pauseSeconds + 1;
+                    return spanSeconds >= RETRY_SPAN_MIN_SECONDS
+                            ? one("OK", SETTINGS, text, "")
+                            : one(
+                                    "WARN",
+                                    SETTINGS,
+                                    text,
+                                    "set max.retries to " + enough
+                                            + " or raise restart.retry.interval, then restart each management server");
+                })
+                .otherwise(cause -> one(
+                        "WARN",
+                        SETTINGS,
+                        "retries are not checked: " + cause.getMessage(),
+                        "allow listConfigurations"));
+    }
+
+    private Future<List<Finding>> haTag() {
+        return rules.setting(Map.of("name", "ha.tag"))
+                .otherwise(Optional.empty())
+                .map(tag -> tag.orElse("").isBlank()
+                        ? List.of()
+                        : one(
+                                "NOTE",
+                                SETTINGS,
+                                "ha.tag is set, so CloudStack frees a dead host's VMs one by one, in 2 s each",
+                                ""));
+    }
+
+    private Future<Long> number(String name, long standard) {
+        return rules.setting(Map.of("name", name))
+                .map(value -> value.map(String::strip).map(Long::parseLong).orElse(standard));
+    }
+
+    private Future<List<Finding>> servers(Set<HostId> hosts, HostMapping mapping, List<JsonObject> listed) {
+        Future<List<JsonObject>> servers = api.list("listManagementServers", "managementserver", Map.of());
+        Future<Long> thresholdMs = number("cluster.heartbeat.threshold", 150_000);
+        return Future.all(servers, thresholdMs)
+                .map(both -> {
+                    String delay = servers.result().size() > 1
+                            ? "for " + thresholdMs.result() / 1_000 + " s (cluster.heartbeat.threshold)"
+                            : "until that server is back";
+                    List<Finding> found = new ArrayList<>();
+                    for (HostId host : hosts) {
+                        String id = mapping.of(host).map(CloudHost::id).orElse("");
+                        String owner = listed.stream()
+                                .filter(one -> id.equals(one.getString("id")))
+                                .map(one -> one.getString("managementserverid", ""))
+                                .findFirst()
+                                .orElse("");
+                        servers.result().stream()
+                                .filter(server -> Stream.of("name", "serviceip", "ipaddress")
+                                        .anyMatch(field -> server.containsKey(field)
+                                                && isNamed.test(host, server.getString(field))))
+                                .forEach(server -> found.add(serverOn(
+                                        host, server.getString("name"), owner.equals(server.getString("id")), delay)));
+                    }
+                    return found.isEmpty()
+                            ? one(
+                                    "NOTE",
+                                    HOSTS,
+                                    "if a host dies together with the management server that it is connected to, no VM restarts "
+                                            + delay,
+                                    "if a management server runs in a VM, connect that VM's host to another one")
+                            : found;
+                })
+                .otherwise(cause -> one(
+                        "NOTE",
+                        HOSTS,
+                        "the management servers are not checked: " + cause.getMessage(),
+                        "allow listManagementServers and listConfigurations"));
+    }
+
+    private static Finding serverOn(HostId host, String server, boolean isOwner, String delay) {
+        String text = "management server " + server + " runs on " + host;
+        return new Finding(
+                isOwner ? "WARN" : "NOTE",
+                HOSTS,
+                isOwner
+                        ? text + ", which is connected to it: if " + host + " dies, no VM restarts " + delay
+                        : text + ": if " + host + " dies while connected to it, no VM restarts " + delay,
+                "keep the cloudstack-agent of " + host + " connected to a management server on another machine");
     }
 
     private Future<List<Finding>> hosts() {
@@ -130,14 +249,17 @@ public final class CloudStackChecks {
                     Set<HostId> hosts =
                             gate.state().cell(cell).orElseThrow().agents().keySet();
                     List<CloudHost> plain = listed.stream()
-                            .map(host -> CloudStackCalls.host(host, List.of(), List.of(), 0))
+                            .map(host -> CloudStackCalls.host(host, List.of(), List.of(), Guests.NONE))
                             .toList();
                     HostMapping mapping = new HostMapping(hosts, isNamed, plain);
                     List<JsonObject> paired = hosts.stream()
                             .flatMap(host -> mapping.of(host).stream())
                             .map(cloud -> listed.get(plain.indexOf(cloud)))
                             .toList();
-                    return joined(List.of(Future.succeededFuture(pairs(hosts, mapping)), haSettings(paired)));
+                    return joined(List.of(
+                            Future.succeededFuture(pairs(hosts, mapping)),
+                            haSettings(paired),
+                            servers(hosts, mapping, listed)));
                 })
                 .otherwise(cause -> one("FAIL", HOSTS, "not checked: " + cause.getMessage(), "check the user's role"));
     }
@@ -176,7 +298,7 @@ public final class CloudStackChecks {
         Stream<Future<List<Finding>>> vmHa = hosts.stream()
                 .map(host -> host.getString("zoneid"))
                 .distinct()
-                .map(zone -> setting(Map.of("name", "vm.ha.enabled", "zoneid", zone))
+                .map(zone -> rules.setting(Map.of("name", "vm.ha.enabled", "zoneid", zone))
                         .map(value -> value.filter("false"::equalsIgnoreCase).isPresent()
                                 ? one("FAIL", SETTINGS, "vm.ha.enabled is false in zone " + zone, "set it to true")
                                 : one("OK", SETTINGS, "VM HA is on in zone " + zone, "")));
@@ -184,7 +306,7 @@ public final class CloudStackChecks {
     }
 
     private Future<List<Finding>> advice(String name, Predicate<String> isBad, String effect, String better) {
-        return setting(Map.of("name", name))
+        return rules.setting(Map.of("name", name))
                 .map(value -> value.filter(isBad)
                         .map(bad -> one("WARN", SETTINGS, effect.formatted(bad), "set " + name + " to " + better))
                         .orElse(List.of()))
@@ -192,13 +314,50 @@ public final class CloudStackChecks {
                         "WARN", SETTINGS, name + " is not checked: " + cause.getMessage(), "allow listConfigurations"));
     }
 
-    /** Empty in a release without the setting. CloudStack matches a part of the name. */
-    private Future<Optional<String>> setting(Map<String, String> query) {
-        return api.list("listConfigurations", "configuration", query)
-                .map(found -> found.stream()
-                        .filter(entry -> entry.getString("name", "").equals(query.get("name")))
-                        .findFirst()
-                        .map(entry -> entry.getString("value")));
+    /** What has become of the VMs that this coordinator follows. */
+    public List<CloudOutlook> outlooks() {
+        return planner.outlooks(gate.state(), gate.nowNs());
+    }
+
+    /** For each host that still has VMs to come back: how many are back, and why the others are not. */
+    private List<Finding> vms() {
+        List<Finding> found = new ArrayList<>();
+        outlooks().stream()
+                .collect(Collectors.groupingBy(CloudOutlook::host, TreeMap::new, Collectors.toList()))
+                .forEach((host, vms) -> {
+                    List<CloudOutlook> awaited =
+                            vms.stream().filter(CloudOutlook::isAwaited).toList();
+                    long back = vms.stream()
+                            .filter(vm -> vm.phase() == CloudOutlook.Phase.RUNNING)
+                            .count();
+                    if (back + awaited.size() > 0) {
+                        found.add(new Finding(
+                                awaited.isEmpty() ? "OK" : "WARN",
+                                VMS,
+                                back + " of " + Phrases.count(back + awaited.size(), "VM") + " of " + host
+                                        + " came back",
+                                ""));
+                    }
+                    awaited.stream()
+                            .collect(Collectors.groupingBy(CloudOutlook::reason, TreeMap::new, Collectors.toList()))
+                            .values()
+                            .forEach(alike -> found.add(notBack(alike)));
+                });
+        return found;
+    }
+
+    private static Finding notBack(List<CloudOutlook> alike) {
+        boolean isDown = alike.stream().anyMatch(vm -> vm.phase() == CloudOutlook.Phase.BLOCKED);
+        String names = Phrases.some(alike.stream()
+                .map(vm -> vm.name().isEmpty() ? vm.vm().toString() : vm.name())
+                .toList());
+        String state = names + Phrases.agreeing(alike.size(), " is ", " are ") + (isDown ? "down." : "restarting.");
+        RecoveryRefusal refusal = alike.get(0).refusal();
+        return new Finding(
+                isDown ? "FAIL" : "WARN",
+                VMS,
+                Phrases.joined(state, alike.get(0).reason()),
+                refusal == null ? "" : refusal.remedy());
     }
 
     private List<Finding> state() {

@@ -1,17 +1,21 @@
 package io.quorumfence.coordinator.cloudstack;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand;
+import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Call;
 import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +24,17 @@ import org.jspecify.annotations.Nullable;
 public final class CloudStackLoop {
     public static final long TICK_MS = 250;
 
+    private static final long RULES_KEPT_NS = MINUTES.toNanos(1);
+    private static final int FAILING_MAX = 2_000;
+
     private final CloudStackPlanner planner;
     private final CloudStackCalls calls;
     private final Surroundings around;
+    /** The last outcome of each call about a VM that keeps failing. */
+    private final Map<Call, String> failing = new HashMap<>();
+
     private String trouble = "";
+    private long rulesDueNs = Long.MIN_VALUE;
 
     /** The coordinator around the loop. No method blocks. */
     public interface Surroundings {
@@ -48,6 +59,10 @@ public final class CloudStackLoop {
     }
 
     public void tick() {
+        if (around.nowNs() >= rulesDueNs) {
+            rulesDueNs = around.nowNs() + RULES_KEPT_NS;
+            calls.rules().forget();
+        }
         planner.tick(around.gate(), around.nowNs()).forEach(this::carryOut);
     }
 
@@ -64,23 +79,28 @@ public final class CloudStackLoop {
     }
 
     private void readHosts() {
-        calls.hosts().compose(hosts -> readHooks().map(hosts)).onComplete(read -> {
-            String before = trouble;
-            trouble = read.failed() ? String.valueOf(read.cause().getMessage()) : "";
-            if (before.isEmpty() != trouble.isEmpty()) {
-                around.troubled(trouble);
-            }
-            planner.hostsRead(read.result(), around.gate(), around.nowNs()).forEach(this::carryOut);
-        });
+        calls.hosts(planner.gone(around.gate(), around.nowNs()))
+                .compose(hosts -> readHooks().map(hosts))
+                .onComplete(read -> {
+                    String before = trouble;
+                    trouble = read.failed() ? String.valueOf(read.cause().getMessage()) : "";
+                    if (before.isEmpty() != trouble.isEmpty()) {
+                        around.troubled(trouble);
+                    }
+                    planner.hostsRead(read.result(), around.gate(), around.nowNs())
+                            .forEach(this::carryOut);
+                });
     }
 
     private void readVm(VmId vm) {
-        calls.vm(vm).compose(found -> readHooks().map(found)).onComplete(read -> {
-            List<CloudCommand> commands = read.failed()
-                    ? planner.vmUnread(vm, String.valueOf(read.cause().getMessage()), around.nowNs())
-                    : planner.vmRead(vm, read.result().orElse(null), around.gate(), around.nowNs());
-            commands.forEach(this::carryOut);
-        });
+        calls.vm(vm, read -> planner.needsStarts(vm, read))
+                .compose(found -> readHooks().map(found))
+                .onComplete(read -> {
+                    List<CloudCommand> commands = read.failed()
+                            ? planner.vmUnread(vm, String.valueOf(read.cause().getMessage()), around.nowNs())
+                            : planner.vmRead(vm, read.result().orElse(null), around.gate(), around.nowNs());
+                    commands.forEach(this::carryOut);
+                });
     }
 
     private Future<?> readHooks() {
@@ -103,17 +123,26 @@ public final class CloudStackLoop {
         return page.getBoolean("enforces", false);
     }
 
-    /** The first line is there even if the coordinator dies during the call. */
+    /** The first line is there even if the coordinator dies during the call. Retries for VMs and their marks would flood the history, so it only gets what is news about them. */
     private void send(Call call) {
         String command = call.api().command();
-        around.record(call.host(), call.vm(), "calling " + command + ": " + call.why());
+        if (!call.isVmMark() && !failing.containsKey(call)) {
+            around.record(call.host(), call.vm(), "calling " + command + ": " + call.why());
+        }
         calls.send(call).onComplete(result -> {
             String outcome = result.succeeded()
                     ? " succeeded"
                     : (result.cause() instanceof ManagementApi.Refused ? " failed: " : " has no known result: ")
                             + result.cause().getMessage();
-            around.record(call.host(), call.vm(), command + outcome);
-            planner.callEnded(call, around.nowNs());
+            if (failing.size() > FAILING_MAX) {
+                failing.clear();
+            }
+            String before = result.failed() && call.vm() != null ? failing.put(call, outcome) : failing.remove(call);
+            if (!outcome.equals(before) && (!call.isVmMark() || (result.failed() && call.api() == Api.MARK))) {
+                around.record(call.host(), call.vm(), command + outcome);
+            }
+            planner.callEnded(
+                    call, result.failed() ? String.valueOf(result.cause().getMessage()) : "", around.nowNs());
         });
     }
 }

@@ -31,7 +31,6 @@ import javax.crypto.spec.SecretKeySpec;
 final class HttpManagementLink implements ManagementLink {
     private static final int CONNECT_MS = 2_000;
     private static final long ANSWER_MS = 30_000;
-    private static final long VALID_MINUTES = 10;
     private static final int CONNECTIONS = 16;
 
     private final Vertx vertx;
@@ -64,7 +63,9 @@ final class HttpManagementLink implements ManagementLink {
         all.put("signatureVersion", "3");
         all.put(
                 "expires",
-                OffsetDateTime.now(ZoneOffset.UTC).plusMinutes(VALID_MINUTES).format(ManagementApi.TIME));
+                OffsetDateTime.now(ZoneOffset.UTC)
+                        .plusSeconds(ManagementLink.validSeconds(parameters))
+                        .format(ManagementApi.TIME));
         all.put("signature", signature(all, settings.secretKey()));
         return client.postAbs(url.toString())
                 .putHeader("Content-Type", "application/x-www-form-urlencoded")

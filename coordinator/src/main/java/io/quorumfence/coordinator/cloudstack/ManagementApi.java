@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** The conventions of CloudStack's API: the envelope of an answer, errors, paged lists and asynchronous jobs. */
 final class ManagementApi {
@@ -19,6 +20,7 @@ final class ManagementApi {
     private static final int TEXT_MAX = 300;
     private static final long FIRST_POLL_MS = 200;
     private static final long LONGEST_POLL_MS = 3_000;
+    private static final int QUICK_POLLS = 6;
     private static final int POLLS_MAX = 200;
 
     private final ManagementLink link;
@@ -36,6 +38,18 @@ final class ManagementApi {
             super("error " + error.getValue("errorcode") + ": " + line(error.getValue("errortext")));
             code = error.getInteger("errorcode", 0);
         }
+
+        /** The user's role lacks the command. */
+        boolean isDenial() {
+            return code == 401 || code == 432;
+        }
+    }
+
+    /** Replaces certain refusals by a value. */
+    static <T> Future<T> ifRefused(Future<T> answer, Predicate<Refused> which, T value) {
+        return answer.recover(cause -> cause instanceof Refused no && which.test(no)
+                ? Future.succeededFuture(value)
+                : Future.failedFuture(cause));
     }
 
     ManagementApi(ManagementLink link) {
@@ -76,9 +90,18 @@ final class ManagementApi {
 
     /** Succeeds when the command, and its job if it has one, has succeeded. */
     Future<Void> change(String command, Map<String, String> parameters) {
+        return change(command, parameters, 0);
+    }
+
+    /** The same for a VM's job. It waits in a queue, and many may run, so the quick first polls are left out. */
+    Future<Void> changeVm(String command, Map<String, String> parameters) {
+        return change(command, parameters, QUICK_POLLS);
+    }
+
+    private Future<Void> change(String command, Map<String, String> parameters, int skippedPolls) {
         return request(command, parameters)
                 .compose(answer -> answer.containsKey("jobid")
-                        ? Future.future(done -> await(answer.getString("jobid"), 0, done))
+                        ? Future.future(done -> await(answer.getString("jobid"), skippedPolls, done))
                         : Future.succeededFuture());
     }
 

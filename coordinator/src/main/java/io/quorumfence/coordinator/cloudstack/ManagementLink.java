@@ -1,5 +1,8 @@
 package io.quorumfence.coordinator.cloudstack;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import io.quorumfence.coordinator.core.cloudstack.CloudCommand;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
@@ -11,6 +14,11 @@ public interface ManagementLink {
      * is none; the server may have carried out the request all the same. Does not retry.
      */
     Future<JsonObject> send(String command, Map<String, String> parameters);
+
+    /** For how long the server may accept the request after it is sent. */
+    static long validSeconds(Map<String, String> parameters) {
+        return parameters.containsKey("forced") ? CloudCommand.STOP_VALID_SECONDS : MINUTES.toSeconds(10);
+    }
 
     /** Succeeds after this many milliseconds. */
     Future<?> pause(long ms);

@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.live;
 
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.CoordinatorCensus;
+import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.recovery.Planner;
@@ -11,6 +12,7 @@ import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.message.VmNames;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +23,7 @@ public final class CellPictures {
     private final GateLoop gate;
     private final Map<CellId, RecoveryLoop> recovery;
     private final Function<CellId, CoordinatorCensus> coordinators;
+    private final Function<CellId, List<CloudOutlook>> inCloud;
     private final Map<CellId, CellConditions> cells = new HashMap<>();
     private final Map<CellId, CellPicture> latest = new ConcurrentHashMap<>();
 
@@ -31,6 +34,15 @@ public final class CellPictures {
 
     public CellPictures(
             GateLoop gate, Map<CellId, RecoveryLoop> recovery, Function<CellId, CoordinatorCensus> coordinators) {
+        this(gate, recovery, coordinators, cell -> List.of());
+    }
+
+    public CellPictures(
+            GateLoop gate,
+            Map<CellId, RecoveryLoop> recovery,
+            Function<CellId, CoordinatorCensus> coordinators,
+            Function<CellId, List<CloudOutlook>> inCloud) {
+        this.inCloud = inCloud;
         this.coordinators = coordinators;
         this.gate = gate;
         this.recovery = recovery;
@@ -39,7 +51,7 @@ public final class CellPictures {
     public CellPicture of(CellView view) {
         CellId cell = view.state().cell();
         CellPicture picture = cells.computeIfAbsent(cell, id -> new CellConditions())
-                .next(view, planner(cell), risks(cell), coordinators.apply(cell));
+                .next(view, planner(cell), risks(cell), coordinators.apply(cell), inCloud.apply(cell));
         latest.put(cell, picture);
         return picture;
     }

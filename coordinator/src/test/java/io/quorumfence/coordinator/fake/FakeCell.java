@@ -30,7 +30,7 @@ public final class FakeCell implements AutoCloseable {
 
     private final Map<HostId, FakeAgent> agents = new LinkedHashMap<>();
     /** A VM without an entry is called vm-1. */
-    final Map<VmId, String> names = new ConcurrentHashMap<>();
+    public final Map<VmId, String> names = new ConcurrentHashMap<>();
 
     private CellRecord record;
 

@@ -2,6 +2,7 @@ package io.quorumfence.sim.cloudstack;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,8 @@ public final class TestCloud {
     private static final long RESTART_RETRY_MS = 600_000;
     private static final int RESTART_TRIES = 5;
     private static final long DISCONNECT_MS = 50;
-    private static final long FORCED_STOP_MS = 300;
+    private static final long POLL_MS = 1_000;
+    private static final long PEER_THRESHOLD_MS = 150_000;
 
     /** Time, and the hypervisors. Callbacks come on the server's thread. */
     public interface World {
@@ -32,6 +34,26 @@ public final class TestCloud {
         void stop(String vm, String host);
     }
 
+    /** A row of the table {@code mshost}. */
+    public record Server(String name, String address) {}
+
+    /** The kinds of VM, with the words that commands and events use for them. */
+    public enum Type {
+        USER("VirtualMachine", "VM", "VirtualMachine"),
+        ROUTER("Router", "ROUTER", "DomainRouter"),
+        PROXY("SystemVm", "PROXY", "SystemVm");
+
+        final String noun;
+        final String event;
+        final String resource;
+
+        Type(String noun, String event, String resource) {
+            this.noun = noun;
+            this.event = event;
+            this.resource = resource;
+        }
+    }
+
     /** A row of the table {@code host}. */
     public static final class Host {
         public final String id;
@@ -41,6 +63,8 @@ public final class TestCloud {
         public String state = "Up";
         public String resourceState = "Enabled";
         public boolean hostHa;
+        /** The management server that its agent is connected to. */
+        public Server server = new Server("cloud1", "192.0.2.200");
 
         private Host(String name, String address) {
             id = UUID.nameUUIDFromBytes((name + address).getBytes(StandardCharsets.UTF_8))
@@ -57,6 +81,14 @@ public final class TestCloud {
         public @Nullable Host host;
         public boolean isHa = true;
         public @Nullable String project;
+        public Type type = Type.USER;
+        public String pool = "SharedMountPoint";
+        public @Nullable Vm router;
+        /** While it is not empty, every start fails with this text before it reaches a host. */
+        public String fault = "";
+        /** How long it stays Starting after libvirt has started it. */
+        public long bootMs;
+
         private int updated;
 
         private Vm(String id, Host host) {
@@ -95,8 +127,19 @@ public final class TestCloud {
         }
     }
 
-    public final Map<String, String> settings =
-            new LinkedHashMap<>(Map.of("vm.ha.enabled", "true", "restart.retry.interval", "600"));
+    public final Map<String, String> settings = new LinkedHashMap<>(Map.of(
+            "vm.ha.enabled",
+            "true",
+            "restart.retry.interval",
+            "600",
+            "max.retries",
+            "5",
+            "time.to.sleep",
+            "60",
+            "cluster.heartbeat.threshold",
+            String.valueOf(PEER_THRESHOLD_MS)));
+    /** The VMs that a forced stop has hit on a connected host. */
+    public final List<String> killed = new ArrayList<>();
 
     final World world;
     final Map<String, Host> hosts = new LinkedHashMap<>();
@@ -104,10 +147,15 @@ public final class TestCloud {
     /** Newest first. */
     final List<Event> events = new ArrayList<>();
 
+    private final WorkQueue queue;
+    /** Servers that have died, and that their peers have not given up yet. */
+    private final Set<Server> silent = new HashSet<>();
+
     private int process;
 
     public TestCloud(World world) {
         this.world = world;
+        queue = new WorkQueue(world);
     }
 
     public Host addHost(String name, String address) {
@@ -132,13 +180,30 @@ public final class TestCloud {
     /** CloudStack's own investigation finds the host Down, whatever the cell knows. */
     public void findsDown(Host host) {
         host.state = "Down";
-        restartEach(activeOn(host), () -> {});
+        activeOn(host).forEach(vm -> restartEach(List.of(vm), () -> {}));
     }
 
     /** A connected host reports a VM as missing. */
     public void findsMissing(Vm vm) {
         log("VM.STOP", SYSTEM, "Out of band VM power off", vm.id, vm.project);
-        restartEach(List.of(vm), () -> {});
+        vm.become("Stopped", null);
+        restart(vm, 1);
+    }
+
+    /** Its peers go on forwarding requests to it, until they give it up and disconnect its hosts. */
+    public void loses(Server server) {
+        silent.add(server);
+        world.after(PEER_THRESHOLD_MS, () -> {
+            silent.remove(server);
+            hosts.values().stream()
+                    .filter(host -> host.server.equals(server))
+                    .forEach(host -> host.state = "Disconnected");
+        });
+    }
+
+    /** Work such as a volume snapshot holds the VM's queue. The VM shows no job for it. */
+    public void keepBusy(Vm vm, long ms) {
+        queue.add(vm.id, done -> world.after(ms, done));
     }
 
     public void purgeEvents() {
@@ -148,6 +213,7 @@ public final class TestCloud {
     /** Jobs end where they are. Scheduled HA work is in the database, and goes on. */
     void interruptJobs() {
         process++;
+        queue.clear();
     }
 
     void inJob(long ms, Runnable step) {
@@ -164,12 +230,17 @@ public final class TestCloud {
     }
 
     /** The job ends before the host is disconnected. A host in Alert has lost its connection already. */
-    void reconnect(Host host) {
+    void reconnect(Host host, Runnable done) {
+        if (silent.contains(host.server)) {
+            inJob(POLL_MS, () -> reconnect(host, done));
+            return;
+        }
         if (Set.of("Up", "Rebalancing").contains(host.state)) {
             inJob(DISCONNECT_MS, () -> host.state = host.state.equals("Up") ? "Disconnected" : host.state);
         } else if (!host.state.equals("Disconnected")) {
             throw new Refusal(Refusal.INTERNAL, "cannot disconnect a host in status " + host.state);
         }
+        done.run();
     }
 
     void declareDegraded(Host host, Runnable done) {
@@ -198,68 +269,126 @@ public final class TestCloud {
         return vms.values().stream().filter(vm -> host.equals(vm.host)).toList();
     }
 
+    /** In the order of creation, and wherever each VM is when its turn comes. */
     private void restartEach(List<Vm> left, Runnable done) {
         if (left.isEmpty() || "false".equals(settings.get("vm.ha.enabled"))) {
             done.run();
             return;
         }
-        inJob(FORCED_STOP_MS, () -> {
-            Vm vm = left.get(0);
-            vm.become("Stopped", null);
-            restart(vm, 1);
+        stop(left.get(0), true, error -> {
+            restart(left.get(0), 1);
             restartEach(left.subList(1, left.size()), done);
         });
     }
 
+    /** An attempt uses two planners in turn. Any change of the VM cancels the next attempt. */
     private void restart(Vm vm, int attempt) {
-        if (vm.isHa) {
-            log("VM.START", SYSTEM, "restarting for HA", vm.id, vm.project);
-            start(vm, runs -> {
-                int updated = vm.updated;
-                world.after(RESTART_RETRY_MS, () -> {
-                    if (!runs && vm.updated == updated && attempt < RESTART_TRIES) {
-                        restart(vm, attempt + 1);
-                    }
-                });
+        if (vm.isHa || "true".equals(settings.get("force.ha"))) {
+            startForHa(
+                    vm,
+                    () -> startForHa(vm, () -> {
+                        int updated = vm.updated;
+                        world.after(RESTART_RETRY_MS, () -> {
+                            if (vm.updated == updated && attempt < RESTART_TRIES) {
+                                restart(vm, attempt + 1);
+                            }
+                        });
+                    }));
+        }
+    }
+
+    private void startForHa(Vm vm, Runnable failed) {
+        log(vm.type.event + ".START", SYSTEM, "Restarting VM for HA", vm.id, vm.project);
+        start(vm, error -> {
+            if (!error.isEmpty()) {
+                log(vm.type.event + ".START", SYSTEM, "Error while restarting VM for HA", vm.id, vm.project);
+                failed.run();
+            }
+        });
+    }
+
+    /** The result is the error, or empty. */
+    void start(Vm vm, Consumer<String> result) {
+        queue.add(vm.id, done -> {
+            Consumer<String> ended = error -> {
+                if (!error.isEmpty()) {
+                    vm.become("Stopped", null);
+                }
+                done.run();
+                result.accept(error);
+            };
+            if (vm.state.equals("Stopped")) {
+                vm.become("Starting", null);
+                prepare(vm, ended);
+            } else {
+                ended.accept("");
+            }
+        });
+    }
+
+    /** A router that is recorded as Running is not started, even if its host is gone. */
+    private void prepare(Vm vm, Consumer<String> result) {
+        Vm router = vm.router;
+        if (!vm.fault.isEmpty()) {
+            result.accept(vm.fault);
+        } else if (router == null || (router.state.equals("Running") && isReachable(router))) {
+            startOn(
+                    hosts.values().stream()
+                            .filter(host -> host.state.equals("Up") && host.resourceState.equals("Enabled"))
+                            .toList(),
+                    vm,
+                    result);
+        } else if (router.state.equals("Running")) {
+            result.accept("the DHCP entry cannot be sent to the router");
+        } else {
+            start(router, error -> {
+                if (error.isEmpty()) {
+                    prepare(vm, result);
+                } else {
+                    result.accept(error);
+                }
             });
         }
     }
 
-    /** Tries every connected, enabled host. */
-    void start(Vm vm, Consumer<Boolean> runs) {
-        if (!vm.state.equals("Stopped")) {
-            throw new Refusal(Refusal.PARAMETER, "the VM is " + vm.state);
-        }
-        startOn(
-                hosts.values().stream()
-                        .filter(host -> host.state.equals("Up") && host.resourceState.equals("Enabled"))
-                        .toList(),
-                vm,
-                runs);
+    private static boolean isReachable(Vm vm) {
+        return vm.host != null && vm.host.state.equals("Up");
     }
 
-    private void startOn(List<Host> left, Vm vm, Consumer<Boolean> runs) {
+    private void startOn(List<Host> left, Vm vm, Consumer<String> result) {
         if (left.isEmpty()) {
-            vm.become("Stopped", null);
-            runs.accept(false);
+            result.accept("no host could start the VM");
             return;
         }
         vm.become("Starting", left.get(0));
         world.start(vm.id, left.get(0).name, started -> {
             if (started) {
-                vm.become("Running", left.get(0));
-                runs.accept(true);
+                world.after(vm.bootMs, () -> {
+                    vm.become("Running", left.get(0));
+                    result.accept("");
+                });
             } else {
-                startOn(left.subList(1, left.size()), vm, runs);
+                startOn(left.subList(1, left.size()), vm, result);
             }
         });
     }
 
-    /** Stopping a stopped VM succeeds, and leaves nothing but its event. */
-    void stop(Vm vm) {
-        if (!vm.state.equals("Stopped")) {
-            world.stop(vm.id, Objects.requireNonNull(vm.host).name);
-            vm.become("Stopped", null);
-        }
+    /** Stopping a stopped VM succeeds, and leaves nothing but its event. The result is the error, or empty. */
+    void stop(Vm vm, boolean isForced, Consumer<String> result) {
+        queue.add(vm.id, done -> {
+            boolean isReached = isReachable(vm);
+            if (isReached) {
+                world.stop(vm.id, Objects.requireNonNull(vm.host).name);
+                if (isForced) {
+                    killed.add(vm.id);
+                }
+            }
+            if (!vm.state.equals("Stopped") && (isReached || isForced)) {
+                vm.become("Stopped", null);
+            }
+            String error = vm.state.equals("Stopped") ? "" : "the VM's host is not connected";
+            done.run();
+            result.accept(error);
+        });
     }
 }

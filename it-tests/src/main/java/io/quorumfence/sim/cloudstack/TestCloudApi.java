@@ -2,6 +2,7 @@ package io.quorumfence.sim.cloudstack;
 
 import io.quorumfence.sim.cloudstack.TestCloud.Host;
 import io.quorumfence.sim.cloudstack.TestCloud.Refusal;
+import io.quorumfence.sim.cloudstack.TestCloud.Type;
 import io.quorumfence.sim.cloudstack.TestCloud.Vm;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class TestCloudApi {
     public static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ssZ", Locale.ROOT).withZone(ZoneOffset.ofHours(2));
+
+    private static final int PARAMETER_MAX = 255;
 
     /** A request that changes something. */
     public record Change(String user, String command, long atMs) {}
@@ -46,6 +51,8 @@ public final class TestCloudApi {
     public final List<Change> changes = new ArrayList<>();
     /** Commands that the caller's role lacks. */
     public final Set<String> denied = new HashSet<>();
+    /** Commands that end in an internal error. */
+    public final Set<String> broken = new HashSet<>();
     /** The setting {@code default.page.size}; small, so that every test pages. */
     public int pageSize = 2;
     /** How long a job waits in the queue. */
@@ -80,6 +87,9 @@ public final class TestCloudApi {
             if (denied.contains(command)) {
                 throw unavailable(command);
             }
+            if (broken.contains(command)) {
+                throw new Refusal(Refusal.INTERNAL, "internal error");
+            }
             content = command.startsWith("list") || command.startsWith("query")
                     ? read(command, query)
                     : change(user, command, query);
@@ -101,7 +111,10 @@ public final class TestCloudApi {
             case "listConfigurations" -> page("configuration", settings(query), query);
             case "listHosts" -> page("host", cloud.hosts.values().stream().map(this::json), query);
             case "listAnnotations" -> page("annotation", annotations(query), query);
-            case "listVirtualMachines" -> page("virtualmachine", vms(query), query);
+            case "listVirtualMachines" -> page("virtualmachine", vms(Type.USER, query), query);
+            case "listRouters" -> page("router", vms(Type.ROUTER, query), query);
+            case "listSystemVms" -> page("systemvm", vms(Type.PROXY, query), query);
+            case "listManagementServers" -> page("managementserver", servers(), query);
             case "listEvents" -> page("event", events(query), query);
             case "queryAsyncJobResult" -> {
                 Job job = find(jobs, query, "jobid");
@@ -127,7 +140,12 @@ public final class TestCloudApi {
                         annotations.remove(find(annotations, query, "id").getString("id")));
             case "reconnectHost", "declareHostAsDegraded", "cancelHostAsDegraded" ->
                 onHost(user, command, find(cloud.hosts, query, "id"));
-            case "startVirtualMachine", "stopVirtualMachine" -> onVm(user, command, find(cloud.vms, query, "id"));
+            case "startVirtualMachine",
+                    "stopVirtualMachine",
+                    "startRouter",
+                    "stopRouter",
+                    "startSystemVm",
+                    "stopSystemVm" -> onVm(user, command, query);
             default -> throw unavailable(command);
         };
     }
@@ -142,35 +160,49 @@ public final class TestCloudApi {
         cloud.log(reconnects ? "HOST.RECONNECT" : "HOST.CANCEL.DEGRADED", user, command, host.id, null);
         return submit(host.id, job -> {
             if (reconnects) {
-                cloud.reconnect(host);
+                cloud.reconnect(host, () -> job.status = 1);
             } else {
                 cloud.cancelDegraded(host);
+                job.status = 1;
             }
-            job.status = 1;
         });
     }
 
-    private JsonObject onVm(String user, String command, Vm vm) {
-        boolean starts = command.equals("startVirtualMachine");
-        cloud.log(starts ? "VM.START" : "VM.STOP", user, command, vm.id, vm.project);
-        return submit(vm.id, job -> {
-            if (!starts) {
-                cloud.stop(vm);
-                job.status = 1;
-                return;
-            }
-            cloud.start(vm, runs -> {
-                if (runs) {
+    private JsonObject onVm(String user, String command, Map<String, String> query) {
+        Vm vm = find(cloud.vms, query, "id");
+        if (!command.endsWith(vm.type.noun)) {
+            throw new Refusal(Refusal.PARAMETER, "the VM is of another type");
+        }
+        boolean starts = command.startsWith("start");
+        String event = vm.type.event + (starts ? ".START" : ".STOP");
+        cloud.log(event, user, command, vm.id, vm.project);
+        return submit(query.getOrDefault("customjobid", "job-" + jobs.size()), vm.id, job -> {
+            Consumer<String> result = error -> {
+                cloud.log(event, user, "ended " + command, vm.id, vm.project);
+                if (error.isEmpty()) {
                     job.status = 1;
                 } else {
-                    job.fail(new Refusal(Refusal.CAPACITY, "no host could start the VM"));
+                    job.fail(new Refusal(starts ? Refusal.CAPACITY : Refusal.INTERNAL, error));
                 }
-            });
+            };
+            if (!starts) {
+                cloud.stop(vm, "true".equals(query.get("forced")), result);
+            } else if (vm.state.equals("Running")) {
+                throw new Refusal(Refusal.PARAMETER, "the VM is already running");
+            } else {
+                cloud.start(vm, result);
+            }
         });
     }
 
     private JsonObject submit(String resource, Consumer<Job> work) {
-        String id = "job-" + jobs.size();
+        return submit("job-" + jobs.size(), resource, work);
+    }
+
+    private JsonObject submit(String id, String resource, Consumer<Job> work) {
+        if (jobs.containsKey(id)) {
+            throw new Refusal(Refusal.PARAMETER, "UUID: " + id + " already exists");
+        }
         Job job = new Job(resource);
         jobs.put(id, job);
         cloud.inJob(queueMs, () -> {
@@ -184,6 +216,9 @@ public final class TestCloudApi {
     }
 
     private JsonObject annotate(String user, Map<String, String> query) {
+        if (query.getOrDefault("annotation", "").length() > PARAMETER_MAX) {
+            throw new Refusal(Refusal.PARAMETER, "the annotation is too long");
+        }
         JsonObject annotation = JsonObject.of("id", "annotation-" + changes.size(), "username", user)
                 .put("entitytype", query.get("entitytype"))
                 .put("entityid", query.get("entityid"))
@@ -212,22 +247,46 @@ public final class TestCloudApi {
                 .put("state", host.state)
                 .put("resourcestate", host.resourceState)
                 .put("hostha", JsonObject.of("haenable", host.hostHa));
+        return withJob(host.state.equals("Up") ? json.put("managementserverid", "id-" + host.server.name()) : json);
+    }
+
+    private Stream<JsonObject> servers() {
+        return cloud.hosts.values().stream()
+                .map(host -> host.server)
+                .distinct()
+                .map(one -> JsonObject.of("id", "id-" + one.name(), "name", one.name(), "serviceip", one.address()));
+    }
+
+    private JsonObject json(Vm vm) {
+        JsonObject json =
+                JsonObject.of("id", vm.id, "name", "vm-" + vm.id.substring(32), "state", vm.state, "zoneid", "zone1");
+        if (vm.type == Type.USER) {
+            json.put("haenable", vm.isHa).put("pooltype", vm.pool);
+        } else if (vm.type == Type.PROXY) {
+            json.put("systemvmtype", "consoleproxy");
+        }
+        if (vm.host != null) {
+            json.put("hostid", vm.host.id);
+        }
+        return withJob(vm.project == null ? json : json.put("projectid", vm.project));
+    }
+
+    private JsonObject withJob(JsonObject json) {
         jobs.forEach((id, job) -> {
-            if (job.status == 0 && job.resource.equals(host.id)) {
+            if (job.status == 0 && job.resource.equals(json.getString("id"))) {
                 json.put("jobid", id).put("jobstatus", 0);
             }
         });
         return json;
     }
 
-    private Stream<JsonObject> vms(Map<String, String> query) {
+    private Stream<JsonObject> vms(Type type, Map<String, String> query) {
         Stream<Vm> visible = query.containsKey("id")
                 ? Stream.of(find(cloud.vms, query, "id"))
-                : cloud.vms.values().stream().filter(vm -> isVisible(vm.project, query));
-        return visible.filter(vm -> matches(query, "state", vm.state))
+                : cloud.vms.values().stream().filter(vm -> type == Type.PROXY || isVisible(vm.project, query));
+        return visible.filter(vm -> vm.type == type && matches(query, "state", vm.state))
                 .filter(vm -> matches(query, "hostid", vm.host == null ? "" : vm.host.id))
-                .map(vm -> JsonObject.of("id", vm.id, "state", vm.state, "haenable", vm.isHa)
-                        .mergeIn(vm.project == null ? new JsonObject() : JsonObject.of("projectid", vm.project)));
+                .map(this::json);
     }
 
     private Stream<JsonObject> events(Map<String, String> query) {
@@ -238,8 +297,10 @@ public final class TestCloudApi {
         int number = cloud.events.size();
         for (TestCloud.Event event : cloud.events) {
             number--;
+            Vm vm = cloud.vms.get(event.resource());
             if (isVisible(event.project(), query)
                     && matches(query, "resourceid", event.resource())
+                    && matches(query, "resourcetype", vm == null ? "Host" : vm.type.resource)
                     && matches(query, "type", event.type())) {
                 found.add(JsonObject.of("id", "event-" + number, "type", event.type(), "username", event.user())
                         .put("description", event.description())
@@ -271,7 +332,11 @@ public final class TestCloudApi {
         List<JsonObject> page = all.stream()
                 .skip((Long.parseLong(query.getOrDefault("page", "1")) - 1) * size)
                 .limit(size)
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (item.equals("event")) {
+            // The first page has the newest events, but 4.19 gives each page oldest first.
+            Collections.reverse(page);
+        }
         return page.isEmpty() ? new JsonObject() : JsonObject.of("count", all.size(), item, new JsonArray(page));
     }
 

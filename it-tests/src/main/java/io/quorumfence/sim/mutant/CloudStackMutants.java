@@ -9,11 +9,16 @@ final class CloudStackMutants {
     private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/";
     private static final String PLANNER = "CloudStackPlanner.java";
     private static final String PLAN = "HostPlan.java";
+    private static final String VM = "FollowedVm.java";
+    private static final String VMS = "FollowedVms.java";
+    private static final String EVENTS = "VmEvents.java";
+    private static final String RULES = "CloudRules.java";
+    private static final String CALLS = "CloudStackCalls.java";
 
     private CloudStackMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofPreconditions(), ofHosts(), ofVms())
+        return Stream.of(ofPreconditions(), ofHosts(), ofVms(), ofRestarts(), ofStops())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -60,12 +65,7 @@ final class CloudStackMutants {
                         "hostsRead(read.result(), around.gate(), around.nowNs())",
                         "hostsRead(read.result(), early, earlyNs)"),
                 of("calls-overlap", "server-slow", PLANNER, "!overlapping.contains(call.host())", "true"),
-                of(
-                        "maintenance-is-declared",
-                        "maintenance",
-                        PLAN,
-                        "!cloud.isEnabled() && !cloud.resourceState()",
-                        "false && !cloud.resourceState()"),
+                of("maintenance-is-declared", "maintenance", PLAN, "cloud.isInMaintenance()", "false"),
                 of("disabled-host-is-marked", "disabled", PLAN, "if (!cloud.isEnabled()) {", "if (false) {"),
                 of("unmarked-host-is-enabled", "degraded-by-hand", PLAN, "cloud.marks().isEmpty() || ", ""),
                 of("mark-outranks-administrator", "degraded-again", PLAN, "!event.user().equals(mark.user())", "false"),
@@ -79,42 +79,69 @@ final class CloudStackMutants {
 
     private static List<Mutant> ofVms() {
         return List.of(
-                of("owner-unheard", "refused-vm-stopped", "RefusedVms.java", "cloud.isStoppedByOwner()", "false"),
-                of(
-                        "project-events-unread",
-                        "refused-vm-stopped",
-                        "CloudStackCalls.java",
-                        "vm.containsKey(\"projectid\")",
-                        "false"),
-                of("retry-outranks-owner", "refused-vm-retried", "CloudVm.java", "&& !event.user().equals(SYSTEM)", ""),
-                of(
-                        "report-is-an-owner",
-                        "refused-vm-missing",
-                        "CloudVm.java",
-                        "event.description().contains(\"Out of band\")",
-                        "false"),
-                of("any-vm-is-started", "refused-vm-without-ha", "CloudVm.java", "isHa && ", ""),
-                of("running-vm-is-started", "refused-vm-alive", PLANNER, "!sight.isListed(vm)", "true"),
-                of("refusal-counts-for-ever", "refused-vm-ran-since", "RefusedVms.java", "isOpen && ", ""),
-                of(
-                        "refusal-outlives-events",
-                        "refused-vm-long-ago",
-                        "RefusedVms.java",
-                        "HOURS.toNanos(24)",
-                        "HOURS.toNanos(2_400)"),
-                of(
-                        "starts-without-pause",
-                        "refused-vm-failing",
-                        "RefusedVms.java",
-                        "attempts.isDue(read, nowNs)",
-                        "true"),
+                of("owner-unheard", "refused-vm-stopped", EVENTS, ".isPresent()", ".isPresent() && false"),
+                of("project-events-unread", "refused-vm-stopped", CALLS, "vm.containsKey(\"projectid\")", "false"),
+                of("retry-outranks-owner", "refused-vm-retried", EVENTS, " && !isOfHa(event)", ""),
+                of("report-is-an-owner", "refused-vm-missing", EVENTS, " && !isReport(event)", ""),
+                of("any-vm-is-started", "refused-vm-without-ha", RULES, "hasHaFlag ||", "true ||"),
+                of("running-vm-is-started", "refused-vm-alive", VM, "!now.isListed()", "true"),
+                of("refusal-counts-for-ever", "refused-vm-ran-since", VM, "settledNs < newsNs", "true"),
+                of("refusal-outlives-events", "refused-vm-long-ago", VMS, "toNanos(24)", "toNanos(2_400)"),
+                of("starts-without-pause", "refused-vm-failing", VM, "nowNs >= dueNs", "true"),
                 of(
                         "start-unchecked",
                         "refused-vm-second-death",
                         PLANNER,
-                        "start.isPresent() && obstacle(sight).isEmpty()",
-                        "start.isPresent()"),
-                of("dry-run-starts", "refused-vm-dry-run", PLANNER, "start.isPresent() && isDryRun(sight)", "false"));
+                        "call.isPresent() && obstacle(sight).isEmpty()",
+                        "call.isPresent()"),
+                of("dry-run-starts", "refused-vm-dry-run", PLANNER, "call.isPresent() && isDryRun(sight)", "false"));
+    }
+
+    private static List<Mutant> ofRestarts() {
+        return List.of(
+                of("router-is-not-first", "router-last", VM, "return isRouterAwaited &&", "return false &&"),
+                of("router-delays-all", "busy-router", VM, "nowNs - freedNs < ROUTER_WAIT_NS", "true"),
+                of("one-vm-after-another", "ninety-vms", RULES, "permitted.contains(kind)", "false"),
+                of("own-stop-is-an-owner", "power-loss", EVENTS, "!isOurs(event) && ", ""),
+                of(
+                        "events-unsorted",
+                        "owner-stops",
+                        EVENTS,
+                        "CloudEvent::atSeconds",
+                        "events::indexOf",
+                        "Comparator.comparingLong",
+                        "Comparator.<CloudEvent>comparingLong"),
+                of("stop-before-mark-unheard", "owner-stops", EVENTS, "SECONDS = 600", "SECONDS = 0"),
+                of("old-stop-counts", "owner-stopped-long-ago", EVENTS, "SECONDS = 600", "SECONDS = 6_000"),
+                of("heartbeat-suffices", "old-heartbeat", VM, "!isWanted || ", ""),
+                of("heartbeat-unread", "down-before-proof", VMS, "sight.lastVms(host)", "List.<VmId>of()"),
+                of("force-ha-unread", "force-ha", RULES, " || forcesHa", ""),
+                of("ha-tag-unread", "ha-tag", RULES, "hasHaHosts || ", ""),
+                of("pauses-grow-at-once", "start-fails", VM, "nowNs - openedNs < EAGER_NS", "false"),
+                of("failing-list-blocks", "router-unlisted", VMS, "SECONDS.toNanos(20)", "HOURS.toNanos(1)"),
+                of(
+                        "dead-server-unexplained",
+                        "server-dies-with-host",
+                        PLANNER,
+                        "known.isUp() && known.hasJob()",
+                        "false"));
+    }
+
+    private static List<Mutant> ofStops() {
+        return List.of(
+                of("stop-before-mark", "successors", VM, " && !lacksMark()", ""),
+                of("stop-without-permission", "no-start-permission", RULES, "permitted.contains(kind)", "true"),
+                of("stop-runs-twice", "repeated-stop", CALLS, "\"customjobid\"", "\"unused\""),
+                of(
+                        "stop-never-expires",
+                        "late-stop",
+                        "ManagementLink.java",
+                        "parameters.containsKey(\"forced\")",
+                        "false"),
+                of("declaration-overtakes-stop", "lost-stops", VM, "nowNs - stopSentNs < STOP_IN_FLIGHT_NS", "false"),
+                of("stop-on-old-reading", "slow-reading", VM, "nowNs - askedNs < FRESH_NS", "true"),
+                of("stop-behind-a-job", "owner-restarts", VM, " && !vm.hasJob()", ""),
+                of("start-during-declaration", "declaration-beside-stops", VM, "events.hasStop() &&", "false &&"));
     }
 
     /** The texts are pairs of what is found and what replaces it. */

@@ -5,8 +5,10 @@ import static io.quorumfence.sim.script.DefaultCell.vmOf;
 
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
+import io.quorumfence.model.VmId;
 import io.quorumfence.sim.cloudstack.TestCloud;
 import io.quorumfence.sim.world.SimCloudStack;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +29,9 @@ final class CloudStackStage {
     final SimCloudStack sim;
     final TestCloud.Host host;
     final TestCloud.Vm vm;
+    /** All that were on h1. */
+    final List<TestCloud.Vm> vms = new ArrayList<>();
+
     final Runnable killCoordinator;
 
     CloudStackStage() {
@@ -44,8 +49,43 @@ final class CloudStackStage {
         sim = new SimCloudStack(stage.cell);
         host = Objects.requireNonNull(sim.hosts.get(stage.h(1).id));
         vm = sim.cloud.addVm(vmOf(1).toString(), host);
+        vms.add(vm);
         killCoordinator = sim.startCoordinator(dryRun);
         stage.run(4_000);
+    }
+
+    /** Further HA VMs on h1. */
+    List<TestCloud.Vm> addVms(int count) {
+        int first = vms.size();
+        for (int number = first; number < first + count; number++) {
+            VmId id = vmOf(100 + number);
+            stage.h(1).adopt(id);
+            vms.add(sim.cloud.addVm(id.toString(), host));
+        }
+        sim.api.pageSize = Math.max(2, vms.size() * 2 / 3);
+        stage.run(2_000);
+        return List.copyOf(vms.subList(first, vms.size()));
+    }
+
+    /** The router of all VMs so far. It is the youngest, so a declaration takes it last. */
+    TestCloud.Vm addRouter() {
+        List<TestCloud.Vm> guests = List.copyOf(vms);
+        TestCloud.Vm router = addVms(1).get(0);
+        router.type = TestCloud.Type.ROUTER;
+        router.bootMs = 2_000;
+        guests.forEach(guest -> guest.router = router);
+        return router;
+    }
+
+    boolean runs(TestCloud.Vm one) {
+        return one.state.equals("Running")
+                && stage.cell.hosts().stream().anyMatch(on -> on.vms.isRunning(VmId.of(one.id)));
+    }
+
+    void allRunWithin(long ms, List<TestCloud.Vm> wanted) {
+        stage.await(ms, () -> wanted.stream().allMatch(this::runs));
+        long down = wanted.stream().filter(one -> !runs(one)).count();
+        stage.must(down == 0, "I7", down + " of " + wanted.size() + " VMs are down; history: " + sim.history);
     }
 
     void loseHost() {
@@ -78,13 +118,14 @@ final class CloudStackStage {
         stage.run(60_000);
         must(host.resourceState.equals(resourceState), "h1 ends " + host.resourceState + ", not " + resourceState);
         must(sim.api.annotationCount() == 0, "a mark is left");
+        must(sim.cloud.killed.isEmpty(), "a forced stop hits a restarted VM");
         return stage.verdict();
     }
 
     /** A person's call. */
     void user(String command, String id) {
         sim.api.handle("admin", command, Map.of("id", id));
-        stage.run(500);
+        stage.run(2_500);
     }
 
     /** The changes that coordinators requested, in order. */

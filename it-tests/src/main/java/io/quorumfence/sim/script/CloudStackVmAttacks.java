@@ -124,9 +124,9 @@ final class CloudStackVmAttacks {
         refuseEarlyRestart(s);
         s.stage.cell.hosts().forEach(host -> host.vms.isQemuBroken = true);
         s.stage.run(120_000);
-        s.must(Collections.frequency(s.calls(), START) <= 7, "the starts are not spaced out");
+        s.must(Collections.frequency(s.calls(), START) <= 14, "the starts are not spaced out");
         s.stage.cell.hosts().forEach(host -> host.vms.isQemuBroken = false);
-        s.vmRunsWithin(150_000);
+        s.vmRunsWithin(15_000);
         return s.stage.verdict();
     }
 

@@ -4,6 +4,7 @@ import io.quorumfence.config.HookMode;
 import io.quorumfence.coordinator.cloudstack.CloudStackLoop;
 import io.quorumfence.coordinator.cloudstack.ManagementLink;
 import io.quorumfence.coordinator.core.GateState;
+import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.cloudstack.CloudStackPlanner;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated cell under the CloudStack test server, with coordinators that run the production loop and planner. */
@@ -43,6 +46,14 @@ public final class SimCloudStack implements TestCloud.World {
     public long answerMs = 20;
     /** Told of each command of a coordinator just before the server takes it. */
     public Consumer<String> beforeCommand = command -> {};
+
+    /** The same for the reading of a single VM. */
+    public Runnable beforeVmReading = () -> {};
+
+    /** Above 0, the sender loses its connection, and the request reaches the server this much later. */
+    public ToLongFunction<String> transitMs = command -> 0;
+    /** What the newest coordinator shows of the VMs. */
+    public Supplier<List<CloudOutlook>> outlooks = List::of;
 
     private record Refusal(SimHost host, int process, VmId vm, long atMs) {}
 
@@ -69,6 +80,7 @@ public final class SimCloudStack implements TestCloud.World {
         CoordinatorProcess process = new CoordinatorProcess();
         CloudStackPlanner planner = new CloudStackPlanner(
                 cell.host(0).config.cell(), dryRun, (host, name) -> host.value().equals(name));
+        outlooks = () -> planner.outlooks(process.gate(), process.nowNs());
         process.tick(new CloudStackLoop(planner, process, process));
         return () -> {
             process.isAlive = false;
@@ -149,8 +161,18 @@ public final class SimCloudStack implements TestCloud.World {
         @Override
         public Future<JsonObject> send(String command, Map<String, String> parameters) {
             beforeCommand.accept(command);
+            if (command.equals("listVirtualMachines") && parameters.containsKey("id")) {
+                beforeVmReading.run();
+            }
             if (isDown) {
                 return pause(1).compose(now -> Future.failedFuture("connection refused"));
+            }
+            long delayMs = transitMs.applyAsLong(command);
+            if (delayMs > 0) {
+                if (delayMs <= 1_000 * ManagementLink.validSeconds(parameters)) {
+                    after(delayMs, () -> api.handle(USER, command, parameters));
+                }
+                return pause(answerMs).compose(now -> Future.failedFuture("connection reset"));
             }
             JsonObject answer =
                     new JsonObject(api.handle(USER, command, parameters).encode());

@@ -89,7 +89,6 @@ class CloudStackChecksTest {
     void aCloudThatIsSetUpRightPasses() throws IOException {
         server.with(() -> server.cloud.addHost("kvm1.example.org", "192.0.2.1"));
         server.with(() -> server.cloud.addHost("H2", "192.0.2.2"));
-        server.with(() -> server.cloud.settings.put("restart.retry.interval", "60"));
         section.put("dryRun", true);
         Command.Output said = check();
         assertThat(said.out())
@@ -102,6 +101,9 @@ class CloudStackChecksTest {
     void namesEachProblemAndChangesNothing() throws IOException {
         TestCloud.Host first = server.with(() -> server.cloud.addHost("kvm1", "192.0.2.1"));
         server.with(() -> first.hostHa = true);
+        server.with(() -> first.server = new TestCloud.Server("cloud2", "192.0.2.1"));
+        server.with(() -> server.cloud.settings.put("restart.retry.interval", "60"));
+        server.with(() -> server.api.denied.add("stopRouter"));
         server.with(() -> server.cloud.addHost("kvm2", "192.0.2.2"));
         server.with(() -> server.cloud.settings.put("vm.ha.enabled", "false"));
         server.with(() -> server.cloud.settings.put("ha.vm.restart.hostup", "false"));
@@ -112,7 +114,10 @@ class CloudStackChecksTest {
                 .contains("FAIL  CloudStack 4.16.1.0", "FAIL  the user may not call declareHostAsDegraded")
                 .contains("FAIL  no KVM host in CloudStack has the name, the address or an alias of h2")
                 .contains("FAIL  kvm2 (192.0.2.2) is in the cluster but not in the cell")
-                .contains("FAIL  vm.ha.enabled is false", "WARN  Host HA may reset kvm1", "only after 600 s")
+                .contains("FAIL  vm.ha.enabled is false", "WARN  Host HA may reset kvm1")
+                .contains("gives up after 4 min", "set max.retries to 31", "restart each management server")
+                .contains("WARN  management server cloud2 runs on h1", "no VM restarts for 150 s")
+                .contains("WARN  the user may not call stopRouter")
                 .contains("set ha.vm.restart.hostup to true", "WARN  no call is made while");
         assertThat(said.code()).isEqualTo(1);
         assertThat(server.with(() -> server.api.changes.size())).isZero();

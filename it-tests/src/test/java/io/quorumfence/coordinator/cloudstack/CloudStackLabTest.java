@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Real agents, etcd, libvirt and hook under the CloudStack test server, which alone restarts the VM. */
+/** Real agents, etcd, libvirt and hook under the CloudStack test server. */
 @Nightly
 class CloudStackLabTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -62,9 +62,9 @@ class CloudStackLabTest {
     void cloudStackRestartsTheVmOfAHostThatLostItsPower() throws IOException {
         long lostNs = cell.ground().powerOff("h1");
         await(() -> cell.disks().isWriting("v1", "h2"), PATIENCE, "v1 does not run on h2");
-        long toldMs = msFromProof("h1", "declareHostAsDegraded");
-        System.out.printf("CloudStack: declareHostAsDegraded %d ms after the proof%n", toldMs);
-        assertThat(toldMs).isBetween(0L, 10_000L);
+        long toldMs = msFromProof("h1", "startVirtualMachine");
+        System.out.printf("CloudStack: first startVirtualMachine %d ms after the proof%n", toldMs);
+        assertThat(toldMs).isBetween(0L, 15_000L);
 
         cell.lab().box("h1").powerOn();
         await(() -> server.with(() -> host("h1").resourceState).equals("Enabled"), PATIENCE, "h1 stays degraded");
@@ -157,7 +157,7 @@ class CloudStackLabTest {
         cell.lab().coordinators().start(1);
     }
 
-    /** From the first status of any agent that shows the proof, to the arrival of the request. */
+    /** From the first status of any agent that shows the proof, to the arrival of the last such request. */
     private long msFromProof(String host, String command) {
         long provenNs = cell.agents().views().stream()
                 .filter(view -> view.claims().stream()
@@ -168,7 +168,7 @@ class CloudStackLabTest {
         long calledMs = server.with(() -> server.api.changes.stream()
                 .filter(change -> change.command().equals(command))
                 .mapToLong(TestCloudApi.Change::atMs)
-                .min()
+                .max()
                 .orElseThrow());
         return calledMs - TimeUnit.NANOSECONDS.toMillis(provenNs);
     }

@@ -103,7 +103,7 @@ class ManagementApiTest {
             String name = "kvm" + number;
             server.with(() -> server.cloud.addHost(name, "192.0.2.9"));
         }
-        assertThat(await(new CloudStackCalls(api).hosts()))
+        assertThat(await(new CloudStackCalls(api).hosts(any -> false)))
                 .extracting(found -> found.name())
                 .containsExactly("kvm1", "kvm2", "kvm3", "kvm4", "kvm5");
     }
@@ -121,9 +121,10 @@ class ManagementApiTest {
     @Test
     void anUnknownVmIsNoErrorButAMissingPermissionIs() {
         VmId router = new VmId(new UUID(1, 1));
-        assertThat(await(new CloudStackCalls(api).vm(router))).isEmpty();
+        assertThat(await(new CloudStackCalls(api).vm(router, any -> true))).isEmpty();
         server.with(() -> server.api.denied.add("listVirtualMachines"));
-        assertThatThrownBy(() -> await(new CloudStackCalls(api).vm(router))).hasMessageContaining("error 432");
+        assertThatThrownBy(() -> await(new CloudStackCalls(api).vm(router, any -> true)))
+                .hasMessageContaining("error 432");
     }
 
     @Test

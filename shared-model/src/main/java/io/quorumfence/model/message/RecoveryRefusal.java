@@ -89,6 +89,19 @@ public enum RecoveryRefusal implements RefusalCode {
             "restarted-paused",
             "The VM was restarted paused, and its guest has not booted.",
             "Run virsh resume VM on HOST."),
+    CLOUD_WAITING(
+            "cloud-waiting",
+            "The VM's restart waits for CloudStack.",
+            "Wait, or remove the cause. The restart then continues by itself."),
+    CLOUD_START_FAILED(
+            "cloud-start-failed",
+            "CloudStack failed to start the VM.",
+            "Fix the cause, which the management server's log has in full. The coordinator keeps trying."
+                    + " To leave the VM off, stop it through CloudStack's API."),
+    CLOUD_NO_HA(
+            "cloud-no-ha",
+            "HA is off for the VM in CloudStack, so nothing restarts it.",
+            "Start it by hand if it is needed."),
     AT_RISK(
             "at-risk",
             "The VM would not come back after the loss of its host.",

@@ -36,8 +36,4 @@ final class Attempts {
         long pauseNs = Math.min(longestPauseNs, FIRST_PAUSE_NS << Math.min(before, 20));
         past.put(command, new Past(before + 1, nowNs + pauseNs));
     }
-
-    void forget(CloudCommand command) {
-        past.remove(command);
-    }
 }

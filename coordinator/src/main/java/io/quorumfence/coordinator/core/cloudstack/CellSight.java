@@ -56,6 +56,19 @@ final class CellSight {
                 .shown();
     }
 
+    /** Whether a fence request for the whole host is allowed. */
+    boolean isGone(HostId host) {
+        return hasProof(host) && !(fenceAnswer(host) instanceof FenceAnswer.Unproven);
+    }
+
+    /** The VMs in the host's last heartbeats. */
+    List<VmId> lastVms(HostId host) {
+        return view.sightsOf(host).stream()
+                .flatMap(sight -> sight.view().vms().vms().stream())
+                .distinct()
+                .toList();
+    }
+
     boolean isJoined(HostId host) {
         return !hasProof(host)
                 && view.answering(host).filter(AgentStatus::isFit).isPresent();
@@ -74,6 +87,12 @@ final class CellSight {
 
     List<HostId> answering() {
         return statuses().map(AgentStatus::host).toList();
+    }
+
+    boolean isRunning(VmId vm) {
+        return statuses()
+                .flatMap(status -> status.own().find(vm).stream())
+                .anyMatch(own -> own.state().equals("running"));
     }
 
     boolean isListed(VmId vm) {

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What the planner wants done. Every command but a note is answered exactly once. */
 public sealed interface CloudCommand {
+    /** CloudStack must refuse a forced stop that arrives later than this after it was sent. */
+    long STOP_VALID_SECONDS = 10;
+
     record ReadHosts() implements CloudCommand {}
 
     record ReadVm(VmId vm) implements CloudCommand {}
@@ -13,12 +16,17 @@ public sealed interface CloudCommand {
     /**
      * A call that changes something in CloudStack.
      *
-     * @param host for a start, the host whose hook refused the VM
+     * @param host for a VM, the host that it was lost with, or else the one whose hook refused it
      * @param id CloudStack's id of the host, comment or VM
-     * @param incarnation the host's incarnation that the call is about; 0 for a start
+     * @param incarnation the host's incarnation that the call is about; 0 for a VM that was only refused
      */
     record Call(Api api, HostId host, @Nullable VmId vm, String id, long incarnation, String why)
-            implements CloudCommand {}
+            implements CloudCommand {
+        /** Whether it writes or removes the comment that names a VM. */
+        public boolean isVmMark() {
+            return vm != null && (api == Api.MARK || api == Api.UNMARK);
+        }
+    }
 
     /** A line for the history: why no call is made. */
     record Note(HostId host, @Nullable VmId vm, String text) implements CloudCommand {
@@ -39,12 +47,21 @@ public sealed interface CloudCommand {
         DISCONNECT("reconnectHost"),
         DECLARE("declareHostAsDegraded"),
         CANCEL("cancelHostAsDegraded"),
-        START("startVirtualMachine");
+        START("startVirtualMachine"),
+        START_ROUTER("startRouter"),
+        START_SYSTEM_VM("startSystemVm"),
+        STOP("stopVirtualMachine"),
+        STOP_ROUTER("stopRouter"),
+        STOP_SYSTEM_VM("stopSystemVm");
 
         private final String command;
 
         Api(String command) {
             this.command = command;
+        }
+
+        public boolean isStop() {
+            return this == STOP || this == STOP_ROUTER || this == STOP_SYSTEM_VM;
         }
 
         public String command() {

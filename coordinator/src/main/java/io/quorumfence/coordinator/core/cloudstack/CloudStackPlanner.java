@@ -6,17 +6,24 @@ import io.quorumfence.coordinator.core.FenceAnswer;
 import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.Reason;
 import io.quorumfence.coordinator.core.Verdict;
+import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Api;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Call;
 import io.quorumfence.coordinator.core.cloudstack.CloudCommand.Note;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +34,20 @@ import org.jspecify.annotations.Nullable;
 public final class CloudStackPlanner {
     private static final long REST_NS = SECONDS.toNanos(10);
     private static final long RETRY_NS = SECONDS.toNanos(2);
+    private static final long SOON_NS = SECONDS.toNanos(1);
+    private static final long PENDING_NS = SECONDS.toNanos(5);
     private static final String UNREAD = "CloudStack's hosts cannot be read";
 
     private final CellId cell;
     private final boolean dryRun;
     private final BiPredicate<HostId, String> isNamed;
     private final Attempts attempts = new Attempts(SECONDS.toNanos(60));
-    private final RefusedVms vms = new RefusedVms();
+    private final FollowedVms vms = new FollowedVms();
+    /** Since when CloudStack has had a pending job on each proven host that it counts as connected. */
+    private final Map<HostId, Long> pendingSinceNs = new HashMap<>();
+    /** The error of each host's last call, if it failed. */
+    private final Map<Call, String> failures = new HashMap<>();
+
     private final Set<HostId> calling = new HashSet<>();
 
     /** Hosts with a call that had not ended when the last reading began. That reading may miss its effect. */
@@ -58,16 +72,22 @@ public final class CloudStackPlanner {
     public List<CloudCommand> tick(GateState gate, long nowNs) {
         CellSight sight = new CellSight(cell, gate, nowNs);
         List<CloudCommand> commands = new ArrayList<>();
+        for (HostId host : sight.hosts()) {
+            if (sight.isGone(host) && !isDryRun(sight) && vms.hostLost(host, sight, nowNs)) {
+                readDueNs = nowNs;
+            }
+        }
         if (!isReading
                 && (nowNs >= readDueNs
-                        || (mapping != null && !news(plan(sight), nowNs).isEmpty()))) {
+                        || (mapping != null && !news(plan(sight, nowNs), nowNs).isEmpty()))) {
             isReading = true;
             readDueNs = Long.MAX_VALUE;
             overlapping = Set.copyOf(calling);
+            vms.hostsAsked(nowNs);
             commands.add(new CloudCommand.ReadHosts());
         }
         if (mapping != null && (isDryRun(sight) || obstacle(sight).isEmpty())) {
-            commands.addAll(vms.dueReadings(nowNs));
+            commands.addAll(vms.dueReadings(stoppable(sight), nowNs));
         }
         return commands;
     }
@@ -75,6 +95,19 @@ public final class CloudStackPlanner {
     /** The agents to ask about their hook after each reading of CloudStack, before the reading is handed over. */
     public List<HostId> answering(GateState gate, long nowNs) {
         return new CellSight(cell, gate, nowNs).answering();
+    }
+
+    /** Tells the hosts whose VMs a reading must list. */
+    public Predicate<CloudHost> gone(GateState gate, long nowNs) {
+        CellSight sight = new CellSight(cell, gate, nowNs);
+        List<HostId> gone = sight.hosts().stream().filter(sight::hasProof).toList();
+        return cloud ->
+                gone.stream().anyMatch(host -> isNamed.test(host, cloud.name()) || isNamed.test(host, cloud.address()));
+    }
+
+    /** Whether a reading of a stopped VM needs the events of its starts as well as those of its stops. */
+    public boolean needsStarts(VmId vm, CloudVm withStops) {
+        return vms.find(vm).filter(followed -> followed.needsStarts(withStops)).isPresent();
     }
 
     public void hooksRead(Set<HostId> nowEnforcing) {
@@ -90,10 +123,11 @@ public final class CloudStackPlanner {
         CellSight sight = new CellSight(cell, gate, nowNs);
         isReading = false;
         mapping = hosts == null ? null : new HostMapping(sight.hosts(), isNamed, hosts);
-        List<CloudCommand> plan = plan(sight);
+        List<Call> marks = mapping == null || isDryRun(sight) ? List.of() : follow(mapping, sight, nowNs);
+        List<CloudCommand> plan = plan(sight, nowNs);
         boolean isHeldUp =
                 !plan.isEmpty() && !isDryRun(sight) && obstacle(sight).isPresent();
-        readDueNs = Math.min(readDueNs, nowNs + (hosts == null || isHeldUp ? RETRY_NS : REST_NS));
+        readDueNs = Math.min(readDueNs, nowNs + (hosts == null || isHeldUp || vms.isAnyCounted() ? RETRY_NS : REST_NS));
         List<CloudCommand> commands = news(plan, nowNs);
         noted = new HashSet<>();
         for (CloudCommand planned : plan) {
@@ -101,41 +135,128 @@ public final class CloudStackPlanner {
                 noted.add(note);
             } else if (planned instanceof Call call && commands.contains(call)) {
                 calling.add(call.host());
+                if (call.api() == Api.DECLARE) {
+                    vms.declared(call.host());
+                }
             }
         }
-        return commands;
+        return Stream.concat(commands.stream(), marks.stream()).toList();
+    }
+
+    /** Takes note of the lost hosts' VMs, and gives the calls about their marks. */
+    private List<Call> follow(HostMapping read, CellSight sight, long nowNs) {
+        vms.hostsRead(read, sight, nowNs);
+        boolean mayCall = obstacle(sight).isEmpty();
+        List<Call> marks = new ArrayList<>();
+        for (HostId host : sight.hosts()) {
+            Optional<CloudHost> cloud = read.of(host);
+            if (sight.hasProof(host)
+                    && cloud.filter(known -> known.isUp() && known.hasJob()).isPresent()) {
+                pendingSinceNs.putIfAbsent(host, nowNs);
+            } else {
+                pendingSinceNs.remove(host);
+            }
+            cloud.filter(known -> mayCall).ifPresent(known -> marks.addAll(vms.dueMarks(host, known, nowNs)));
+        }
+        return marks;
+    }
+
+    /** The hosts that only lack their declaration. CloudStack does nothing by itself about their VMs. */
+    private Set<HostId> stoppable(CellSight sight) {
+        return sight.hosts().stream()
+                .filter(host -> sight.hasProof(host)
+                        && mapping != null
+                        && mapping.of(host).filter(CloudHost::hasJob).isEmpty())
+                .filter(host -> steps(host, sight).stream()
+                        .limit(1)
+                        .anyMatch(step -> step instanceof Call call && call.api() == Api.DECLARE))
+                .collect(Collectors.toSet());
     }
 
     /** The VM is null if CloudStack does not know it. */
     public List<CloudCommand> vmRead(VmId vm, @Nullable CloudVm cloud, GateState gate, long nowNs) {
         CellSight sight = new CellSight(cell, gate, nowNs);
-        Optional<Call> start = vms.read(vm, cloud).filter(call -> !sight.isListed(vm));
-        if (start.isPresent() && isDryRun(sight)) {
-            vms.settle(vm);
-            vms.ended(vm, nowNs);
-            return List.of(Note.dryRun(start.get(), ": " + start.get().why()));
+        Optional<Call> call = vms.read(vm, cloud, stoppable(sight), sight.isListed(vm), nowNs);
+        if (call.isPresent() && isDryRun(sight)) {
+            vms.dryRun(vm, nowNs);
+            return List.of(Note.dryRun(call.get(), ": " + call.get().why()));
         }
-        if (start.isPresent() && obstacle(sight).isEmpty()) {
-            return List.of(start.get());
+        if (call.isPresent() && obstacle(sight).isEmpty()) {
+            vms.called(vm);
+            return List.of(call.get());
         }
-        vms.ended(vm, nowNs);
         return List.of();
     }
 
     public List<CloudCommand> vmUnread(VmId vm, String why, long nowNs) {
-        vms.ended(vm, nowNs);
-        return vms.unread(vm, why);
+        return vms.unread(vm, why, nowNs);
     }
 
-    /** Whatever its result: the next reading shows the effect. */
+    /** For a call whose result is not known. */
     public void callEnded(Call call, long nowNs) {
+        callEnded(call, "the result is unknown", nowNs);
+    }
+
+    /** The error is empty after a success. Only the next reading shows the effect. */
+    public void callEnded(Call call, String error, long nowNs) {
         if (call.vm() != null) {
-            vms.ended(call.vm(), nowNs);
-        } else {
-            calling.remove(call.host());
-            attempts.ended(call, nowNs);
-            readDueNs = nowNs;
+            vms.callEnded(call.vm(), call, error, nowNs);
+            if (call.api() == Api.MARK || call.api().isStop()) {
+                readDueNs = Math.min(readDueNs, nowNs + SOON_NS);
+            }
+            return;
         }
+        calling.remove(call.host());
+        attempts.ended(call, nowNs);
+        readDueNs = nowNs;
+        failures.keySet().removeIf(failed -> failed.host().equals(call.host()));
+        if (!error.isEmpty()) {
+            failures.put(call, error);
+        }
+    }
+
+    /** What has become of the VMs of lost hosts within a day, and of those that the hook refused and that are down. */
+    public List<CloudOutlook> outlooks(GateState gate, long nowNs) {
+        List<FollowedVm> shown = vms.shown();
+        if (shown.isEmpty()) {
+            return List.of();
+        }
+        CellSight sight = new CellSight(cell, gate, nowNs);
+        Optional<String> obstacle =
+                obstacle(sight).map(why -> "The coordinator makes no call to CloudStack while " + why + ".");
+        Map<HostId, String> holdUps = new HashMap<>();
+        List<CloudOutlook> outlooks = new ArrayList<>();
+        for (FollowedVm vm : isDryRun(sight) ? List.<FollowedVm>of() : shown) {
+            String ofHost = vm.isCounted() ? holdUps.computeIfAbsent(vm.host, host -> holdUp(host, sight, nowNs)) : "";
+            outlooks.add(vm.outlook(
+                    obstacle.orElse(ofHost),
+                    vm.isAwaited() && sight.isRunning(vm.id),
+                    id -> Optional.ofNullable(mapping).flatMap(known -> known.withId(id)),
+                    nowNs));
+        }
+        return outlooks;
+    }
+
+    /** Why CloudStack does not free the host's VMs; empty if nothing is wrong. */
+    private String holdUp(HostId host, CellSight sight, long nowNs) {
+        Optional<String> slow = slowDisconnection(host, nowNs);
+        for (CloudCommand step : slow.isPresent() ? List.<CloudCommand>of() : steps(host, sight)) {
+            if (step instanceof Note note) {
+                return Phrases.ended("The coordinator makes " + note.text());
+            }
+            if (step instanceof Call call && failures.containsKey(call)) {
+                return Phrases.ended("The call " + call.api().command() + " failed: " + failures.get(call));
+            }
+        }
+        return slow.orElse("");
+    }
+
+    private Optional<String> slowDisconnection(HostId host, long nowNs) {
+        return nowNs - pendingSinceNs.getOrDefault(host, nowNs) < PENDING_NS
+                ? Optional.empty()
+                : Optional.of(
+                        "CloudStack has not disconnected " + host + " yet. If the management server that " + host
+                                + " was connected to has died too, the others wait for cluster.heartbeat.threshold, 150 s by default.");
     }
 
     public boolean isDryRun(GateState gate, long nowNs) {
@@ -173,10 +294,11 @@ public final class CloudStackPlanner {
     }
 
     /** At most one call for each host. */
-    private List<CloudCommand> plan(CellSight sight) {
+    private List<CloudCommand> plan(CellSight sight, long nowNs) {
         Optional<String> obstacle = obstacle(sight);
         List<CloudCommand> plan = new ArrayList<>();
         for (HostId host : sight.hosts()) {
+            slowDisconnection(host, nowNs).ifPresent(why -> plan.add(new Note(host, null, why)));
             for (CloudCommand step : steps(host, sight)) {
                 if (!(step instanceof Call call)) {
                     plan.add(step);
@@ -184,8 +306,11 @@ public final class CloudStackPlanner {
                     boolean isAssumed = !sight.hasProof(host) && sight.isSuspected(host);
                     plan.add(Note.dryRun(call, isAssumed ? " once the host is proven gone" : ": " + call.why()));
                 } else {
-                    plan.add(obstacle.<CloudCommand>map(why -> Note.noCall(host, why))
-                            .orElse(call));
+                    if (obstacle.isPresent()) {
+                        plan.add(Note.noCall(host, obstacle.get()));
+                    } else if (call.api() != Api.DECLARE || !vms.holdsDeclaration(host, nowNs)) {
+                        plan.add(call);
+                    }
                     break;
                 }
             }

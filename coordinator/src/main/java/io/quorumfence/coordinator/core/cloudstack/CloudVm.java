@@ -1,45 +1,51 @@
 package io.quorumfence.coordinator.core.cloudstack;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * A user's VM as CloudStack lists it.
+ * A VM as CloudStack lists it.
  *
- * @param events newest first; read only for a stopped HA VM
+ * @param events its stops and starts, in any order; read only for a stopped HA VM
+ * @param host CloudStack's id of its host; empty if it has none
+ * @param hasJob whether a job that was requested through the API is pending on it
  */
-public record CloudVm(String state, boolean isHa, List<CloudEvent> events) {
-    private static final String SYSTEM = "system";
-
+public record CloudVm(
+        String state,
+        boolean isHa,
+        List<CloudEvent> events,
+        String name,
+        VmKind kind,
+        String host,
+        boolean hasJob,
+        CloudRules.Way way) {
     public CloudVm {
         events = List.copyOf(events);
     }
 
+    public CloudVm(String state, boolean isHa, List<CloudEvent> events) {
+        this(state, isHa, events, "", VmKind.USER, "", false, CloudRules.Way.DECLARATION);
+    }
+
+    public CloudVm withMore(List<CloudEvent> more) {
+        return new CloudVm(
+                state, isHa, Stream.concat(events.stream(), more.stream()).toList(), name, kind, host, hasJob, way);
+    }
+
     public boolean isStoppedHa() {
-        return isHa && state.equals("Stopped");
+        return isHa && isStopped();
     }
 
-    /** CloudStack is still trying hosts, or cleaning up after a refusal. */
-    boolean isChanging() {
-        return state.equals("Starting") || state.equals("Stopping");
+    public boolean isRunning() {
+        return state.equals("Running");
     }
 
-    /** Whether a stop was requested, and no user has requested a start since. */
-    boolean isStoppedByOwner() {
-        return events.stream()
-                .filter(event -> isOwnersStop(event) || isOwnersStart(event))
-                .findFirst()
-                .filter(CloudVm::isOwnersStop)
-                .isPresent();
+    boolean isStopped() {
+        return state.equals("Stopped");
     }
 
-    /** An owner's schedule runs as the system user too. Only the report of a vanished VM is nobody's wish. */
-    private static boolean isOwnersStop(CloudEvent event) {
-        return event.type().equals("VM.STOP")
-                && !(event.user().equals(SYSTEM) && event.description().contains("Out of band"));
-    }
-
-    /** CloudStack's HA retries a start even after the owner has stopped the VM. */
-    private static boolean isOwnersStart(CloudEvent event) {
-        return event.type().equals("VM.START") && !event.user().equals(SYSTEM);
+    boolean isActive() {
+        return Set.of("Running", "Starting", "Stopping", "Migrating").contains(state);
     }
 }

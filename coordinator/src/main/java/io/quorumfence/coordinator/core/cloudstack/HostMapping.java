@@ -40,6 +40,13 @@ public final class HostMapping {
         return Optional.ofNullable(pairs.get(host));
     }
 
+    Optional<HostId> withId(String id) {
+        return pairs.entrySet().stream()
+                .filter(pair -> pair.getValue().id().equals(id))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
     /** Why a host has no pair. */
     public String problem(HostId host) {
         List<String> found = matches.getOrDefault(host, List.of()).stream()

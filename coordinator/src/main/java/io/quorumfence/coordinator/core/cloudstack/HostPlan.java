@@ -22,7 +22,7 @@ record HostPlan(HostId host, long incarnation, CloudHost cloud, Attempts attempt
         if (cloud.isDegraded()) {
             return isDeclaredByAdministrator() ? handOver() : repeatInterruptedDeclaration();
         }
-        if (!cloud.isEnabled() && !cloud.resourceState().equals("Disabled")) {
+        if (cloud.isInMaintenance()) {
             return note("an administrator has put the host into " + cloud.resourceState());
         }
         boolean isConnected = Set.of("Up", "Rebalancing").contains(cloud.state());

@@ -1,4 +1,4 @@
-/** Decides what CloudStack is told about dead hosts, returned hosts and VMs that the hook refused. */
+/** Decides what CloudStack is told about dead hosts, returned hosts and VMs that should run again. */
 @NullMarked
 package io.quorumfence.coordinator.core.cloudstack;
 

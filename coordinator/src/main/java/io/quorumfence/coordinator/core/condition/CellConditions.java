@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.core.FailoverOutlook;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
 import io.quorumfence.coordinator.core.VmRefs;
+import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
@@ -55,7 +56,22 @@ public final class CellConditions {
 
     /** The same where the cell's coordinators are known. */
     public CellPicture next(CellView view, Optional<Planner> recovery, Risks risks, CoordinatorCensus coordinators) {
-        VmNames names = names(view.state(), recovery);
+        return next(view, recovery, risks, coordinators, List.of());
+    }
+
+    /** The same with the VMs that the coordinator follows in CloudStack. */
+    public CellPicture next(
+            CellView view,
+            Optional<Planner> recovery,
+            Risks risks,
+            CoordinatorCensus coordinators,
+            List<CloudOutlook> followed) {
+        Map<VmId, CloudOutlook> inCloud = followed.stream().collect(Collectors.toMap(CloudOutlook::vm, vm -> vm));
+        VmNames known = names(view.state(), recovery);
+        VmNames names = vm -> known.of(vm)
+                .or(() -> Optional.ofNullable(inCloud.get(vm))
+                        .map(CloudOutlook::name)
+                        .filter(name -> !name.isEmpty()));
         FailoverOutlook outlook = FailoverOutlook.of(view);
         List<Alert> damage = writers.next(view, recovery, names);
         List<Alert> raised = new ArrayList<>(damage);
@@ -66,10 +82,11 @@ public final class CellConditions {
         coordinators.alert(outlook).ifPresent(raised::add);
         List<Alert> alerts = raised.stream()
                 .filter(alert -> !AlertCode.FAILOVER_SUSPENDED.is(alert.code()))
-                .filter(alert -> recovery.isEmpty() || !CellAlerts.repeatsRecovery(alert.code()))
+                .filter(alert ->
+                        (recovery.isEmpty() && followed.isEmpty()) || !CellAlerts.repeatsRecovery(alert.code()))
                 .toList();
         failures.open(view);
-        Map<VmId, VmCondition> vms = new VmConditions(view, recovery, names, alerts).all(failures.vmsByHost());
+        Map<VmId, VmCondition> vms = new VmConditions(view, recovery, inCloud, names, alerts).all(failures.vmsByHost());
         failures.close(view, vms);
         Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);
         boolean restarts = recovery.filter(VmConditions::restarts).isPresent();

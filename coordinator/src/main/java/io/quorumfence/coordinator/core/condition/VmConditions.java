@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.core.CellState;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.VmRefs;
+import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
@@ -44,6 +45,7 @@ final class VmConditions {
             ApiRefusal.RECOVERY_OFF.code(),
             RecoveryRefusal.RESTART_OFF.code(),
             RecoveryRefusal.MODE_MANUAL.code(),
+            RecoveryRefusal.CLOUD_NO_HA.code(),
             StartRefusal.VM_NOT_PROTECTED.code());
 
     /**
@@ -59,15 +61,22 @@ final class VmConditions {
 
     private final CellView view;
     private final Optional<Planner> recovery;
+    private final Map<VmId, CloudOutlook> inCloud;
     private final VmNames names;
     private final VmReasons reasons;
     private final Map<VmId, VmOutlook> outlooks = new HashMap<>();
     private final Map<String, List<Alert>> alerts = new HashMap<>();
     private final Map<VmId, HostId> permitted = new HashMap<>();
 
-    VmConditions(CellView view, Optional<Planner> recovery, VmNames names, List<Alert> raised) {
+    VmConditions(
+            CellView view,
+            Optional<Planner> recovery,
+            Map<VmId, CloudOutlook> inCloud,
+            VmNames names,
+            List<Alert> raised) {
         this.view = view;
         this.recovery = recovery;
+        this.inCloud = inCloud;
         this.names = names;
         reasons = new VmReasons(recovery);
         recovery.ifPresent(planner -> planner.outlooks().forEach(outlook -> outlooks.put(outlook.vm(), outlook)));
@@ -136,6 +145,9 @@ final class VmConditions {
                 remember(host, vms, places);
             }
         });
+        inCloud.values().stream()
+                .filter(vm -> vm.isAwaited() && view.hosts().contains(vm.host()))
+                .forEach(vm -> places.putIfAbsent(vm.vm(), new Place(vm.host(), null, null)));
         List<Map.Entry<VmId, VmCondition>> found = new ArrayList<>();
         places.forEach((vm, place) -> of(vm, place).ifPresent(condition -> found.add(Map.entry(vm, condition))));
         found.sort(Map.Entry.comparingByValue(Comparator.comparing(VmCondition::host)
@@ -193,7 +205,28 @@ final class VmConditions {
                 || host.hasEnded()
                 || entry.filter(known -> known.state() != VmEntry.State.RUNNING || hasRebooted(known))
                         .isPresent();
+        CloudOutlook followed = inCloud.get(vm);
+        if (followed != null && followed.host().equals(place.host()) && (hasEnded || followed.isAwaited())) {
+            return inCloud(ref, followed);
+        }
         return Optional.of(hasEnded ? ended(vm, ref, host, outlook) : unlisted(ref, host, outlook));
+    }
+
+    private Optional<VmCondition> inCloud(VmRef vm, CloudOutlook followed) {
+        RecoveryRefusal refusal = followed.refusal();
+        VmReasons.Why why = refusal == null
+                ? VmReasons.NONE
+                : new VmReasons.Why(refusal.code(), followed.reason(), refusal.remedy());
+        return switch (followed.phase()) {
+            case RESTARTING -> Optional.of(condition(vm, VmState.RESTARTING, followed.host(), null, why));
+            case BLOCKED, LEFT_ALONE -> Optional.of(condition(vm, VmState.DOWN, followed.host(), null, why));
+            // CloudStack can show a start sooner than the host's list does.
+            case RUNNING ->
+                Optional.ofNullable(followed.runsOn())
+                        .filter(host -> !view.assessment(host).state().hasFailed())
+                        .map(host -> condition(vm, VmState.RUNNING, host, null, why));
+            case STOPPED -> Optional.empty();
+        };
     }
 
     private boolean hasRebooted(VmEntry entry) {

@@ -1,0 +1,77 @@
+package io.quorumfence.coordinator.cloudstack;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorumfence.model.VmId;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** Answers as a real CloudStack 4.19.1.2 did after h1 had died. Lists that were not recorded are empty. */
+public final class RealReplies implements ManagementLink {
+    /** CloudStack's HA had failed to restart it. */
+    public static final VmId VM = VmId.of("bd4295e4-5f1b-4b72-8c55-0d2074f28d8d");
+
+    /** Listed after the recorded events, because that server put the newest last. */
+    public final List<JsonObject> laterEvents = new CopyOnWriteArrayList<>();
+
+    public volatile String hosts = "listHosts-degraded";
+
+    @Override
+    public Future<JsonObject> send(String command, Map<String, String> query) {
+        return Future.succeededFuture(
+                switch (command) {
+                    case "listHosts" -> recorded(hosts);
+                    case "listAnnotations" -> recorded(command);
+                    case "listVirtualMachines" ->
+                        query.containsKey("id")
+                                ? recorded(VM.toString().equals(query.get("id")) ? command : "unknown-vm")
+                                : made(new JsonObject());
+                    case "listEvents" ->
+                        "Host".equals(query.get("resourcetype"))
+                                ? recorded("listEvents-host")
+                                : events(query.getOrDefault("type", ""));
+                    case "queryAsyncJobResult" -> recorded("queryAsyncJobResult-declare");
+                    case "declareHostAsDegraded" ->
+                        made(JsonObject.of("jobid", "a780a933-8db5-4eca-b3ed-fc93b5891cd9"));
+                    case "startVirtualMachine" -> made(JsonObject.of("errorcode", 533, "errortext", "No capacity"));
+                    case "listCapabilities" ->
+                        made(JsonObject.of("capability", JsonObject.of("cloudstackversion", "4.19.1.2")));
+                    case "listApis" -> made(JsonObject.of("api", List.of(JsonObject.of("name", query.get("name")))));
+                    default -> made(new JsonObject());
+                });
+    }
+
+    @Override
+    public Future<?> pause(long ms) {
+        return Future.succeededFuture();
+    }
+
+    private JsonObject events(String type) {
+        List<JsonObject> real =
+                ManagementApi.items(recorded("listEvents-vm").getJsonObject("listeventsresponse"), "event");
+        return made(JsonObject.of(
+                "event",
+                Stream.concat(real.stream(), laterEvents.stream())
+                        .filter(event -> type.equals(event.getString("type")))
+                        .toList()));
+    }
+
+    private static JsonObject made(JsonObject content) {
+        return JsonObject.of("response", content);
+    }
+
+    private static JsonObject recorded(String name) {
+        try (InputStream file = RealReplies.class.getResourceAsStream("/cloudstack-4.19.1.2/" + name + ".json")) {
+            return new JsonObject(new String(file.readAllBytes(), UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
