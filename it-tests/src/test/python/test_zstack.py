@@ -133,6 +133,18 @@ class HostChecks(Fixture):
         self.assertEqual(site.call('uuid2', '/ha/scanhost', hostUuid='uuid1', ip=HOSTS['uuid1'], **site.timing),
                          {'success': True, 'result': 'success'})
 
+    def test_a_proven_host_gets_the_replies_that_the_real_kvmagent_gave(self):
+        recorded = json.loads(Path(__file__).with_name('zstack-5.4.0-kvmagent.json').read_text())
+        proven = [call for call in recorded if call['case'] == 'proven']
+        self.assertEqual(len(proven), 6)
+        self.answer = lambda question: ALLOW
+        site = self.site()
+        self.first.unlink()
+        for call in proven:
+            request = {key: 'uuid1' if key.endswith('ostUuid') else value for key, value in call['request'].items()}
+            request.update(site.timing, **({'ip': HOSTS['uuid1']} if 'ip' in request else {}))
+            self.assertEqual(site.call('uuid2', call['path'], **request), call['reply'])
+
 
 class PreFence(Fixture):
     def setUp(self):
@@ -194,7 +206,7 @@ class Programs(Fixture):
         self.assertIn('run qf-zstack install', self.qf_zstack('status')[1])
         started = self.root / 'var/run/zstack/kvmagent.pid'
         started.parent.mkdir(parents=True)
-        started.touch()
+        started.write_text('%d\n' % os.getpid())
         self.qf_zstack('install')
         self.assertIn('has not loaded', self.qf_zstack('status')[1])
         os.utime(started, (time.time() + 1,) * 2)
@@ -202,3 +214,11 @@ class Programs(Fixture):
         self.answer = lambda question: UNKNOWN
         code, said = self.qf_zstack('status', 'uuid9')
         self.assertEqual((code, said.splitlines()[-1]), (1, 'qf-zstack: uuid9: no such host'))
+        self.assertEqual(self.qf_zstack('status')[0], 0)
+        self.answer = lambda question: (401, {})
+        code, said = self.qf_zstack('status')
+        self.assertEqual((code, 'no coordinator takes requests' in said), (1, True))
+        with subprocess.Popen(['true']) as ended:
+            started.write_text('%d\n' % ended.pid)
+        code, said = self.qf_zstack('status')
+        self.assertEqual((code, 'the kvmagent does not run' in said), (1, True))
