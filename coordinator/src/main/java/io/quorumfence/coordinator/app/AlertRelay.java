@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has one agent per cell deliver alerts about two writers and about VMs that stay down under CloudStack. Runs on the gate's loop. */
+/** Has one agent per cell deliver alerts about two writers and VMs down under CloudStack. Runs on the gate's loop. */
 final class AlertRelay {
     private static final Logger LOG = LoggerFactory.getLogger(AlertRelay.class);
     private static final long PERIOD_MS = 1_000;

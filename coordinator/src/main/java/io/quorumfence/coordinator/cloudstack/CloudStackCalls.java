@@ -37,8 +37,9 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
             + " The state Degraded ends when the host has rejoined. Delete this comment to keep it.";
 
     /** CloudStack takes at most 255 characters, so each VM has its own comment. Older releases ignore it. */
-    private static final Pattern VM_MARK = Pattern.compile(
-            "Quorumfence: VM (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}) was lost with incarnation (\\d{1,18}) ");
+    private static final Pattern VM_MARK =
+            Pattern.compile("Quorumfence: VM (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})"
+                    + " was lost with incarnation (\\d{1,18}) ");
 
     private static final String VM_MARK_TEXT = "Quorumfence: VM %s was lost with incarnation %s of this host."
             + " It is started again unless its owner stops it. This comment is then removed.";
@@ -254,7 +255,8 @@ record CloudStackCalls(ManagementApi api, RuleReader rules) {
     }
 
     /**
-     * CloudStack's database refuses a second job with the same id. So of all coordinators' stops for one loss of a VM only the first runs, and none after the restart. Every release must derive the same id.
+     * CloudStack's database refuses a second job with the same id. So of all coordinators' stops for one loss of a VM
+     * only the first runs, and none after the restart. Every release must derive the same id.
      */
     private static String stopJob(Call call) {
         String loss = "quorumfence stop " + call.id() + " " + call.host() + " " + call.incarnation();

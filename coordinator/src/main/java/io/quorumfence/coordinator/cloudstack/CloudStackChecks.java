@@ -155,9 +155,8 @@ public final class CloudStackChecks {
                 .map(all -> {
                     long pauseSeconds = Math.max(1, Math.max(interval.result(), sleep.result()));
                     long spanSeconds = Math.max(0, tries.result() - 1) * pauseSeconds;
-                    String text =
-                            "without a coordinator, CloudStack repeats a failed restart about every %d s and gives up after %d min"
-                                    .formatted(pauseSeconds, spanSeconds / 60);
+                    String text = "without a coordinator, CloudStack repeats a failed restart"
+                            + " about every %d s and gives up after %d min".formatted(pauseSeconds, spanSeconds / 60);
                     long enough = (RETRY_SPAN_MIN_SECONDS + pauseSeconds - 1) / pauseSeconds + 1;
                     return spanSeconds >= RETRY_SPAN_MIN_SECONDS
                             ? one("OK", SETTINGS, text, "")
@@ -219,8 +218,8 @@ public final class CloudStackChecks {
                             ? one(
                                     "NOTE",
                                     HOSTS,
-                                    "if a host dies together with the management server that it is connected to, no VM restarts "
-                                            + delay,
+                                    "if a host dies together with the management server"
+                                            + " that it is connected to, no VM restarts " + delay,
                                     "if a management server runs in a VM, connect that VM's host to another one")
                             : found;
                 })

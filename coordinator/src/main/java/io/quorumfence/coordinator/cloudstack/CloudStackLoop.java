@@ -123,7 +123,10 @@ public final class CloudStackLoop {
         return page.getBoolean("enforces", false);
     }
 
-    /** The first line is there even if the coordinator dies during the call. Retries for VMs and their marks would flood the history, so it only gets what is news about them. */
+    /**
+     * The first line is there even if the coordinator dies during the call. Retries for VMs and their marks would flood
+     * the history, so it gets only their new outcomes.
+     */
     private void send(Call call) {
         String command = call.api().command();
         if (!call.isVmMark() && !failing.containsKey(call)) {

@@ -49,7 +49,8 @@ public record CloudHost(
     }
 
     /**
-     * The host's VMs. They are read before its state, so a declaration that can still stop a VM which has left the host shows as a job.
+     * The host's VMs. They are read before its state, so a declaration that can still stop a VM which has left the
+     * host shows as a job.
      *
      * @param vms those that CloudStack counts on it
      * @param unread the kinds that were not asked for, or whose list failed

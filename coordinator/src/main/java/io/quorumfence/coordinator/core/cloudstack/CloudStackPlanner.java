@@ -254,9 +254,9 @@ public final class CloudStackPlanner {
     private Optional<String> slowDisconnection(HostId host, long nowNs) {
         return nowNs - pendingSinceNs.getOrDefault(host, nowNs) < PENDING_NS
                 ? Optional.empty()
-                : Optional.of(
-                        "CloudStack has not disconnected " + host + " yet. If the management server that " + host
-                                + " was connected to has died too, the others wait for cluster.heartbeat.threshold, 150 s by default.");
+                : Optional.of("CloudStack has not disconnected " + host + " yet. If the management server that " + host
+                        + " was connected to has died too, the others wait"
+                        + " for cluster.heartbeat.threshold, 150 s by default.");
     }
 
     public boolean isDryRun(GateState gate, long nowNs) {
