@@ -38,6 +38,11 @@ class HostEventsTest {
         SystemdHost third = cell.host(3);
         third.run("systemctl kill --kill-whom=main --signal=KILL quorumfence-agent");
         third.run("qf-agent cell await");
+        // Past the watchdog and short of the kill: only raw sockets from within the sandbox keep the lease.
+        third.run("""
+                pid=$(systemctl show --value -p MainPID quorumfence-agent)
+                kill -STOP "$pid" && sleep 16 && kill -CONT "$pid"
+                """);
         third.run("systemctl stop quorumfence-agent; sleep " + LONGER_THAN_A_LEASE_S);
         assertThat(cell.host(1).attempt("qf status").out()).contains("stand-in");
         third.run("systemctl start quorumfence-agent");

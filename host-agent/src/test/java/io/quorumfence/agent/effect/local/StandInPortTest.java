@@ -89,7 +89,8 @@ class StandInPortTest {
     private void stallOn(String literal) throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "skipped: a raw socket needs root");
         InetAddress address = InetAddress.getByName(literal);
-        assumeTrue(NetworkInterface.getByInetAddress(address) != null, "skipped: no interface has " + literal);
+        assumeTrue(
+                NetworkInterface.getByInetAddress(address) != null, "skipped: needs -Djava.net.preferIPv4Stack=false");
         socket = new DatagramSocket(0, address);
         socket.setSoTimeout(30_000);
         keeper = KeeperPort.open(
