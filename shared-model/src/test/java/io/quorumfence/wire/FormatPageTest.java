@@ -121,7 +121,9 @@ class FormatPageTest {
         byte[] bytes = value instanceof Ack ack ? codec.encode(ack) : codec.encode((AckRequest) value);
         byte[] payload = Arrays.copyOfRange(bytes, 20, bytes.length - MacKey.TAG_BYTES);
         Map<?, ?> expected = (Map<?, ?>) Plain.of(value);
-        assertThat(bytes[7] == 1).as("the header's flag").isEqualTo(Boolean.TRUE.equals(expected.remove("stand in")));
+        int flags = (Boolean.TRUE.equals(expected.remove("stand in")) ? 1 : 0)
+                | (Boolean.TRUE.equals(expected.remove("no vms")) ? 2 : 0);
+        assertThat((int) bytes[7]).as("the header's flags").isEqualTo(flags);
         assertThat(new PageReader(page, payload).read(structure))
                 .as("seed %d", seed)
                 .isEqualTo(expected);

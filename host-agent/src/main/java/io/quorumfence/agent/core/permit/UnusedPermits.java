@@ -35,7 +35,9 @@ final class UnusedPermits {
     }
 
     void progress(Out out) {
-        if (agent.replica.isRead() && (told == null || !told.earlier().isEmpty())) {
+        if (agent.replica.isRead()
+                && agent.record().isPresent()
+                && (told == null || !told.earlier().isEmpty())) {
             tell(out);
         }
     }

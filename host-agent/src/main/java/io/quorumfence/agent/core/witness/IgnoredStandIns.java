@@ -131,7 +131,7 @@ public final class IgnoredStandIns {
 
     /** Why fencing the host would restart none of its VMs, or would cost those of another host. */
     private Optional<Refusal> objection(HostId host, long nowNs) {
-        if (!lease.lives(nowNs) || !replica.isRead() || !hasStorage(host, nowNs)) {
+        if (!lease.lives(nowNs) || !replica.isRead() || replica.known().isEmpty() || !hasStorage(host, nowNs)) {
             return no(
                     HostRefusal.AGENT_UNFIT.code(), "host " + context.self() + " has no lease or no storage majority");
         }
