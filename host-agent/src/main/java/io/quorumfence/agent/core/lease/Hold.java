@@ -119,7 +119,7 @@ final class Hold {
             }
         } else if (!marked && nowNs >= markAgainNs) {
             markAgainNs = nowNs + s.timing.beatNs();
-            out.command(new LocalCommand.StoreBarrier(StartBarriers.HOLD_MARKER));
+            out.command(LocalCommand.StoreBarrier.atOnce(StartBarriers.HOLD_MARKER));
         } else if (marked && s.leaseLives(nowNs) && isKnown(s)) {
             endNs = publishedEndNs;
         }
