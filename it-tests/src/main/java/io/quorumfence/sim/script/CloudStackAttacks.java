@@ -58,6 +58,7 @@ final class CloudStackAttacks {
                 on("rejoin-between-calls", "the host is back before the declaration", CloudStackAttacks::rejoin),
                 on("server-down", "the server is down at the proof and at the return", CloudStackAttacks::serverDown),
                 on("server-slow", "every answer takes three seconds", CloudStackAttacks::serverSlow),
+                on("old-reading", "a call ends while the hosts are read", CloudStackAttacks::oldReading),
                 on("late-job", "the declaration runs after the host has rejoined", CloudStackAttacks::lateJob),
                 on("server-dies-in-job", "the host is degraded, and its VM forgotten", CloudStackAttacks::serverDies),
                 on("two-coordinators", "both make the calls", CloudStackAttacks::twoCoordinators),
@@ -121,8 +122,11 @@ final class CloudStackAttacks {
 
     /** The reading that shows the host Disconnected arrives after its agent has joined. */
     private static String rejoin(CloudStackStage s) {
+        s.sim.api.denied.add(STOP);
         s.sim.beforeCommand = command -> {
             if (command.equals("listHosts") && s.host.state.equals("Disconnected") && !s.stage.h(1).powered) {
+                s.sim.connectsAgents = false;
+                s.sim.after(20_000, () -> s.sim.connectsAgents = true);
                 s.sim.answerMs = 12_000;
                 s.sim.after(1_000, () -> s.sim.answerMs = 20);
                 s.stage.h(1).powerOn();
@@ -165,6 +169,19 @@ final class CloudStackAttacks {
                         .equals(ALL_CALLS.stream().sorted().toList()),
                 "the calls are " + s.calls());
         return s.hostReturnsAs("Enabled");
+    }
+
+    private static String oldReading(CloudStackStage s) {
+        s.failOver();
+        s.sim.api.pageSize = 500;
+        s.sim.beforeCommand = command -> {
+            s.sim.api.queueMs = command.equals(CANCEL) ? 12_000 : 100;
+            boolean isCancelling = s.calls().contains(CANCEL) && s.host.resourceState.equals("Degraded");
+            s.sim.answerMs = isCancelling && command.equals("listHosts") ? 8_000 : 20;
+        };
+        s.hostReturnsAs("Enabled");
+        s.must(Collections.frequency(s.calls(), CANCEL) == 1, "the calls are " + s.calls());
+        return s.stage.verdict();
     }
 
     /** A second coordinator does not know of the job. The host's cloudstack-agent starts late. */

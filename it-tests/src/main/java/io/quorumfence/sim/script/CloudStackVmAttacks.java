@@ -131,12 +131,12 @@ final class CloudStackVmAttacks {
     }
 
     private static String silent(CloudStackStage s) {
+        s.killCoordinator.run();
         refuseEarlyRestart(s);
-        s.sim.beforeCommand = command -> {
-            if (command.equals("listVirtualMachines")) {
-                s.stage.cell.faults.cut(0, s.stage.cell.faults.gates(), 1, 1);
-            }
-        };
+        s.stage.run(20_000);
+        s.stage.must(s.vm.state.equals("Stopped"), "SCRIPT", "CloudStack has restarted the VM");
+        s.sim.startCoordinator(false);
+        s.sim.beforeVmReading = () -> s.stage.cell.faults.cut(0, s.stage.cell.faults.gates(), 1, 1);
         return neverStarts(s);
     }
 

@@ -178,7 +178,7 @@ final class FollowedVms {
     /** @param stoppable the hosts whose VMs may be stopped by force */
     List<CloudCommand> dueReadings(Set<HostId> stoppable, long nowNs) {
         vms.values().removeIf(vm -> nowNs - vm.knownNs() > KNOWN_NS);
-        boolean isRouterAwaited = isRouterAwaited();
+        boolean isRouterAwaited = awaitedRouters().findAny().isPresent();
         List<VmId> due = vms.values().stream()
                 .filter(vm -> !askedNs.containsKey(vm.id) && !calling.contains(vm.id))
                 .filter(vm -> vm.isDue(stoppable.contains(vm.host), isRouterAwaited, nowNs))
@@ -190,15 +190,16 @@ final class FollowedVms {
         return due.stream().<CloudCommand>map(CloudCommand.ReadVm::new).toList();
     }
 
-    private boolean isRouterAwaited() {
-        return vms.values().stream().anyMatch(vm -> vm.isAwaited() && vm.kind() != VmKind.USER);
+    private Stream<FollowedVm> awaitedRouters() {
+        return vms.values().stream().filter(vm -> vm.isAwaited() && vm.kind() != VmKind.USER);
     }
 
     Optional<Call> read(VmId id, @Nullable CloudVm cloud, Set<HostId> stoppable, boolean isListed, long nowNs) {
         long sinceNs = Objects.requireNonNullElse(askedNs.remove(id), nowNs);
+        boolean isRouterAwaited = awaitedRouters().anyMatch(other -> !other.id.equals(id));
         return find(id).flatMap(vm -> vm.read(
                 cloud,
-                new FollowedVm.Situation(stoppable.contains(vm.host), isListed, isRouterAwaited()),
+                new FollowedVm.Situation(stoppable.contains(vm.host), isListed, isRouterAwaited),
                 sinceNs,
                 nowNs));
     }
