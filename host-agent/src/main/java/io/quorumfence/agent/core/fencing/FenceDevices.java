@@ -238,7 +238,10 @@ final class FenceDevices {
 
     private boolean isContradicted(HostId host, SaidOff off) {
         long fromNs = off.sinceNs() + s.timing.suspectNs();
-        return heardNs(host, off.life()) > fromNs
+        // What this host's stand-in acknowledged may have been a later incarnation.
+        return heard(host, off.life())
+                        .filter(peer -> Math.max(peer.ackSentNs(), peer.lastSeenNs()) > fromNs)
+                        .isPresent()
                 || s.lanes.all().stream()
                         .anyMatch(lane -> seenNs(lane, host, off.life())
                                 > Math.max(fromNs, off.lastBeatNs().getOrDefault(lane.id(), Long.MAX_VALUE)));
@@ -254,7 +257,7 @@ final class FenceDevices {
 
     /** When this very life was last heard or seen. */
     private long signNs(HostId host, Incarnation life) {
-        long newest = heardNs(host, life);
+        long newest = heard(host, life).map(PeerView::lastSignNs).orElse(Timing.NEVER);
         for (Lane lane : s.lanes.all()) {
             newest = Math.max(newest, seenNs(lane, host, life));
         }
@@ -266,13 +269,10 @@ final class FenceDevices {
         return sighting != null && sighting.moved() ? sighting.seenNs(life) : Timing.NEVER;
     }
 
-    private long heardNs(HostId host, Incarnation life) {
-        PeerView peer = s.peers.get(host);
-        return peer != null
-                        && peer.request() != null
-                        && peer.request().incarnation().equals(life)
-                ? peer.lastSignNs()
-                : Timing.NEVER;
+    private Optional<PeerView> heard(HostId host, Incarnation life) {
+        return Optional.ofNullable(s.peers.get(host))
+                .filter(peer ->
+                        peer.request() != null && peer.request().incarnation().equals(life));
     }
 
     /**
