@@ -20,7 +20,10 @@ final class ConfigMutants {
                                 "promised.action(), promised.watchdog())",
                                 "configured.action(), promised.watchdog())")
                         .coveredBecause("the next process finds an expiry, and lifts it only when both majorities know")
-                        .core("ArmingRules.java", "onStorages(s) && onNetwork(s) && !", "!")
+                        .core(
+                                "ArmingRules.java",
+                                "onStorages(s) && (onNetwork(s) || isLastToGoDown(s, demand)) && !",
+                                "!")
                         .shownBy("H4b"),
                 Mutant.of("cleared-needs-a-record", "latch")
                         .core(
