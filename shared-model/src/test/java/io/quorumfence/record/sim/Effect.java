@@ -6,6 +6,7 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RecordChange;
+import java.util.Optional;
 
 /** What a record must show after a change was answered as decided; written apart from the rules it checks. */
 final class Effect {
@@ -24,6 +25,9 @@ final class Effect {
         }
         if (change instanceof RecordChange.TakeOver wish) {
             return record.claim(wish.token())
+                    .flatMap(claim -> claim.stage() == ClaimStage.POWER_INTENT
+                            ? record.standingClaimOn(claim.suspect(), claim.incarnation())
+                            : Optional.of(claim))
                     .filter(claim -> claim.claimer().equals(wish.claimer())
                             && claim.claimerIncarnation().equals(wish.claimerLife()))
                     .isPresent();

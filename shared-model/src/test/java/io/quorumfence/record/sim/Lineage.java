@@ -1,6 +1,7 @@
 package io.quorumfence.record.sim;
 
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.Permit;
@@ -61,14 +62,17 @@ final class Lineage {
     }
 
     private void followClaims(CellRecord next) {
-        Set<Object> standing = new HashSet<>();
+        Map<Object, Claim> standing = new HashMap<>();
         Set<FenceToken> present = new HashSet<>();
         for (Claim claim : next.claims()) {
             must(present.add(claim.token()), "a token stands once", claim);
             boolean isStanding = claim.isOpen() || claim.isProven();
+            Claim ahead = isStanding ? standing.put(List.of(claim.suspect(), claim.incarnation()), claim) : null;
             must(
-                    !isStanding || standing.add(List.of(claim.suspect(), claim.incarnation())),
-                    "one standing claim on one life",
+                    ahead == null
+                            || (claim.stage() == ClaimStage.POWER_INTENT
+                                    && ahead.token().compareTo(claim.token()) > 0),
+                    "one standing claim on one life, ahead of the intents that it supersedes",
                     claim);
             Claim before = claims.put(claim.token(), claim);
             if (before == null) {
