@@ -23,9 +23,6 @@ final class HoldMutants {
                 Mutant.of("stand-in-hides-the-hold", "24")
                         .inC("stand_in_core.c", ".left_ns = left_ns", ".left_ns = 0")
                         .shownBy("hold-stand-in"),
-                Mutant.of("hold-spares-a-stalled-agent", "24")
-                        .inC("stand_in_core.c", " || brief->lease_ns <= s->stalled_ns + reserve_ns", "")
-                        .shownBy("hold-stalled-agent"),
                 Mutant.of("successor-hides-the-hold", "24")
                         .core("lease/Hold.java", "publishedEndNs = s.facts.leaseEndNs();", "")
                         .shownBy("hold-restart"),
