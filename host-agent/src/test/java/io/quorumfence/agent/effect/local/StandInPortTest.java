@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The real stand-in beside this process, which holds the agent's locks and port. The peer has the same address. */
 @SuppressWarnings("NullAway.Init") // each test begins with stallOn
@@ -89,8 +88,6 @@ class StandInPortTest {
     private void stallOn(String literal) throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "skipped: a raw socket needs root");
         InetAddress address = InetAddress.getByName(literal);
-        assumeTrue(
-                NetworkInterface.getByInetAddress(address) != null, "skipped: needs -Djava.net.preferIPv4Stack=false");
         socket = new DatagramSocket(0, address);
         socket.setSoTimeout(30_000);
         keeper = KeeperPort.open(
@@ -116,8 +113,13 @@ class StandInPortTest {
         }
     }
 
+    /** Surefire turns IPv6 off, unless it gets {@code -DargLine.extra=-Djava.net.preferIPv4Stack=false}. */
+    static List<String> loopbacks() {
+        return Boolean.getBoolean("java.net.preferIPv4Stack") ? List.of("127.0.0.1") : List.of("127.0.0.1", "::1");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1", "::1"})
+    @MethodSource("loopbacks")
     void itAcknowledgesOnThePortOfAStalledAgentAndNotesThat(String address) throws Exception {
         stallOn(address);
         AckRequest round = awaitRound(any -> true);
