@@ -1,6 +1,7 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
@@ -47,7 +48,7 @@ final class VmMigrator {
         try (Hypervisor.Session session = host.hypervisor().connect()) {
             String address = address(peers, order);
             handOver(order);
-            session.migrate(order.vm(), uri(order, address), address, order.unsafe());
+            session.migrate(order, MigrationRoute.fromHere(order.transport()), address);
             LOG.info("migrated VM {} ({}) to {}", name, order.vm(), order.destination());
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
@@ -69,15 +70,6 @@ final class VmMigrator {
             Thread.currentThread().interrupt();
             throw new IOException("the agent is stopping", e);
         }
-    }
-
-    static String uri(Migrate order, String address) {
-        return switch (order.transport()) {
-            case SSH -> "qemu+ssh://" + address + "/system?no_tty=1";
-            case TCP -> "qemu+tcp://" + address + "/system";
-            // libvirt checks the name in the peer's certificate.
-            case TLS -> "qemu+tls://" + order.destination() + "/system";
-        };
     }
 
     static String address(Map<HostId, List<PeerSettings.Door>> peers, Migrate order) throws IOException {

@@ -30,6 +30,7 @@ public record CellDoctor(CellFile cell, RemoteShell shell) {
         ClientSetup.withExistingCoordinators(cell, shell)
                 .coordinators()
                 .forEach(host -> findings.addAll(CloudStackFindings.of(cell, host, shell)));
+        findings.addAll(MigrationFindings.of(cell, shell));
         reports.add(new HostReport("cell " + cell.cell(), findings, Map.of()));
         return reports;
     }

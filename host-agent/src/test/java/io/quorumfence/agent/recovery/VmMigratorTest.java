@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorumfence.agent.effect.peer.PeerSettings;
+import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.VmId;
@@ -26,7 +27,7 @@ class VmMigratorTest {
 
     @Test
     void migratesOnlyToTheAddressOfAMember() throws IOException {
-        assertThat(VmMigrator.uri(to("h2"), VmMigrator.address(PEERS, to("h2"))))
+        assertThat(new MigrationRoute(Transport.SSH, false).uri(new HostId("h2"), VmMigrator.address(PEERS, to("h2"))))
                 .startsWith("qemu+ssh://[::1]/system");
         assertThatThrownBy(() -> VmMigrator.address(PEERS, to("stranger")))
                 .hasMessageContaining("has no address of stranger");

@@ -1,7 +1,9 @@
 package io.quorumfence.agent.recovery.host;
 
+import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmProfile;
 import java.io.IOException;
 import java.util.List;
@@ -131,6 +133,11 @@ public interface Hypervisor {
 
         /** Live-migrates to the libvirt daemon at the URI, and sends the guest's memory to the address. */
         void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException;
+
+        /** The same by a route, which may encrypt the guest's memory. */
+        default void migrate(RecoveryCalls.Migrate order, MigrationRoute route, String address) throws IOException {
+            migrate(order.vm(), route.uri(order.destination(), address), address, order.unsafe());
+        }
 
         /**
          * Finds volumes, CPU models and whatever else only the hypervisor knows. What it lacks is left out.

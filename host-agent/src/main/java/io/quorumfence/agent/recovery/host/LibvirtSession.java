@@ -5,9 +5,11 @@ import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.DomainStatus;
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
+import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +37,7 @@ final class LibvirtSession implements Hypervisor.Session {
     private static final long UNSAFE = 1 << 9;
     private static final long ABORT_ON_IO_ERROR = 1 << 12;
     private static final long AUTO_CONVERGE = 1 << 13;
+    private static final long TLS = 1 << 16;
 
     private final LibvirtClient connection;
     private final Backups backups;
@@ -122,13 +125,26 @@ final class LibvirtSession implements Hypervisor.Session {
     @Override
     public void migrate(VmId vm, String uri, String address, boolean unsafe) throws IOException {
         with(vm, domain -> {
-            migrate(vm, domain, uri, address, unsafe);
+            migrate(vm, domain, uri, address, unsafe ? UNSAFE : 0);
+            return domain;
+        });
+    }
+
+    @Override
+    public void migrate(RecoveryCalls.Migrate order, MigrationRoute route, String address) throws IOException {
+        long options = (order.unsafe() ? UNSAFE : 0) | (route.encryptsMemory() ? TLS : 0);
+        with(order.vm(), domain -> {
+            try {
+                migrate(order.vm(), domain, route.uri(order.destination(), address), address, options);
+            } catch (LibvirtException e) {
+                throw new IOException(route.explained(String.valueOf(e.getMessage())), e);
+            }
             return domain;
         });
     }
 
     /** libvirt deletes the TPM's state on the host that loses the domain, even from a directory that both share. */
-    private void migrate(VmId vm, Domain domain, String uri, String address, boolean unsafe)
+    private void migrate(VmId vm, Domain domain, String uri, String address, long options)
             throws LibvirtException, IOException {
         DomainDefinition live = DomainDefinition.parse(DomainReader.liveXml(domain));
         if (PausedArrival.mayBe(connection, domain, live)) {
@@ -148,7 +164,7 @@ final class LibvirtSession implements Hypervisor.Session {
                 | PEER_TO_PEER
                 | ABORT_ON_IO_ERROR
                 | AUTO_CONVERGE
-                | (unsafe ? UNSAFE : 0)
+                | options
                 | (isPersistent ? PERSIST_DESTINATION : 0)
                 | (isPersistent && !sharesTpm ? UNDEFINE_SOURCE : 0);
         Set<String> unplugged = new HashSet<>();
