@@ -1,4 +1,5 @@
 package io.quorumfence.coordinator.core;
+import io.quorumfence.model.SelfFenceAction;
 
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
@@ -186,9 +187,16 @@ public final class CellAlerts {
         return new Alert(
                 code,
                 Phrases.ended(names.in(text)),
-                Remedies.ofAlert(code, host, refs),
+                AlertCode.NO_TIME_PROOF.is(code) && host != null && isInShadowMode(host)
+ ? "Shadow mode fences nothing. Run qf doctor, then qf cell enforce." : Remedies.ofAlert(code, host, refs),
                 host == null ? null : host.value(),
                 refs,
                 raisedBy);
+    }
+
+    private boolean isInShadowMode(HostId host) {
+        return view.assessment(host).own().map(AgentStatus::terms)
+                .filter(terms -> terms.action().equals(SelfFenceAction.SHADOW.word()))
+                .isPresent();
     }
 }

@@ -1,4 +1,8 @@
 package io.quorumfence.agent.cli;
+import java.util.List;
+import picocli.CommandLine.ParameterException;
+import io.quorumfence.agent.setup.RebuiltCellFile;
+import io.quorumfence.agent.setup.StoredCellFile;
 
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
@@ -40,10 +44,16 @@ public final class CellSetupCommand {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    /** Which cell, and whether to change it. */
+    /** Which cell. */
     static final class Target {
-        @Parameters(index = "0", paramLabel = "CELL-FILE", description = "hosts and storages; see docs/setup.md")
-        private Path file = Path.of("cell.yaml");
+        @Parameters(index = "0", arity = "0..1", paramLabel = "CELL-FILE", description = "hosts and storages; default: the applied file, which qf cell show prints")
+        private @Nullable Path file;
+    }
+
+    /** Whether to change it. */
+    static final class Consent {
+        @Option(names = {"-y", "--yes"}, description = "do not ask before a change that reduces protection")
+        private boolean yes;
 
         @Option(names = "--dry-run", description = "check the hosts and list the steps, but change nothing")
         private boolean dryRun;
@@ -54,11 +64,13 @@ public final class CellSetupCommand {
         @Option(
                 names = "--keys",
                 paramLabel = "DIR",
-                description = "the cell's keys; default CELL-keys beside the file")
+                description = "the cell's keys; default CELL-keys beside the file, or without a file in your home")
         private @Nullable Path directory;
 
-        CellKeys of(Target target, CellFile cell) {
-            return new CellKeys(Objects.requireNonNullElse(directory, target.file.resolveSibling(cell.cell() + "-keys"))
+        CellKeys of(@Nullable Path file, CellFile cell) {
+            String name = cell.cell() + "-keys";
+            Path usual = file == null ? Path.of(System.getProperty("user.home"), name) : file.resolveSibling(name);
+            return new CellKeys(Objects.requireNonNullElse(directory, usual)
                     .toAbsolutePath());
         }
     }
@@ -70,17 +82,17 @@ public final class CellSetupCommand {
                 "Makes keys and configuration, formats the storages and starts the cell in shadow mode.",
                 "It can be repeated, and never overwrites an existing cell."
             })
-    int init(@Mixin Target target, @Mixin KeyDirectory keys) {
+    int init(@Parameters(paramLabel = "CELL-FILE", description = "hosts and storages; see docs/setup.md") Path file, @Mixin Consent consent, @Mixin KeyDirectory keys) {
         return Operation.reported(spec, () -> {
-            CellFile cell = CellFile.read(target.file);
-            new CellInit(cell, keys.of(target, cell), RemoteShell.overSsh(), steps(target)).run();
+            CellFile cell = CellFile.read(file);
+            new CellInit(cell, keys.of(file, cell), RemoteShell.overSsh(), steps(consent)).run();
             return 0;
         });
     }
 
     /** What qf cell apply may do beyond the cell file. */
     static final class Wishes {
-        @Option(names = "--overwrite", description = "replace edits that were made on the hosts")
+        @Option(names = "--overwrite", description = "replace edits that were made on the hosts, and undo changes that this file lacks")
         private boolean overwrite;
 
         @Option(names = "--renew-certificates", description = "now, instead of 90 days before they expire")
@@ -88,6 +100,12 @@ public final class CellSetupCommand {
 
         @Option(names = "--rotate-mac-key", description = "replace the key that authenticates heartbeats")
         private boolean rotate;
+
+        @Option(names = "--rotate-ssh-key", description = "replace the key with which hosts fence each other")
+        private boolean rotateSsh;
+
+        @Option(names = "--replace-authority", description = "make a new certificate authority, also if the key directory is lost")
+        private boolean replaceAuthority;
 
         @Option(
                 names = "--off",
@@ -112,12 +130,12 @@ public final class CellSetupCommand {
                 "It shows the differences, changes one host at a time and can be repeated. VMs keep running."
             },
             footer = {"", "Exit codes: 0 it matches; 1 something is left to do; 69 a step failed; 78 refused."})
-    int apply(@Mixin Target target, @Mixin KeyDirectory keys, @Mixin Wishes wishes) {
+    int apply(@Mixin Target target, @Mixin Consent consent, @Mixin KeyDirectory keys, @Mixin Wishes wishes) {
         return Operation.reported(spec, () -> {
-            CellFile cell = CellFile.read(target.file);
+            CellFile cell = read(target.file);
             ApplyOptions options =
-                    new ApplyOptions(wishes.overwrite, wishes.renew, wishes.rotate, wishes.off, wishes.ignored);
-            return new CellApply(cell, keys.of(target, cell), RemoteShell.overSsh(), steps(target)).run(options)
+                    new ApplyOptions(wishes.overwrite, wishes.renew, wishes.rotate, wishes.off, wishes.ignored, wishes.replaceAuthority, wishes.rotateSsh);
+            return new CellApply(cell, keys.of(target.file, cell), RemoteShell.overSsh(), steps(consent)).run(options)
                     ? 0
                     : 1;
         });
@@ -131,7 +149,7 @@ public final class CellSetupCommand {
                 "It restarts libvirt where that is necessary. VMs keep running."
             })
     int enforce(
-            @Mixin Target target,
+            @Mixin Target target, @Mixin Consent consent,
             @Option(
                             names = "--hook",
                             paramLabel = "MODE",
@@ -146,7 +164,7 @@ public final class CellSetupCommand {
                     @Nullable
                     Set<String> ignored) {
         return Operation.reported(spec, () -> {
-            new CellEnforce(CellFile.read(target.file), RemoteShell.overSsh(), steps(target))
+            new CellEnforce(read(target.file), RemoteShell.overSsh(), steps(consent))
                     .run(hook, ignored == null ? Set.of() : ignored);
             return 0;
         });
@@ -157,10 +175,37 @@ public final class CellSetupCommand {
             mixinStandardHelpOptions = true,
             description = "Brings a reinstalled host back. Its old system must be off for good.")
     int rejoin(
-            @Mixin Target target, @Mixin KeyDirectory keys, @Parameters(index = "1", paramLabel = "HOST") String host) {
+            @Parameters(arity = "1..*", paramLabel = "[CELL-FILE] HOST", hideParamSyntax = true,
+                    description = "the host; without a cell file, the applied one counts") List<String> words,
+            @Mixin Consent consent,
+            @Mixin KeyDirectory keys,
+            @Option(names = "--replace-authority", description = "if the key directory is lost, make a new one first") boolean replaceAuthority) {
+        if (words.size() > 2) {
+            throw new ParameterException(spec.commandLine(), "rejoin takes one host at a time");
+        }
         return Operation.reported(spec, () -> {
-            CellFile cell = CellFile.read(target.file);
-            new HostRejoin(cell, keys.of(target, cell), RemoteShell.overSsh(), steps(target)).run(cell.host(host));
+            Path file = words.size() == 2 ? Path.of(words.get(0)) : null;
+            CellFile cell = read(file);
+            new HostRejoin(cell, keys.of(file, cell), RemoteShell.overSsh(), steps(consent))
+                    .run(cell.host(words.get(words.size() - 1)), replaceAuthority);
+            return 0;
+        });
+    }
+
+    @Command(
+            name = "show",
+            mixinStandardHelpOptions = true,
+            description = "Prints the applied cell file: the newest copy on the hosts that ssh reaches.")
+    int show(
+            @Option(names = "--local", description = "this host's copy, without ssh") boolean local,
+            @Option(names = "--rebuild", description = "derive a lost file from this host's configuration") boolean rebuild) {
+        return Operation.reported(spec, () -> {
+            if (rebuild) {
+                return print(RebuiltCellFile.ofThisHost().stripTrailing());
+            }
+            StoredCellFile stored = local ? StoredCellFile.local() : StoredCellFile.local().compared(RemoteShell.overSsh());
+            stored.warnings().forEach(spec.commandLine().getErr()::println);
+            spec.commandLine().getOut().append(stored.text()).flush();
             return 0;
         });
     }
@@ -169,9 +214,9 @@ public final class CellSetupCommand {
             name = "connect",
             mixinStandardHelpOptions = true,
             description = "Lets root use qf on every host: lists the coordinators there, and adds a read-only token.")
-    int connect(@Mixin Target target) {
+    int connect(@Mixin Target target, @Mixin Consent consent) {
         return Operation.reported(spec, () -> {
-            new ClientSetup(CellFile.read(target.file), RemoteShell.overSsh(), steps(target)).connect();
+            new ClientSetup(read(target.file), RemoteShell.overSsh(), steps(consent)).connect();
             return 0;
         });
     }
@@ -240,8 +285,13 @@ public final class CellSetupCommand {
         });
     }
 
-    private Steps steps(Target target) {
-        return new Steps(target.dryRun, this::print);
+    /** The command itself names the hosts that it does not reach. */
+    private static CellFile read(@Nullable Path file) {
+        return file == null ? StoredCellFile.newest(RemoteShell.overSsh(), warning -> {}) : CellFile.read(file);
+    }
+
+    private Steps steps(Consent consent) {
+        return new Steps(consent.dryRun, this::print, question -> consent.yes || Terminal.confirms(question));
     }
 
     private int print(String line) {

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.cli;
 
 import io.quorumfence.agent.app.AgentConfig;
+import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.doctor.HostDoctor;
 import io.quorumfence.agent.doctor.HostReport;
@@ -8,10 +9,12 @@ import io.quorumfence.agent.doctor.WatchdogTrial;
 import io.quorumfence.agent.setup.CellDoctor;
 import io.quorumfence.agent.setup.CellFile;
 import io.quorumfence.agent.setup.RemoteShell;
+import io.quorumfence.agent.setup.StoredCellFile;
 import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +35,14 @@ public final class DoctorCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "CELL-FILE",
-            description = "check all its hosts over ssh, and compare them")
+            description = "check all its hosts over ssh, and compare them; default: the applied file")
     private @Nullable Path cellFile;
 
     @Option(names = "--config", paramLabel = "FILE", description = "agent.yaml of this host")
     private Path config = Path.of("/etc/quorumfence/agent.yaml");
+
+    @Option(names = "--local", description = "check only this host")
+    private boolean local;
 
     @Option(names = "--json", description = "one JSON document instead of text")
     private boolean json;
@@ -68,10 +74,32 @@ public final class DoctorCommand implements Callable<Integer> {
         });
     }
 
+    /** This host's report comes first. It is the only one for a caller without ssh, such as a monitoring job. */
+    private List<HostReport> withoutFile() throws IOException, InterruptedException {
+        if (!local
+                && System.getenv("QF_DOCTOR_LOCAL") == null
+                && !spec.commandLine().getParseResult().hasMatchedOption("--config")
+                && StoredCellFile.exists()) {
+            try {
+                String self = AgentConfigFile.read(config).cell().host().value();
+                CellFile cell = StoredCellFile.newest(RemoteShell.overSsh(), warning -> {});
+                RemoteShell.overSsh().run(cell.host(self), "true");
+                return new CellDoctor(cell, RemoteShell.overSsh())
+                        .examine().stream()
+                                .sorted(Comparator.comparing(
+                                        report -> !report.host().equals(self)))
+                                .toList();
+            } catch (StartException | IllegalArgumentException e) {
+                spec.commandLine().getErr().println("Only this host is checked: " + e.getMessage());
+            }
+        }
+        return List.of(HostDoctor.examine(config));
+    }
+
     private List<HostReport> reports() throws IOException, InterruptedException {
         if (tested == null) {
             return cellFile == null
-                    ? List.of(HostDoctor.examine(config))
+                    ? withoutFile()
                     : new CellDoctor(CellFile.read(cellFile), RemoteShell.overSsh()).examine();
         }
         AgentConfig own = AgentConfigFile.read(config);

@@ -1,4 +1,10 @@
 package io.quorumfence.agent.setup;
+import io.quorumfence.model.message.AlertCode;
+import java.util.function.UnaryOperator;
+import java.util.TreeSet;
+import java.util.Set;
+import io.quorumfence.agent.doctor.HostReport;
+import io.quorumfence.agent.doctor.Finding;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
@@ -95,10 +101,9 @@ record AgentSteps(CellState state, ApplyOptions options) {
                     state.staying().stream().map(HostState::host).toList();
             plan.step(
                     "run the doctor on all hosts",
-                    tools -> new CellEnforce(tools.cell(), tools.shell(), tools.steps())
-                            .requireHealth(
+                    tools -> requireHealth(
                                     new CellDoctor(tools.cell(), tools.shell()).examineHosts(hosts),
-                                    options.ignored()));
+                                    options.ignored(), tools.steps()));
             plan.note("libvirt restarts on each host where it does not call the hook yet. Migrate no VM meanwhile.");
         }
     }
@@ -117,9 +122,7 @@ record AgentSteps(CellState state, ApplyOptions options) {
                     agent -> agent.with("members", null).with("security", null));
             change.describe(options.overwrite(), plan);
             Optional<String> keeperUnit = change.isNeeded() ? checked(change, plan) : Optional.empty();
-            if (switchesTo(SHADOW, host)) {
-                plan.note("In shadow mode no host is fenced, so failover is off until you return to mode enforce.");
-            }
+            LostProtection.ofAgent(host, change.wanted(), plan);
             Optional<String> stale = change.isNeeded() ? Optional.empty() : whyStale(host, plan);
             stale.ifPresent(why -> plan.differs(host.name(), why));
             if (change.isNeeded() || stale.isPresent() || renewed.contains(host)) {
@@ -137,6 +140,26 @@ record AgentSteps(CellState state, ApplyOptions options) {
                 plan.step("note the present agent.yaml of " + host.name() + " as applied", change::make);
             }
         }
+    }
+
+    /** Plans one edit of a host's agent.yaml, which keeps all else in that file, and the restart for it. */
+    static void amend(CellState state, HostState host, String what, UnaryOperator<String> edit, Plan plan) {
+        String before = host.text("agent.yaml");
+        String after = edit.apply(before);
+        boolean lacksHook = host.view()
+                .filter(view -> view.alerts().contains(AlertCode.HOOK_NOT_IN_FORCE.code()))
+                .isPresent();
+        if (after.equals(before) && !lacksHook && whyStale(host, plan).isEmpty()) {
+            plan.step("confirm that " + host.name() + " has joined", tools -> tools.steps().say(tools.agent(host).await()));
+            return;
+        }
+        LostProtection.ofAgent(host, Settings.parse(after).orElseThrow(), plan);
+        plan.note(RESTART_NOTE);
+        Plan.Action restart = restart(state, host, plan);
+        plan.step(what + " on " + host.name() + ", and restart its agent", tools -> {
+            tools.agent(host).file().editText(edit);
+            restart.run(tools);
+        });
     }
 
     /** Restarts an agent once that is safe, and waits until its host is back. */
@@ -225,5 +248,26 @@ record AgentSteps(CellState state, ApplyOptions options) {
 
     private static AgentConfig parse(Settings agent) {
         return GeneratedFiles.parse("agent.yaml", GeneratedFiles.dump("agent", agent.tree()));
+    }
+
+    static void requireHealth(List<HostReport> reports, Set<String> ignored, Steps steps) {
+        Set<String> failed = new TreeSet<>();
+        for (HostReport report : reports) {
+            if (report.exitCode() > 0) {
+                steps.say(report.host());
+            }
+            report.findings().stream()
+                    .filter(finding -> finding.level().exitCode() > 0)
+                    .forEach(finding -> {
+                        steps.say(finding.shown());
+                        if (finding.level() == Finding.Level.FAIL && !ignored.contains(finding.check())) {
+                            failed.add(finding.check());
+                        }
+                    });
+        }
+        if (!failed.isEmpty()) {
+            throw new StartException("nothing was changed: correct the failures above, or accept them with --ignore "
+                    + String.join(",", failed));
+        }
     }
 }

@@ -5,16 +5,21 @@ import java.util.Set;
 /**
  * What an operator asks of {@code qf cell apply} beyond the cell file.
  *
- * @param overwrite edits that were made on hosts may be replaced
+ * @param overwrite edits that were made on hosts, and later changes of the cell file, may be replaced
  * @param off hosts to remove that the operator confirms to be switched off for good
  * @param ignored the doctor's checks whose failures do not stop a switch to mode enforce
  */
 public record ApplyOptions(
-        boolean overwrite, boolean renewCertificates, boolean rotateMacKey, Set<String> off, Set<String> ignored) {
+        boolean overwrite, boolean renewCertificates, boolean rotateMacKey, Set<String> off, Set<String> ignored, boolean replaceAuthority, boolean rotateSshKey) {
     static final ApplyOptions NONE = new ApplyOptions(false, false, false, Set.of(), Set.of());
 
     public ApplyOptions {
         off = Set.copyOf(off);
         ignored = Set.copyOf(ignored);
+    }
+
+    /** Keeps the authority and the SSH fencing key. */
+    public ApplyOptions(boolean overwrite, boolean renewCertificates, boolean rotateMacKey, Set<String> off, Set<String> ignored) {
+        this(overwrite, renewCertificates, rotateMacKey, off, ignored, false, false);
     }
 }

@@ -1,35 +1,33 @@
 package io.quorumfence.agent.setup;
 
-import io.quorumfence.agent.app.StartException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Makes a running cell match its file: looks at all hosts, shows the {@link Plan}, and runs its steps in turn. */
 public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
     /** Returns whether the cell matches afterwards, or would after a dry run. */
     public boolean run(ApplyOptions options) throws IOException {
-        CellState state = survey();
-        boolean changed = new StorageSteps(state).isUnfinished();
-        if (changed) {
-            Plan first = new Plan();
-            Reachability.check(state, first);
-            new StorageSteps(state).plan(first);
-            carryOut(first, state);
-            if (steps.dryRun()) {
-                steps.finish("");
-                return true;
-            }
-            state = survey();
+        PlanRunner runner = new PlanRunner(cell, keys, shell, steps);
+        Optional<CellState> state = Optional.of(runner.survey());
+        if (new StorageSteps(state.get()).isUnfinished()) {
+            Plan first = checked(state.get(), options);
+            new StorageSteps(state.get()).plan(first);
+            state = runner.runFirst(first, state.get());
         }
-        Plan plan = plan(state, options, Instant.now());
-        CellFile resolved = carryOut(plan, state);
-        changed |= !plan.steps().isEmpty();
-        if (changed && !steps.dryRun()) {
-            CoordinatorSetup.awaitQuiet(resolved, shell, steps);
+        if (state.isPresent() && (options.replaceAuthority() || new AuthoritySteps(state.get()).isUnfinished())) {
+            Plan first = checked(state.get(), options);
+            new AuthoritySteps(state.get()).plan(first);
+            state = runner.runFirst(first, state.get());
         }
-        section("Left to do:", plan.leftOver());
-        if (plan.leftOver().isEmpty() && !changed) {
+        if (state.isEmpty()) {
+            return true;
+        }
+        Plan plan = plan(state.get(), options, Instant.now());
+        runner.runLast(plan, state.get());
+        if (plan.leftOver().isEmpty() && !runner.hasChanged()) {
             steps.say("Cell " + cell.cell() + " matches its file. Nothing to do.");
         } else {
             steps.finish("Cell " + cell.cell() + " matches its file"
@@ -38,32 +36,16 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         return plan.leftOver().isEmpty();
     }
 
-    private CellState survey() throws IOException {
-        return StorageSteps.identified(CellState.of(cell, KeyState.of(keys), shell));
-    }
-
-    /** Shows the plan and runs it. Returns the cell file as the steps have read it. */
-    private CellFile carryOut(Plan plan, CellState state) throws IOException {
-        section("Differences from the cell file:", plan.differences());
-        Steps.refuseIfAny(plan.refusals());
-        section("Note:", plan.notes());
-        CellFile resolved = state.file().withCoordinators(new CoordinatorSteps(state).wanted());
-        Plan.Tools tools = new Plan.Tools(resolved, keys, shell, steps);
-        for (Plan.Step step : plan.steps()) {
-            try {
-                steps.step(step.what(), () -> step.action().run(tools));
-            } catch (StartException e) {
-                steps.say("Stopped. Remove the cause below, and repeat the command to finish.");
-                throw e;
-            }
-        }
-        return resolved;
+    private static Plan checked(CellState state, ApplyOptions options) {
+        Plan plan = new Plan();
+        Reachability.check(state, plan);
+        new CellFileSteps(state).check(options.overwrite(), plan);
+        return plan;
     }
 
     /** Pure. The order of these calls is the order of the steps. */
     static Plan plan(CellState state, ApplyOptions options, Instant now) {
-        Plan plan = new Plan();
-        Reachability.check(state, plan);
+        Plan plan = checked(state, options);
         AgentSteps agents = new AgentSteps(state, options);
         MemberSteps members = new MemberSteps(state, agents, options);
         CoordinatorSteps coordinators = new CoordinatorSteps(state);
@@ -71,11 +53,17 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         // What can still refuse comes before any change.
         agents.checkHealth(plan);
         members.prepareNewcomers(plan);
+        new CellFileSteps(state).store(plan);
+        new AuthoritySteps(state).checkFinished(plan);
         // An agent with an expired certificate cannot even be asked whether it may restart.
         List<HostState> renewed = new CertificateSteps(state, options, now).plan(plan);
         // A coordinator hands its tokens on and gets a successor while its host is still a member.
         new TokenSteps(state).plan(plan);
         coordinators.addAndRemove(plan);
+        List<HostState> all = Stream.concat(
+                        state.hosts().stream(), state.leaving().stream().filter(state::isOurs))
+                .toList();
+        new MigrationSteps(state.file(), all, state.file().wholeRecovery(), options.renewCertificates()).plan(plan);
         members.remove(plan);
         agents.configure(renewed, plan);
         members.add(plan);
@@ -83,13 +71,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         // These two change the agent.yaml that the steps above have left, on all hosts, the new ones too.
         new StorageSteps(state).plan(plan);
         new MacKeySteps(state, options).plan(plan);
+        new SshKeySteps(state, options).plan(plan);
         return plan;
-    }
-
-    private void section(String heading, List<String> lines) {
-        if (!lines.isEmpty()) {
-            steps.say(heading);
-            lines.forEach(line -> steps.say("  " + line));
-        }
     }
 }

@@ -4,16 +4,17 @@ import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.process.StartConfig;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.ConfigException;
+import io.quorumfence.config.DurationText;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.wire.Layout;
 import io.quorumfence.yaml.Dialect;
-import io.quorumfence.yaml.TextFile;
 import io.quorumfence.yaml.YamlSection;
 import io.quorumfence.yaml.YamlValue;
 import io.quorumfence.yaml.YamlValue.Mapping;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -59,8 +60,7 @@ public record CellFile(
                     "watchdog",
                     "agent.watchdog"),
             false);
-    private static final List<String> GENERATED =
-            List.of("cell", "host", "mode", "planes", "members", "storages", "security");
+    static final List<String> GENERATED = List.of("cell", "host", "mode", "planes", "members", "storages", "security");
     private static final int SPARE_PLACES = 8;
 
     /** Each coordinator polls every agent, and a cell rarely loses more than four hosts before one is back. */
@@ -101,7 +101,18 @@ public record CellFile(
             boolean namesCoordinators,
             Map<HostId, Map<String, ?>> agents,
             Map<HostId, String> removed,
-            Map<String, ?> coordinator) {}
+            Map<String, ?> coordinator,
+            CellText text) {
+        /** Without the text, so that no host keeps a copy. */
+        public Options(
+                Optional<String> mode,
+                boolean namesCoordinators,
+                Map<HostId, Map<String, ?>> agents,
+                Map<HostId, String> removed,
+                Map<String, ?> coordinator) {
+            this(mode, namesCoordinators, agents, removed, coordinator, CellText.NONE);
+        }
+    }
 
     /**
      * One host.
@@ -114,15 +125,19 @@ public record CellFile(
     /** Reads the file and checks the agent.yaml that follows from it, or throws a {@link StartException}. */
     public static CellFile read(Path path) {
         try {
-            return parse(String.valueOf(path.getFileName()), TextFile.read(path));
+            return parse(String.valueOf(path.getFileName()), CellText.read(path));
         } catch (IOException e) {
             throw StartException.unreadable("cannot read " + Causes.ofFile(path, e), e);
         }
     }
 
     static CellFile parse(String name, String text) {
+        return parse(name, new CellText(text, "", name));
+    }
+
+    static CellFile parse(String name, CellText text) {
         try {
-            CellFile file = YamlSection.read(name, text, DIALECT, CellFile::all);
+            CellFile file = YamlSection.read(name, text.text(), DIALECT, top -> all(top, text));
             file.hosts.stream()
                     .filter(host -> host.equals(file.hosts.get(0)) || file.options.agents.containsKey(host.id))
                     .forEach(host -> StartConfig.checkMembers(new GeneratedFiles(file).agentConfig(host)));
@@ -166,6 +181,16 @@ public record CellFile(
         return new CellFile(cell, hosts, storages, capacity, chosen, port, recovery, agent, options);
     }
 
+    CellFile withRecovery(Map<String, ?> section) {
+        return new CellFile(cell, hosts, storages, capacity, coordinators, port, section, agent, options);
+    }
+
+    /** With the keys that stand under {@code coordinator}. */
+    Settings wholeRecovery() {
+        return Settings.of(recovery)
+                .under(Settings.of(options.coordinator.get("recovery")).tree());
+    }
+
     CellFile withStorages(List<Map<String, ?>> entries) {
         return new CellFile(cell, hosts, entries, capacity, coordinators, port, recovery, agent, options);
     }
@@ -186,7 +211,7 @@ public record CellFile(
                 .orElseThrow(() -> new ConfigException("'" + name + "' is not among the hosts of the cell file"));
     }
 
-    private static CellFile all(YamlSection top) {
+    private static CellFile all(YamlSection top, CellText text) {
         CellId cell = top.need("cell", CellId::new);
         Map<HostId, Map<String, ?>> agents = new HashMap<>();
         Map<HostId, String> removed = new HashMap<>();
@@ -221,7 +246,8 @@ public record CellFile(
                         top.has("coordinators"),
                         agents,
                         removed,
-                        top.in("coordinator", CellFile::readCoordinator)));
+                        top.in("coordinator", CellFile::readCoordinator),
+                        text));
     }
 
     /** Empty for a removed host. */
@@ -265,9 +291,26 @@ public record CellFile(
     }
 
     private static Map<String, ?> readRecovery(YamlSection s) {
-        return s.choice("mode", new TreeMap<>(Map.of("off", "off", "manual", "manual", "restart", "restart")))
-                .map(mode -> Map.of("mode", mode))
-                .orElse(Map.of());
+        Map<String, Object> section = new LinkedHashMap<>();
+        readWord(s, "mode", section, "off", "manual", "restart");
+        readWord(s, "migrationTransport", section, "ssh", "tls", "tcp");
+        readWord(s, "returnVms", section, "never", "maintenance", "always");
+        if (s.has("migrateAtShutdown")) {
+            section.put("migrateAtShutdown", s.flag("migrateAtShutdown", false));
+        }
+        if (s.has("stableFor")) {
+            section.put(
+                    "stableFor",
+                    DurationText.of(s.duration(
+                            "stableFor", Duration.ofMinutes(10), Duration.ofSeconds(10), Duration.ofDays(1))));
+        }
+        return section;
+    }
+
+    private static void readWord(YamlSection s, String key, Map<String, Object> section, String... words) {
+        Map<String, String> choices = new TreeMap<>();
+        Stream.of(words).forEach(word -> choices.put(word, word));
+        s.choice(key, choices).ifPresent(word -> section.put(key, word));
     }
 
     private static Map<String, ?> readAgent(YamlSection s) {

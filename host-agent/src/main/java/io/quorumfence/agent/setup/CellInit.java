@@ -7,60 +7,84 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Makes a cell in shadow mode from hosts that have the packages. It keeps no progress of its own: a repeated run finds
+ * The plan that makes a cell in shadow mode from blank hosts. It keeps no progress of its own: a repeated run finds
  * what is missing on the hosts. Once any host has an agent.yaml, no storage is formatted and no file replaced.
  */
 public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
+    private static final String UNFINISHED = "The cell does not run yet. No VM was stopped, and none is protected.";
+
     public void run() throws IOException {
-        List<HostSurvey> surveys = HostSurvey.ofAll(cell, shell);
-        new CellInit(cell.withCoordinators(HostSurvey.coordinators(cell, surveys)), keys, shell, steps).run(surveys);
+        List<HostState> hosts = Parallel.map(cell.hosts(), host -> HostState.of(host, cell, shell));
+        hosts.forEach(HostState::requireReachable);
+        List<HostSurvey> surveys = hosts.stream().map(HostState::survey).toList();
+        AppliedFile applied = surveys.stream().anyMatch(HostSurvey::isConfigured)
+                ? AppliedFile.newest(hosts.stream().map(HostState::applied))
+                : first();
+        CellFile file = applied.withDefaults(cell).withCoordinators(HostSurvey.coordinators(cell, surveys));
+        CellState state = new CellState(file, hosts, List.of(), KeyState.of(keys), hosts.get(0));
+        new PlanRunner(file, keys, shell, steps).run(plan(state, new Preflight(file, keys, surveys)), state);
+        steps.finish("Cell " + cell.cell() + " runs. Next: qf doctor, then qf cell enforce.\n" + keys.reminder());
     }
 
-    private void run(List<HostSurvey> surveys) throws IOException {
-        Preflight preflight = new Preflight(cell, keys, surveys);
-        Steps.refuseIfAny(preflight.problems());
-        Steps.refuseIfAny(preflight.latecomers());
-        List<RemoteAgent> agents =
-                cell.hosts().stream().map(host -> new RemoteAgent(shell, host)).toList();
+    private AppliedFile first() {
+        CellText text = cell.options().text();
+        return text.text().isEmpty() ? AppliedFile.NONE : AppliedFile.NEW_CELL.after(text, List.of());
+    }
+
+    private Plan plan(CellState state, Preflight preflight) throws IOException {
+        Plan plan = new Plan();
+        preflight.problems().forEach(plan::refuse);
+        preflight.latecomers().forEach(plan::refuse);
+        List<HostState> hosts = state.hosts();
         if (preflight.cellExists()) {
-            steps.say("The cell exists. Its files stay as they are; qf cell apply changes them.");
+            Reachability.check(
+                    state,
+                    hosts.stream().filter(host -> host.survey().isConfigured()).toList(),
+                    plan);
+            plan.note("The cell exists. Its files stay as they are; qf cell apply changes them.");
         } else {
-            prepare(agents, surveys);
+            prepare(hosts, preflight.surveys(), plan);
+            new MigrationSteps(cell, hosts, state.file().wholeRecovery(), false).plan(plan);
         }
-        for (HostSurvey survey : surveys) {
-            if (!survey.isConfigured()) {
-                steps.step(
-                        "install agent.yaml on " + survey.host().id(),
-                        new RemoteAgent(shell, survey.host())::adoptDraft);
-            }
-        }
-        steps.step("start the agents that do not run, and wait until they have joined", () -> {
-            agents.forEach(RemoteAgent::start);
-            Parallel.map(agents, RemoteAgent::await).forEach(steps::say);
+        hosts.stream()
+                .filter(host -> !host.survey().isConfigured())
+                .forEach(host -> plan.step(
+                        "install agent.yaml on " + host.name(),
+                        UNFINISHED,
+                        tools -> tools.agent(host).adoptDraft()));
+        plan.step("start the agents that do not run, and wait until they have joined", tools -> {
+            hosts.forEach(host -> tools.agent(host).start());
+            Parallel.map(hosts, host -> tools.agent(host).await()).forEach(steps::say);
         });
-        new CoordinatorSetup(cell, keys, shell, steps).run(cell.coordinators());
-        new ClientSetup(cell, shell, steps).run(cell.hosts());
-        steps.finish("Cell " + cell.cell() + " runs. Next: qf doctor and qf cell enforce, each with the cell file.\n"
-                + keys.directory() + " holds the cell's certificate authority: move it to a safe place off the hosts.");
+        new CoordinatorSteps(state).complete(hosts, state.file().coordinators(), plan);
+        return plan;
     }
 
-    private void prepare(List<RemoteAgent> agents, List<HostSurvey> surveys) throws IOException {
+    private void prepare(List<HostState> hosts, List<HostSurvey> surveys, Plan plan) {
         GeneratedFiles files = new GeneratedFiles(cell);
-        for (RemoteAgent agent : agents) {
-            steps.step(
+        for (HostState host : hosts) {
+            plan.step(
                     "make keys in " + keys.directory() + " and a shadow-mode configuration, and copy them to "
-                            + agent.host().id(),
-                    () -> agent.draft(keys, files.agent(agent.host(), surveys)));
+                            + host.name(),
+                    UNFINISHED,
+                    tools -> {
+                        tools.agent(host).draft(keys, files.agent(host.host(), surveys));
+                        tools.agent(host).keep(first());
+                    });
         }
         String paths = files.agentConfig().cell().storages().stream()
                 .map(StorageSpec::path)
                 .collect(Collectors.joining(", "));
-        steps.step("format " + paths + ", with room for " + cell.capacity() + " hosts", () -> format(agents.get(0)));
-        steps.step(
+        plan.step(
+                "format " + paths + ", with room for " + cell.capacity() + " hosts",
+                UNFINISHED,
+                tools -> format(tools.agent(hosts.get(0))));
+        plan.step(
                 "check that all hosts see the same storages",
-                () -> Parallel.map(agents, agent -> {
-                    agent.requireStorages();
-                    return agent;
+                UNFINISHED,
+                tools -> Parallel.map(hosts, host -> {
+                    tools.agent(host).requireStorages();
+                    return host;
                 }));
     }
 

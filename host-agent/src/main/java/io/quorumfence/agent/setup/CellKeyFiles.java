@@ -47,7 +47,8 @@ public final class CellKeyFiles {
     /** No host id has an underscore in front. */
     static final String CELL = "_cell";
 
-    private static final X500Principal ISSUER = new X500Principal("CN=Quorumfence cell");
+    static final String FIRST_AUTHORITY = "CN=Quorumfence cell";
+
     /** A certificate of today must be good on a machine whose clock is behind. */
     private static final Duration BEHIND = Duration.ofDays(1);
 
@@ -68,8 +69,7 @@ public final class CellKeyFiles {
         CellKeyFiles keys = new CellKeyFiles(directory, days);
         if (!Files.exists(keys.cell)) {
             // Closed are those that are made here. One that was there may be everybody's.
-            Files.createDirectories(
-                    keys.cell, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            createPrivate(keys.cell);
             keys.shared();
         }
         return keys;
@@ -77,17 +77,30 @@ public final class CellKeyFiles {
 
     private void shared() throws IOException, GeneralSecurityException, OperatorCreationException {
         makeMacKey("mac.key");
-        Ed25519PrivateKeyParameters ssh = new Ed25519PrivateKeyParameters(random);
-        secret(
-                cell.resolve("ssh.key"),
-                pem(new PemObject("OPENSSH PRIVATE KEY", OpenSSHPrivateKeyUtil.encodePrivateKey(ssh))));
-        String half = Base64.getEncoder().encodeToString(OpenSSHPublicKeyUtil.encodePublicKey(ssh.generatePublicKey()));
-        Files.writeString(cell.resolve("ssh.key.pub"), "ssh-ed25519 " + half + " quorumfence\n");
+        FencingKey ssh = FencingKey.generate();
+        secret(cell.resolve("ssh.key"), ssh.secret());
+        Files.writeString(cell.resolve("ssh.key.pub"), ssh.publicLine());
+        makeAuthority(FIRST_AUTHORITY);
+    }
+
+    /** With a name of its own, because OpenSSL and GnuTLS find an issuer by its name. */
+    void makeSuccessor() throws IOException, GeneralSecurityException, OperatorCreationException {
+        makeAuthority(FIRST_AUTHORITY + " " + HexFormat.of().toHexDigits(random.nextInt()));
+    }
+
+    private void makeAuthority(String name) throws IOException, GeneralSecurityException, OperatorCreationException {
         KeyPair authority = keyPair();
-        secret(cell.resolve("ca.key"), pem(authority.getPrivate()));
-        Files.writeString(
-                cell.resolve("ca.pem"),
-                pem(certificate(ISSUER, "", List.of(), authority.getPublic(), authority.getPrivate(), Instant.now())));
+        replace(cell.resolve("ca.key"), pem(authority.getPrivate()), "rw-------");
+        X509Certificate own = certificate(new X500Principal(name), "", List.of(), authority.getPublic(), authority.getPrivate(), Instant.now());
+        replace(cell.resolve("ca.pem"), pem(own), "rw-r--r--");
+    }
+
+    static void createPrivate(Path folder) throws IOException {
+        Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    private X500Principal issuer() throws IOException, GeneralSecurityException {
+        return CellCertificate.read(Files.readAllBytes(cell.resolve("ca.pem"))).get(0).getSubjectX500Principal();
     }
 
     void makeMacKey(String name) throws IOException {
@@ -102,13 +115,13 @@ public final class CellKeyFiles {
         List<X509Certificate> old = CellCertificate.read(Files.readAllBytes(file));
         X509Certificate own = old.get(0);
         PrivateKey key = authorityKey();
-        X509Certificate next = certificate(ISSUER, "", List.of(), own.getPublicKey(), key, Instant.now());
+        X509Certificate next = certificate(issuer(), "", List.of(), own.getPublicKey(), key, Instant.now());
         next.verify(own.getPublicKey());
         if (!next.getNotAfter().toInstant().isAfter(own.getNotAfter().toInstant())) {
             // The hosts follow the certificate that ends last.
             Instant from =
                     own.getNotAfter().toInstant().minus(Duration.ofDays(days)).plusSeconds(1);
-            next = certificate(ISSUER, "", List.of(), own.getPublicKey(), key, from);
+            next = certificate(issuer(), "", List.of(), own.getPublicKey(), key, from);
         }
         StringBuilder text = new StringBuilder(pem(next));
         for (X509Certificate further : old.subList(1, old.size())) {
@@ -142,7 +155,7 @@ public final class CellKeyFiles {
             Path siblings = Files.createDirectories(fresh.resolve("fence/.ssh"));
             open(
                     siblings.resolve("authorized_keys"),
-                    "restrict,command=\"/usr/libexec/quorumfence/qf-fence-helper\" "
+                    FencingKey.OPTIONS
                             + Files.readString(cell.resolve("ssh.key.pub")));
         }
         // It is laid over /etc/quorumfence, where others than root read what is theirs.
@@ -155,6 +168,9 @@ public final class CellKeyFiles {
     }
 
     private PrivateKey authorityKey() throws IOException, GeneralSecurityException {
+        if (Files.notExists(cell.resolve("ca.key"))) {
+            throw new IOException(cell.resolve("ca.key") + " is missing. If it is lost, see docs/security.md#keys");
+        }
         String text = Files.readString(cell.resolve("ca.key")).replaceAll("-----[A-Z ]+-----|\\s", "");
         return KeyFactory.getInstance("EC")
                 .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(text)));
@@ -165,7 +181,7 @@ public final class CellKeyFiles {
             X500Principal subject, String name, List<String> addresses, PublicKey own, PrivateKey signer, Instant from)
             throws IOException, GeneralSecurityException, OperatorCreationException {
         JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                ISSUER,
+                name.isEmpty() ? subject : issuer(),
                 new BigInteger(63, random).add(BigInteger.ONE),
                 Date.from(Instant.now().minus(BEHIND)),
                 Date.from(from.plus(Duration.ofDays(days))),
@@ -193,7 +209,7 @@ public final class CellKeyFiles {
         return pem(new PemObject("PRIVATE KEY", key.getEncoded()));
     }
 
-    private static String pem(Object what) throws IOException {
+    static String pem(Object what) throws IOException {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter out = new JcaPEMWriter(text)) {
             out.writeObject(what);

@@ -1,4 +1,5 @@
 package io.quorumfence.agent.setup;
+import java.util.Map;
 
 import io.quorumfence.cause.Causes;
 import io.quorumfence.wire.Sha256;
@@ -16,6 +17,12 @@ import org.bouncycastle.operator.OperatorCreationException;
 public record CellKeys(Path directory) {
     /** The MAC key's successor while a rotation lasts, here and on the hosts. */
     static final String NEXT_MAC_KEY = "mac.key.next";
+
+    /** The certificates of the authorities that this directory's authority replaces. */
+    static final String RETIRED = "ca.retired.pem";
+
+    /** For a plan that needs no keys. */
+    static final CellKeys NONE = new CellKeys(Path.of("/dev/null"));
 
     private static final int DAYS = 3650;
 
@@ -67,16 +74,56 @@ public record CellKeys(Path directory) {
 
     /** A script that replaces a host's certificates and their keys. The authority's comes last. */
     String renewal(CellFile.Host host, boolean isCoordinator) throws IOException {
+        return certificates(host, isCoordinator) + trusting("");
+    }
+
+    /** The same without the authority's certificate. */
+    String certificates(CellFile.Host host, boolean isCoordinator) throws IOException {
         Path own = folder(host.id().value(), List.of());
         String script = replacing(own, "tls/host.key") + replacing(own, "tls/host.pem");
         if (isCoordinator) {
             Path other = folder("coordinator-" + host.id(), addresses(host));
             script += replacing(other, "tls/coordinator.key") + OWN_KEY + replacing(other, "tls/coordinator.pem");
         }
+        return script;
+    }
+
+    /** A script that lets a host, and root's qf there, trust this authority and the given further ones. */
+    String trusting(String further) throws IOException {
+        String all = Files.readString(shared("ca.pem")) + further;
         String saved = "~/.config/quorumfence/ca.pem";
-        return script + "if cmp -s " + saved + " " + GeneratedFiles.CA + "; then\n"
-                + Scripts.replace(saved, "644", Files.readString(shared("ca.pem"))) + "fi\n"
-                + replacing(own, "tls/ca.pem");
+        return "if cmp -s " + saved + " " + GeneratedFiles.CA + "; then\n" + Scripts.replace(saved, "644", all) + "fi\n"
+                + Scripts.replace(GeneratedFiles.CA, "644", all);
+    }
+
+    /**
+     * Makes a new authority, and the directory too if it is lost.
+     *
+     * @param kept by name, the cell's other files
+     */
+    void replaceAuthority(Map<String, String> kept) throws IOException {
+        CellKeyFiles.createPrivate(directory.resolve(CellKeyFiles.CELL));
+        // Without its certificate the directory signs for no host, so an interruption leaves no mixture in use.
+        Files.deleteIfExists(shared("ca.pem"));
+        for (Map.Entry<String, String> file : kept.entrySet()) {
+            CellKeyFiles.replace(shared(file.getKey()), file.getValue(), "rw-------");
+        }
+        change("make an authority", CellKeyFiles::makeSuccessor);
+    }
+
+    void adopt(FencingKey key) throws IOException {
+        CellKeyFiles.replace(shared("ssh.key"), key.secret(), "rw-------");
+        CellKeyFiles.replace(shared("ssh.key.pub"), key.publicLine(), "rw-r--r--");
+        try (Stream<Path> folders = Files.list(directory)) {
+            for (Path folder : folders.filter(one -> Files.exists(one.resolve(SshKeySteps.AUTHORIZED))).toList()) {
+                CellKeyFiles.replace(folder.resolve("ssh.key"), key.secret(), "rw-------");
+                CellKeyFiles.replace(folder.resolve(SshKeySteps.AUTHORIZED), FencingKey.OPTIONS + key.publicLine(), "rw-r--r--");
+            }
+        }
+    }
+
+    String reminder() {
+        return directory + " holds the cell's certificate authority: move it to a safe place off the hosts.";
     }
 
     private static String replacing(Path folder, String file) throws IOException {

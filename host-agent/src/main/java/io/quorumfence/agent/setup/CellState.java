@@ -80,14 +80,15 @@ record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, 
                         .thenComparing(host ->
                                 host.view().map(AgentView::recordVersion).orElse(-1L))
                         .thenComparing(host -> !StorageSteps.isLeftBehind(host)))
-                .orElseThrow(() -> new StartException("nothing was changed: no host has an agent.yaml of cell "
-                        + file.cell() + ". For a new cell, run qf cell init"
-                        + String.join(
-                                "",
-                                hosts.stream()
-                                        .filter(host -> !host.isReachable())
-                                        .map(host -> "\n  " + host.failure())
-                                        .toList())));
+                .orElseThrow(() -> new StartException("nothing was changed: " + whyNoMember(file, hosts)));
+    }
+
+    private static String whyNoMember(CellFile file, List<HostState> hosts) {
+        List<String> failures = hosts.stream().filter(host -> !host.isReachable()).map(HostState::failure).toList();
+        return failures.isEmpty()
+                ? "no host has an agent.yaml of cell " + file.cell() + ". For a new cell, run qf cell init"
+                : "ssh reaches no member of cell " + file.cell() + "; see docs/setup.md#ssh-from-any-host\n  "
+                        + String.join("\n  ", failures);
     }
 
     /** Empty if no agent tells the cell record. */

@@ -56,11 +56,21 @@ record CertificateSteps(CellState state, ApplyOptions options, Instant now) {
                     "copy new certificates to " + host.name(),
                     tools -> tools.run(
                             host,
-                            ConfigFile.restartDue("agent")
-                                    + (host.isCoordinator() ? ConfigFile.restartDue("coordinator") : "")
+                            restartsDue(host)
                                     + tools.keys().renewal(host.host(), host.isCoordinator())));
         }
         return renewed;
+    }
+
+    /** A script that comes before a change of the host's certificates. */
+    static String restartsDue(HostState host) {
+        return ConfigFile.restartDue("agent") + (host.isCoordinator() ? ConfigFile.restartDue("coordinator") : "");
+    }
+
+    static boolean hasOwnPaths(HostState host) {
+        return !Settings.of(host.agent().get("security.tls").orElse(null))
+                .differences(Settings.of(GeneratedFiles.tls("host")))
+                .isEmpty();
     }
 
     private Optional<String> obstacle() {
@@ -68,11 +78,8 @@ record CertificateSteps(CellState state, ApplyOptions options, Instant now) {
         if (ours.isEmpty()) {
             return Optional.of(state.keys().advice());
         }
-        Settings usual = Settings.of(GeneratedFiles.tls("host"));
         for (HostState host : state.staying()) {
-            if (!Settings.of(host.agent().get("security.tls").orElse(null))
-                    .differences(usual)
-                    .isEmpty()) {
+            if (hasOwnPaths(host)) {
                 return Optional.of(host.name() + " has its own paths in security.tls; renew these files yourself");
             }
             if (!KeyState.certificates(host.text(CA)).stream()

@@ -51,10 +51,6 @@ record ConfigFile(RemoteShell shell, CellFile.Host host, String service) {
         if (!present.differences(change.apply(present)).isEmpty()) {
             replace(text, change.apply(present), hasComments(text));
         }
-        editRecord(change);
-    }
-
-    void editRecord(UnaryOperator<Settings> change) {
         Settings.parse(shell.read(host, copyPath())).map(change).ifPresent(this::record);
     }
 
@@ -67,17 +63,24 @@ record ConfigFile(RemoteShell shell, CellFile.Host host, String service) {
         if (!read().equals(before)) {
             throw new StartException(host.id() + ": " + path() + " has changed meanwhile");
         }
-        write(GeneratedFiles.dump(service, wanted.tree()), edited ? "edited" : "old", restartDue(service));
+        write(GeneratedFiles.dump(service, wanted.tree()), edited ? "edited" : "old");
     }
 
-    /** Replaces the file by a text that the host's own program accepts, and keeps the old one beside it. */
-    void write(String text) {
-        write(text, "old", "");
+    /** Changes the text of the file and of its copy, so that comments stay. */
+    void editText(UnaryOperator<String> change) {
+        String text = read();
+        if (!change.apply(text).equals(text)) {
+            write(change.apply(text), "old");
+        }
+        String copy = shell.read(host, copyPath());
+        if (!copy.isEmpty()) {
+            shell.run(host, recording(change.apply(copy)));
+        }
     }
 
-    private void write(String text, String suffix, String also) {
+    private void write(String text, String suffix) {
         String check = service.equals("agent") ? "qf-agent" : CHECK_COORDINATOR;
-        shell.run(host, Scripts.replace(path() + ".new", "600", text) + REPLACE.formatted(path(), check, suffix, also));
+        shell.run(host, Scripts.replace(path() + ".new", "600", text) + REPLACE.formatted(path(), check, suffix, restartDue(service)));
     }
 
     void record(Settings written) {

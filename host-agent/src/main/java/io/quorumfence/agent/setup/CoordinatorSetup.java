@@ -50,23 +50,6 @@ record CoordinatorSetup(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
             fi
             """.formatted(GeneratedFiles.ETC);
 
-    /** Sets up those that are missing, with the configuration of an existing one. */
-    void run(List<CellFile.Host> hosts) throws IOException {
-        for (CellFile.Host host : hosts) {
-            steps.step("start the coordinator on " + host.id() + ", where root can then use qf: " + url(host), () -> {
-                if (shell.read(host, GeneratedFiles.COORDINATOR).isEmpty()) {
-                    String config = cell.coordinators().stream()
-                            .map(other -> shell.read(other, GeneratedFiles.COORDINATOR))
-                            .filter(text -> !text.isEmpty())
-                            .findFirst()
-                            .orElseGet(new GeneratedFiles(cell)::coordinator);
-                    install(host, config, cell.coordinators());
-                }
-                shell.run(host, "systemctl enable --now quorumfence-coordinator\n" + awaiting(host));
-            });
-        }
-    }
-
     /**
      * The configuration comes last, for it marks the host as done.
      *

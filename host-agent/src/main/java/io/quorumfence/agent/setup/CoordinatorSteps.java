@@ -5,6 +5,7 @@ import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Plans which hosts run a coordinator, their coordinator.yaml, and what lets {@code qf} find them. Pure. */
@@ -24,14 +25,19 @@ record CoordinatorSteps(CellState state) {
 
     /** Without the keys, a default must not stand in the way of other changes. */
     private boolean canGetOne(HostState host) {
-        return host.survey().has("package", SERVICE) && state.keys().fits(state.reference());
+        return host.survey().has("package", SERVICE) && state.keys().signsFor(state.reference());
     }
 
     private boolean hasOne(HostState host) {
-        if (host.isReachable()) {
-            return host.isCoordinator() && !state.isNewcomer(host);
-        }
-        String list = state.reference().text("coordinators");
+        return host.isReachable() ? host.isCoordinator() && !state.isNewcomer(host) : isListed(host);
+    }
+
+    private boolean isListed(HostState host) {
+        String list = Stream.concat(Stream.of(state.reference()), state.staying().stream())
+                .map(other -> other.text("coordinators"))
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse("");
         return list.isEmpty() ? state.file().coordinators().contains(host.host()) : list.contains(url(host));
     }
 
@@ -78,6 +84,9 @@ record CoordinatorSteps(CellState state) {
                     tools -> setup(tools).remove(host.host()));
             plan.note("Take " + url(host) + " out of the clouds and monitors that call it.");
         }
+        if (wanted.size() < Math.min(ENOUGH, present().size())) {
+            plan.loses(state.file().cell().value(), "fewer coordinators are left, and no VM restarts without one");
+        }
         int enough = Math.min(ENOUGH, state.hosts().size());
         if (wanted.size() < enough) {
             plan.note("With " + Phrases.count(wanted.size(), SERVICE) + ", nothing restarts VMs once "
@@ -94,7 +103,7 @@ record CoordinatorSteps(CellState state) {
         if (!host.survey().has("package", SERVICE)) {
             plan.refuse(host.name() + ": install the package quorumfence-coordinator");
         }
-        if (!state.keys().fits(state.reference())) {
+        if (!state.keys().signsFor(state.reference())) {
             plan.refuse("to add a coordinator: " + state.keys().advice());
         }
         Settings model = existing().stream()
@@ -108,9 +117,8 @@ record CoordinatorSteps(CellState state) {
                         : existing().stream())
                 .map(HostState::host)
                 .toList();
-        if (sources.isEmpty() && state.unreachable().stream().anyMatch(this::hasOne)) {
-            plan.refuse("a new coordinator needs the tokens of an existing one, and all of these are down. Boot one, or"
-                    + " remove their hosts to begin with new tokens");
+        if (sources.isEmpty()) {
+            requireTokens(plan);
         }
         plan.step("start a coordinator on " + host.name() + ": " + url(host), tools -> {
             setup(tools).install(host.host(), GeneratedFiles.dump(SERVICE, own.tree()), sources);
@@ -131,16 +139,74 @@ record CoordinatorSteps(CellState state) {
             }
         }
         state.newcomers().stream().filter(host -> wanted.contains(host.host())).forEach(host -> add(host, plan));
+        connect(state.hosts(), wanted, state::isNewcomer, plan);
+    }
+
+    /** Those that the cell has, or had on a host that was reinstalled. */
+    List<CellFile.Host> present() {
+        return state.hosts().stream()
+                .filter(host -> hasOne(host) || isListed(host))
+                .map(HostState::host)
+                .toList();
+    }
+
+    /** The section that the coordinators have now, whatever the cell file says. */
+    Settings presentRecovery() {
+        return existing().stream()
+                .flatMap(host -> entry(host.settings("coordinator.yaml")).stream())
+                .findFirst()
+                .map(entry -> Settings.of(entry.get("recovery").orElse(null)))
+                .orElseGet(state.file()::wholeRecovery);
+    }
+
+    /** Adds and starts what these hosts lack, and changes no coordinator.yaml. A new one copies an existing one. */
+    void complete(List<HostState> hosts, List<CellFile.Host> wanted, Plan plan) {
+        List<HostState> chosen =
+                hosts.stream().filter(host -> wanted.contains(host.host())).toList();
+        Optional<String> model = chosen.stream()
+                .filter(HostState::isCoordinator)
+                .map(host -> host.text("coordinator.yaml"))
+                .findFirst();
+        if (model.isEmpty() && !chosen.isEmpty()) {
+            requireTokens(plan);
+        }
+        for (HostState host : chosen) {
+            if (!host.isCoordinator() || !host.runs(SERVICE) || host.isRestartDue(SERVICE)) {
+                plan.step("start the coordinator on " + host.name() + ": " + url(host), tools -> {
+                    if (!host.isCoordinator()) {
+                        setup(tools)
+                                .install(
+                                        host.host(),
+                                        model.orElseGet(new GeneratedFiles(state.file())::coordinator),
+                                        chosen.stream().map(HostState::host).toList());
+                    }
+                    setup(tools).restart(host.host());
+                });
+            }
+        }
+        connect(hosts, wanted, host -> !host.survey().isConfigured(), plan);
+    }
+
+    private void requireTokens(Plan plan) {
+        if (state.unreachable().stream().anyMatch(this::hasOne)) {
+            plan.refuse("a new coordinator needs the tokens of an existing one, and all of these are down. Boot one, or"
+                    + " remove their hosts to begin with new tokens");
+        }
+    }
+
+    private void connect(List<HostState> hosts, List<CellFile.Host> wanted, Predicate<HostState> isNew, Plan plan) {
         CellFile cell = state.file().withCoordinators(wanted);
-        List<CellFile.Host> up = state.hosts().stream()
+        List<CellFile.Host> up = hosts.stream()
                 .filter(host -> host.isReachable() && wanted.contains(host.host()))
                 .map(HostState::host)
                 .toList();
-        for (HostState host : state.hosts()) {
+        for (HostState host : hosts) {
             boolean listed = host.text("coordinators").equals(ClientSetup.list(cell, host.host()));
-            boolean hasToken = host.survey().has("has", "token") && !state.isNewcomer(host);
+            boolean hasToken = host.survey().has("has", "token") && !isNew.test(host);
             if (host.isReachable() && !up.isEmpty() && !(listed && hasToken)) {
-                plan.differs(host.name(), listed ? "qf has no token" : "qf has another list of coordinators");
+                if (!isNew.test(host)) {
+                    plan.differs(host.name(), listed ? "qf has no token" : "qf has another list of coordinators");
+                }
                 plan.step(
                         "connect qf on " + host.name() + " to the coordinators",
                         tools -> new ClientSetup(cell, tools.shell(), tools.steps()).connect(host.host(), up));
@@ -152,6 +218,7 @@ record CoordinatorSteps(CellState state) {
         FileChange change =
                 new FileChange(host, SERVICE, wanted(host.settings("coordinator.yaml")), this::withoutAgents);
         change.describe(options.overwrite(), plan);
+        LostProtection.ofCoordinator(host, withoutAgents(change.present()), withoutAgents(change.wanted()), plan);
         if (!agents(change.present()).equals(agents(change.wanted()))) {
             plan.differs(host.name(), "the coordinator has another list of hosts");
         }
@@ -230,7 +297,7 @@ record CoordinatorSteps(CellState state) {
                         .tree());
     }
 
-    private static CoordinatorSetup setup(Plan.Tools tools) {
+    static CoordinatorSetup setup(Plan.Tools tools) {
         return new CoordinatorSetup(tools.cell(), tools.keys(), tools.shell(), tools.steps());
     }
 }

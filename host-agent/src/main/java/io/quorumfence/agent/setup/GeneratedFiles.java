@@ -197,11 +197,15 @@ record GeneratedFiles(CellFile cell) {
     }
 
     static String dump(String program, Map<String, Object> yaml) {
+        return "# Written from the cell file; see qf cell apply. " + EXAMPLES + program + "/examples/" + program
+                + ".yaml\n" + yaml(yaml);
+    }
+
+    static String yaml(Map<String, Object> tree) {
         DumperOptions options = new DumperOptions();
         options.setSplitLines(false);
         options.setIndicatorIndent(2);
         options.setIndentWithIndicator(true);
-        return "# Written from the cell file; see qf cell apply. " + EXAMPLES + program + "/examples/" + program
-                + ".yaml\n" + new Yaml(options).dump(yaml);
+        return new Yaml(options).dump(tree);
     }
 }

@@ -6,75 +6,114 @@ import io.quorumfence.config.SshTarget;
 import io.quorumfence.model.HostId;
 import io.quorumfence.yaml.YamlEdit;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** Gives a reinstalled host its keys and a sibling's configuration, and tells the siblings its new ssh host key. */
+/** The plan that gives a reinstalled host its keys and a sibling's configuration, and pins its new ssh host key. */
 public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
     public void run(CellFile.Host host) throws IOException {
-        List<HostSurvey> surveys = HostSurvey.ofAll(cell, shell);
-        // A host that the others list as a coordinator becomes one again.
-        String list = surveys.stream()
-                .filter(survey ->
-                        survey.has("file", ClientSetup.LIST) && !survey.host().equals(host))
-                .findFirst()
-                .map(survey -> shell.read(survey.host(), ClientSetup.LIST))
-                .orElse("");
-        boolean hadOne = list.isEmpty()
-                ? cell.coordinators().contains(host)
-                : list.contains(new GeneratedFiles(cell).url(host, cell.port()));
-        List<CellFile.Host> coordinators = cell.coordinatorsAmong(
-                other -> (hadOne && other.equals(host))
-                        || surveys.get(cell.hosts().indexOf(other)).has("file", GeneratedFiles.COORDINATOR),
-                other -> false);
-        new HostRejoin(cell.withCoordinators(coordinators), keys, shell, steps).run(host, surveys);
+        run(host, false);
     }
 
-    private void run(CellFile.Host host, List<HostSurvey> surveys) throws IOException {
-        Steps.refuseIfAny(new Preflight(cell, keys, surveys).problems());
-        HostSurvey own = surveys.get(cell.hosts().indexOf(host));
-        List<RemoteAgent> siblings = surveys.stream()
-                .filter(survey -> survey.isConfigured() && !survey.equals(own))
-                .map(survey -> new RemoteAgent(shell, survey.host()))
-                .toList();
-        if (siblings.isEmpty()) {
-            throw new StartException("no other host has an agent.yaml to copy; use qf cell init");
+    /** @param replaceAuthority first give the other hosts a new authority, unless the key directory has theirs */
+    public void run(CellFile.Host host, boolean replaceAuthority) throws IOException {
+        PlanRunner runner = new PlanRunner(cell, keys, shell, steps);
+        CellState state = runner.survey();
+        boolean lost = !state.keys().signsFor(state.reference()) || !Files.exists(keys.shared("ca.key"));
+        if ((replaceAuthority && lost) || new AuthoritySteps(state).isUnfinished()) {
+            Plan first = checked(state, host);
+            new AuthoritySteps(state).plan(first);
+            Optional<CellState> next = runner.runFirst(first, state);
+            if (next.isEmpty()) {
+                return;
+            }
+            state = next.get();
+        } else if (replaceAuthority) {
+            steps.say("The authority stays, because its key is in " + keys.directory() + ".");
         }
-        RemoteAgent agent = new RemoteAgent(shell, host);
-        if (!own.isConfigured()) {
-            configure(agent, own, siblings.get(0));
-        }
-        // The host first: the cell is whole again before any sibling's agent restarts.
-        steps.step("start the agent on " + host.id(), () -> {
-            agent.apply();
-            agent.start();
-            steps.say(agent.await());
-        });
-        for (RemoteAgent sibling : siblings) {
-            steps.step(
-                    "pin the ssh host key of " + host.id() + " on "
-                            + sibling.host().id(),
-                    () -> {
-                        sibling.rewrite(withHostKey(sibling.config(), own));
-                        sibling.apply();
-                        steps.say(sibling.await());
-                    });
-        }
-        new CoordinatorSetup(cell, keys, shell, steps)
-                .run(cell.coordinators().stream().filter(host::equals).toList());
-        new ClientSetup(cell, shell, steps).run(List.of(host));
+        runner.runLast(plan(state, host), state);
+        state.hosts().forEach(HostState::requireReachable);
         steps.finish("Host " + host.id() + " is back in the cell. Check it with qf doctor.");
     }
 
-    private void configure(RemoteAgent agent, HostSurvey own, RemoteAgent sibling) throws IOException {
-        String name = own.host().id().value();
-        String copy = YamlEdit.set(withHostKey(sibling.config(), own), List.of("host"), "'" + name + "'");
+    private HostState stateOf(CellFile.Host host, CellState state) {
+        return state.hosts().get(cell.hosts().indexOf(host));
+    }
+
+    /** Further blank members are left out, so that several can rejoin in turn. */
+    private Plan checked(CellState state, CellFile.Host host) {
+        HostState own = stateOf(host, state);
+        own.requireReachable();
+        state.unreachable().stream()
+                .filter(other -> Reachability.life(state, other) == AgentView.Life.LIVING)
+                .forEach(HostState::requireReachable);
+        Plan plan = new Plan();
+        Reachability.check(
+                state,
+                Stream.concat(state.staying().stream(), state.unreachable().stream())
+                        .toList(),
+                plan);
+        new CellFileSteps(state)
+                .whyOutdated()
+                .ifPresent(why -> plan.refuse(why + ". Repeat this on a host, without a file"));
+        if (state.isNewcomer(own)) {
+            plan.refuse(own.name() + " is not a member; add it with qf cell apply");
+        }
+        if (!own.survey().isConfigured()) {
+            // A new boot under this name is proof that the old one has ended, so the old one must not be beating.
+            plan.check(tools ->
+                    tools.run(state.reference(), "qf-agent cell require-silent " + Scripts.quoted(own.name())));
+        }
+        return plan;
+    }
+
+    private Plan plan(CellState state, CellFile.Host host) {
+        Plan plan = checked(state, host);
+        HostState own = stateOf(host, state);
+        CoordinatorSteps coordinators = new CoordinatorSteps(state);
+        MemberSteps.checkNewcomer(state, own, coordinators.present(), plan);
+        if (!plan.refusals().isEmpty()) {
+            return plan;
+        }
+        List<HostState> members =
+                state.hosts().stream().filter(one -> !state.isNewcomer(one)).toList();
+        new MigrationSteps(cell, members, coordinators.presentRecovery(), false).plan(plan);
+        // The host first: the cell is whole again before any sibling's agent restarts.
+        List<HostState> hosts = Stream.concat(Stream.of(own), state.staying().stream())
+                .distinct()
+                .toList();
+        for (HostState one : hosts) {
+            if (one.survey().isConfigured()) {
+                AgentSteps.amend(
+                        state,
+                        one,
+                        "pin the ssh host key of " + own.name(),
+                        config -> withHostKey(config, own.survey()),
+                        plan);
+            } else {
+                install(state, own, plan);
+            }
+        }
+        coordinators.complete(hosts, coordinators.present(), plan);
+        return plan;
+    }
+
+    private void install(CellState state, HostState own, Plan plan) {
+        HostState sibling = state.reference();
+        String copy = YamlEdit.set(
+                withHostKey(sibling.text("agent.yaml"), own.survey()), List.of("host"), "'" + own.name() + "'");
         String config = withOwnSettings(copy, sibling.host(), own.host());
-        // A new boot under this name is proof that the old one has ended, so the old one must not be beating.
-        shell.run(sibling.host(), "qf-agent cell require-silent " + Scripts.quoted(name));
-        steps.step(
-                "copy its keys and the agent.yaml of " + sibling.host().id() + " to " + name,
-                () -> install(agent, config, sibling));
+        plan.step(
+                "copy its keys, the cell file and the agent.yaml of " + sibling.name() + " to " + own.name(), tools -> {
+                    tools.agent(own).keep(new CellFileSteps(state).newest());
+                    tools.agent(own).install(keys, config, sibling.host());
+                });
+        plan.step(
+                "start the agent on " + own.name(),
+                tools -> steps.say(tools.agent(own).restart()));
     }
 
     /** Exchanges what the cell file sets for the sibling alone, such as its watchdog, for the host's own values. */
@@ -96,24 +135,6 @@ public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps 
             next = next.with("selfFence.scope", null);
         }
         return GeneratedFiles.dump("agent", next.tree());
-    }
-
-    /** Gives a blank host its keys and this agent.yaml, unless it does not see the cell's storages. */
-    void install(RemoteAgent agent, String config, RemoteAgent sibling) throws IOException {
-        agent.draft(keys, config);
-        try {
-            // During a rotation, only a member knows which MAC keys belong to its agent.yaml.
-            for (String file : List.of("mac.key", CellKeys.NEXT_MAC_KEY)) {
-                String key = shell.read(sibling.host(), GeneratedFiles.ETC + file);
-                if (!key.isEmpty()) {
-                    shell.run(agent.host(), Scripts.replace(GeneratedFiles.ETC + file, "600", key));
-                }
-            }
-            agent.requireStorages();
-            agent.adoptDraft();
-        } finally {
-            shell.run(agent.host(), "rm -f " + GeneratedFiles.DRAFT); // qf cell init would adopt it unchecked
-        }
     }
 
     static String withHostKey(String config, HostSurvey survey) {

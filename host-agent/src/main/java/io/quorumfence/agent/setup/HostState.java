@@ -4,6 +4,7 @@ import io.quorumfence.agent.app.StartException;
 import io.quorumfence.yaml.TextFile;
 import io.vertx.core.json.Json;
 import java.nio.charset.StandardCharsets;
+import java.security.PublicKey;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
     private static final String SCRIPT = """
             cd /etc/quorumfence 2>/dev/null || cd /
             for file in agent.yaml coordinator.yaml .applied/agent.yaml .applied/coordinator.yaml coordinators tokens \\
-                tls/ca.pem tls/host.pem tls/coordinator.pem; do
+                tls/ca.pem tls/host.pem tls/coordinator.pem .applied/cell.json fence/.ssh/authorized_keys; do
                 [ ! -e $file ] || echo "text:$file $(base64 -w0 $file)"
             done
             [ ! -e mac.key.next ] || echo "mac.key.next $(sha256sum <mac.key.next | cut -d' ' -f1)"
@@ -46,7 +47,7 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
 
     static HostState of(CellFile.Host host, CellFile cell, RemoteShell shell) {
         try {
-            return new HostState(HostSurvey.of(host, cell, shell, SCRIPT), "");
+            return new HostState(HostSurvey.of(host, cell, shell, SCRIPT + MigrationSteps.SURVEY), "");
         } catch (StartException e) {
             return new HostState(new HostSurvey(host, List.of()), String.valueOf(e.getMessage()));
         }
@@ -64,6 +65,12 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
         return failure.isEmpty();
     }
 
+    void requireReachable() {
+        if (!isReachable()) {
+            throw StartException.unavailable(failure);
+        }
+    }
+
     /** The text of a file below /etc/quorumfence; empty if there is none. */
     String text(String file) {
         return TextFile.decode(bytes(survey, file));
@@ -75,8 +82,25 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
     }
 
     private static byte[] bytes(HostSurvey survey, String file) {
-        return Base64.getDecoder()
-                .decode(survey.values("text:" + file).stream().findFirst().orElse(""));
+        return Base64.getDecoder().decode(encoded(survey, file));
+    }
+
+    /** The same in Base64. */
+    String encoded(String file) {
+        return encoded(survey, file);
+    }
+
+    private static String encoded(HostSurvey survey, String file) {
+        return survey.values("text:" + file).stream().findFirst().orElse("");
+    }
+
+    AppliedFile applied() {
+        return AppliedFile.parse(text(AppliedFile.NAME));
+    }
+
+    /** The keys of the certificate authorities that it trusts. */
+    List<PublicKey> authorities() {
+        return KeyState.publicKeys(text("tls/ca.pem"));
     }
 
     /** No keys if the file is missing or is not YAML. */

@@ -38,10 +38,6 @@ record HostSurvey(CellFile.Host host, List<String> facts) {
         facts = List.copyOf(facts);
     }
 
-    static List<HostSurvey> ofAll(CellFile cell, RemoteShell shell) {
-        return Parallel.map(cell.hosts(), host -> of(host, cell, shell, ""));
-    }
-
     /** @param more a script that prints further facts */
     static HostSurvey of(CellFile.Host host, CellFile cell, RemoteShell shell, String more) {
         GeneratedFiles files = new GeneratedFiles(cell);

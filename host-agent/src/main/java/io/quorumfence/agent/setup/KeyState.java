@@ -1,4 +1,5 @@
 package io.quorumfence.agent.setup;
+import java.security.PublicKey;
 
 import io.quorumfence.wire.CellCertificate;
 import java.io.IOException;
@@ -15,15 +16,19 @@ import java.util.List;
  * @param macKey the digest of the cell's MAC key
  * @param nextMacKey the digest of its successor, while a rotation lasts
  * @param authority the text of the authority's certificate
+ * @param retired the certificates of the authorities that it replaces
  */
-record KeyState(Path directory, String macKey, String nextMacKey, String authority) {
+record KeyState(Path directory, String macKey, String nextMacKey, String authority, String retired) {
     static KeyState of(CellKeys keys) throws IOException {
-        Path authority = keys.shared("ca.pem");
         return new KeyState(
                 keys.directory(),
                 digest(keys.shared("mac.key")),
                 digest(keys.shared(CellKeys.NEXT_MAC_KEY)),
-                Files.exists(authority) ? Files.readString(authority) : "");
+                text(keys.shared("ca.pem")), text(keys.shared(CellKeys.RETIRED)));
+    }
+
+    private static String text(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file) : "";
     }
 
     private static String digest(Path file) throws IOException {
@@ -35,10 +40,20 @@ record KeyState(Path directory, String macKey, String nextMacKey, String authori
         return host.survey().has("mac.key", macKey) || host.survey().has("mac.key", nextMacKey);
     }
 
+    /** Whether the host would also accept a certificate from this directory. */
+    boolean signsFor(HostState host) {
+        return fits(host)
+                && (host.authorities().isEmpty() || publicKeys(authority).stream().anyMatch(host.authorities()::contains));
+    }
+
+    static List<PublicKey> publicKeys(String pem) {
+        return certificates(pem).stream().map(X509Certificate::getPublicKey).toList();
+    }
+
     /** What to tell an operator whose change needs the keys. */
     String advice() {
         return (macKey.isEmpty() ? "the cell's keys are not in " : "other keys than the cell's are in ") + directory
-                + "; put them there, or name their directory with --keys";
+                + "; put them there, or name their directory with --keys. If they are lost, add --replace-authority";
     }
 
     /** None if the text is not PEM. */

@@ -24,25 +24,25 @@ record MemberSteps(CellState state, AgentSteps agents, ApplyOptions options) {
             plan.differs(host.name(), "not in the cell yet");
             requireRecord(plan);
             if (host.isReachable()) {
-                checkNewcomer(host, plan);
+                checkNewcomer(state, host, new CoordinatorSteps(state).wanted(), plan);
             }
             String config = GeneratedFiles.dump("agent", agents.wanted(host).tree());
             plan.step("copy keys and configuration to " + host.name() + ", and check its storages", tools -> {
                 if (host.survey().isConfigured()) {
                     tools.agent(host).retire();
                 }
-                new HostRejoin(tools.cell(), tools.keys(), tools.shell(), tools.steps())
-                        .install(tools.agent(host), config, tools.agent(sibling));
+                tools.agent(host).install(tools.keys(), config, sibling.host());
             });
         }
     }
 
-    private void checkNewcomer(HostState host, Plan plan) {
-        CellFile file = state.file().withCoordinators(new CoordinatorSteps(state).wanted());
+    /** What a new or reinstalled host needs. */
+    static void checkNewcomer(CellState state, HostState host, List<CellFile.Host> coordinators, Plan plan) {
+        CellFile file = state.file().withCoordinators(coordinators);
         host.survey()
                 .lacks(file, new GeneratedFiles(file).agentConfig(host.host()))
                 .forEach(plan::refuse);
-        if (!state.keys().fits(state.reference())) {
+        if (!state.keys().signsFor(state.reference())) {
             plan.refuse("to add " + host.name() + ": " + state.keys().advice());
         } else if (!host.survey().isConfigured()
                 && !host.survey().values("mac.key").isEmpty()
@@ -52,7 +52,7 @@ record MemberSteps(CellState state, AgentSteps agents, ApplyOptions options) {
         if (host.survey().isConfigured() && host.report().isEmpty()) {
             plan.refuse(host.name() + ": upgrade its package quorumfence-agent");
         }
-        if (host.survey().has("has", "vms") && host.survey().has("has", "incarnation")) {
+        if (state.isNewcomer(host) && host.survey().has("has", "vms") && host.survey().has("has", "incarnation")) {
             plan.refuse(host.name() + " has been in a cell since it booted, so its agent would stop the VMs that run"
                     + " there. Move them away first");
         }
@@ -80,6 +80,7 @@ record MemberSteps(CellState state, AgentSteps agents, ApplyOptions options) {
     }
 
     void remove(Plan plan) {
+        LostProtection.ofMembers(state, plan);
         options.off().stream()
                 .filter(name -> !state.recorded().contains(name)
                         || state.hosts().stream().anyMatch(host -> host.name().equals(name)))
@@ -101,7 +102,7 @@ record MemberSteps(CellState state, AgentSteps agents, ApplyOptions options) {
                         tools -> tools.agent(host).retire());
             } else if (!host.isReachable()) {
                 plan.note(host.name() + " keeps the cell's keys, and its agent would stop VMs there. If it boots again,"
-                        + " purge the packages. If it leaves your control, use --rotate-mac-key.");
+                        + " purge the packages. If it leaves your control, replace the cell's keys.");
             }
         }
     }

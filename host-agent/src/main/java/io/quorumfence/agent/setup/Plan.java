@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What {@code qf cell apply} has found and will do. Planners add to it without touching a host. No progress is stored:
+ * What a set-up command has found and will do. Planners add to it without touching a host. No progress is stored:
  * after an interruption, the plan for what the hosts then have must finish the work.
  */
 final class Plan {
@@ -19,6 +19,8 @@ final class Plan {
     private final Set<String> refusals = new LinkedHashSet<>();
     private final Set<String> leftOver = new LinkedHashSet<>();
     private final List<Step> steps = new ArrayList<>();
+    private final Map<String, List<String>> losses = new LinkedHashMap<>();
+    private final List<Action> checks = new ArrayList<>();
 
     /** What a step works with. */
     record Tools(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
@@ -36,8 +38,13 @@ final class Plan {
         void run(Tools tools) throws IOException;
     }
 
-    /** @param what an imperative, such as "restart the agent on kvm1" */
-    record Step(String what, Action action) {}
+    /**
+     * One change.
+     *
+     * @param what an imperative, such as "restart the agent on kvm1"
+     * @param meanwhile the state of the cell if the command ends in this step
+     */
+    record Step(String what, String meanwhile, Action action) {}
 
     /** Hosts with the same difference share a line. */
     void differs(String host, String text) {
@@ -65,7 +72,29 @@ final class Plan {
     }
 
     void step(String what, Action action) {
-        steps.add(new Step(what, action));
+        step(what, "No VM was stopped. Some hosts may have the change and others not.", action);
+    }
+
+    void step(String what, String meanwhile, Action action) {
+        steps.add(new Step(what, meanwhile, action));
+    }
+
+    /** A question to the hosts that changes nothing and may refuse. It comes before the steps, in a dry run too. */
+    void check(Action check) {
+        checks.add(check);
+    }
+
+    /** Protection that a host or the cell loses. An operator at a terminal must agree to it. */
+    void loses(String subject, String text) {
+        losses.computeIfAbsent(text, key -> new ArrayList<>()).add(subject);
+    }
+
+    List<String> losses() {
+        return lines(losses);
+    }
+
+    List<Action> checks() {
+        return List.copyOf(checks);
     }
 
     List<String> differences() {

@@ -1,4 +1,5 @@
 package io.quorumfence.agent.setup;
+import java.util.List;
 
 import io.quorumfence.agent.setup.AgentView.Life;
 import java.util.stream.Stream;
@@ -9,7 +10,11 @@ final class Reachability {
 
     /** What every run needs: each machine is the host that the cell file names, or is down. */
     static void check(CellState state, Plan plan) {
-        for (HostState host : state.hosts()) {
+        check(state, state.hosts(), plan);
+    }
+
+    static void check(CellState state, List<HostState> hosts, Plan plan) {
+        for (HostState host : hosts) {
             if (!host.isReachable()) {
                 if (state.isNewcomer(host) || life(state, host) == Life.LIVING) {
                     plan.refuse(host.failure());
@@ -20,7 +25,7 @@ final class Reachability {
             } else if (!host.survey().isConfigured()) {
                 if (!state.isNewcomer(host)) {
                     plan.refuse(host.name() + " is a member without an agent.yaml. If it was reinstalled, run"
-                            + " qf cell rejoin");
+                            + " qf cell rejoin " + host.name());
                 }
             } else if (!state.isOurs(host)) {
                 plan.refuse(host.name() + ": the agent.yaml at " + host.host().login()

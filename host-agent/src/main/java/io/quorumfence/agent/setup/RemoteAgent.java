@@ -21,13 +21,9 @@ record RemoteAgent(RemoteShell shell, CellFile.Host host) {
             systemctl disable quorumfence-keeper
             cd %s
             rm -f /run/quorumfence/stand-in /var/lib/quorumfence/hook %s ~/.config/quorumfence/token
-            rm -rf mac.key* ssh.key tls/host.* tls/ca.pem fence/.ssh/authorized_keys coordinators .applied
+            rm -rf mac.key* ssh.key* tls/host.* tls/ca.pem fence/.ssh/authorized_keys coordinators .applied
             mv agent.yaml agent.yaml.removed
             """.formatted(GeneratedFiles.ETC, KEEPER_UNIT);
-
-    String config() {
-        return shell.read(host, GeneratedFiles.AGENT);
-    }
 
     /** Checks the draft, and returns the storages that do not show the cell there, as {@code ID: REASON}. */
     List<String> unusableStorages() {
@@ -71,9 +67,31 @@ record RemoteAgent(RemoteShell shell, CellFile.Host host) {
         return new ConfigFile(shell, host, "agent");
     }
 
-    /** Replaces agent.yaml by a text that the host's own agent accepts, and keeps the old one beside it. */
-    void rewrite(String text) {
-        file().write(text);
+    void keep(AppliedFile cellFile) {
+        if (cellFile.exists()) {
+            shell.run(host, cellFile.storing());
+        }
+    }
+
+    /** Gives a blank host its keys and this agent.yaml, unless it does not see the cell's storages. */
+    void install(CellKeys keys, String config, CellFile.Host sibling) throws IOException {
+        // An interrupted run may have left certificates of an authority that was replaced since.
+        shell.run(host, "rm -f %1$stls/host.* %1$stls/ca.pem".formatted(GeneratedFiles.ETC));
+        draft(keys, config);
+        try {
+            // The key directory may be from before a rotation, or one may be under way.
+            for (String file : List.of("mac.key", CellKeys.NEXT_MAC_KEY, "ssh.key", SshKeySteps.AUTHORIZED)) {
+                String key = shell.read(sibling, GeneratedFiles.ETC + file);
+                if (!key.isEmpty()) {
+                    String mode = file.equals(SshKeySteps.AUTHORIZED) ? "644" : "600";
+                    shell.run(host, Scripts.replace(GeneratedFiles.ETC + file, mode, key));
+                }
+            }
+            requireStorages();
+            adoptDraft();
+        } finally {
+            shell.run(host, "rm -f " + GeneratedFiles.DRAFT); // qf cell init would adopt it unchecked
+        }
     }
 
     void setKeeperUnit(String unit) {
@@ -81,7 +99,7 @@ record RemoteAgent(RemoteShell shell, CellFile.Host host) {
     }
 
     /** Restarts libvirt if it does not call the hook yet, and reloads an agent that runs on an older file. */
-    void apply() {
+    private void apply() {
         shell.run(host, """
                 pending=$(qf-agent cell pending)
                 case $pending in *libvirt*)

@@ -1,12 +1,26 @@
 package io.quorumfence.agent.setup;
+import java.util.function.Predicate;
 
 import io.quorumfence.agent.app.StartException;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Announces each change, and then makes it unless this is a dry run. */
-public record Steps(boolean dryRun, Consumer<String> out) {
+/**
+ * Announces each change, and then makes it unless this is a dry run.
+ *
+ * @param operator answers a question with yes or no
+ */
+public record Steps(boolean dryRun, Consumer<String> out, Predicate<String> operator) {
+    /** Asks nobody. */
+    public Steps(boolean dryRun, Consumer<String> out) {
+        this(dryRun, out, question -> true);
+    }
+
+    boolean confirm(String question) {
+        return dryRun || operator.test(question);
+    }
+
     /** Something that changes a host or the key directory. */
     interface Change {
         void make() throws IOException;

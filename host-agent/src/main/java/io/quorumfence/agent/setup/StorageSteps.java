@@ -17,6 +17,9 @@ record StorageSteps(CellState state) {
     private static final String CHANGE = "a change of storages";
     private static final String MANUAL = "docs/operations/storage-change.md";
 
+    private static final String PAUSED = "FAILOVER MAY BE OFF: once the old storages are closed, no VM starts or fails"
+            + " over until the agents use the new ones. Running VMs depend on the network. Do not leave it like this.";
+
     /** The same state, whose cell file has the storage ids of the running cell. */
     static CellState identified(CellState state) {
         List<Settings> present = state.reference().agent().list("storages");
@@ -65,6 +68,7 @@ record StorageSteps(CellState state) {
         if (begins) {
             checkList(reference.agent().list("storages"), plan);
             checkCell(plan);
+            LostProtection.ofStorages(state, plan);
         }
         behind.stream()
                 .filter(host -> !host.hasCurrentAgent() && (host.report().isEmpty() || host.runs("agent")))
@@ -77,10 +81,10 @@ record StorageSteps(CellState state) {
                     + " restarted. VMs keep running, but only while their host reaches a majority of the hosts. If"
                     + " this command is interrupted, repeat it at once.");
             plan.step(
-                    "format the new storages, close the old ones and copy the cell", tools -> transfer(moving, tools));
+                    "format the new storages, close the old ones and copy the cell", PAUSED, tools -> transfer(moving, tools));
         }
         for (HostState host : moving) {
-            plan.step("restart the agent on " + host.name() + " with the new storages", tools -> move(host, tools));
+            plan.step("restart the agent on " + host.name() + " with the new storages", PAUSED, tools -> move(host, tools));
         }
     }
 

@@ -154,7 +154,7 @@ class CellApplyPlanTest {
     @Nightly
     void theHookFollowsTheMode() throws IOException {
         assertThat(apply(FILE + "mode: enforce")).contains("run the doctor", "hook.mode: off -> enforce");
-        assertThat(plan(FILE).steps()).isEmpty();
+        assertThat(plan(FILE).differences()).isEmpty();
         assertThat(plan(FILE + "agent: {hook: {mode: warn}}").differences())
                 .containsExactly("h1, h2 and h3: hook.mode: enforce -> warn");
         assertThat(apply(FILE + "mode: shadow")).contains("failover is off", "hook.mode: enforce -> off");
@@ -256,7 +256,7 @@ class CellApplyPlanTest {
 
         cell.down.clear();
         assertThat(steps(plan(FILE + "agent: {rho: 9}")))
-                .startsWith(
+                .containsSequence(
                         "copy new certificates to h3",
                         "change agent.yaml and restart the agent on h3",
                         "restart the coordinator on h3",

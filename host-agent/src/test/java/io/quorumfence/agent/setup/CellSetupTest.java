@@ -3,12 +3,7 @@ package io.quorumfence.agent.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorumfence.agent.app.StartException;
-import io.quorumfence.agent.doctor.Finding;
-import io.quorumfence.agent.doctor.HostReport;
 import io.quorumfence.agent.effect.local.ProgramRun;
-import io.quorumfence.config.HookMode;
-import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,7 +91,9 @@ class CellSetupTest {
     void finishesAnInterruptedRunWithoutFormattingButTakesNoBlankHost() throws IOException {
         CellKeys keys = new CellKeys(directory);
         keys.forAgent(CELL.host("h1"));
-        String ours = BLANK + "mac.key " + CellKeys.digest(keys.shared("mac.key")) + "\nfile ";
+        String ours = BLANK + "mac.key " + CellKeys.digest(keys.shared("mac.key")) + "\ntext:agent.yaml "
+                + Base64.getEncoder().encodeToString("{cell: c1, host: h1}".getBytes(StandardCharsets.UTF_8))
+                + "\nfile ";
 
         init(true, ours + GeneratedFiles.AGENT, ours + GeneratedFiles.DRAFT);
 
@@ -146,30 +142,5 @@ class CellSetupTest {
                         .code())
                 .isZero();
         assertThat(file).hasContent(text);
-    }
-
-    @Test
-    void enforceStopsAtAFailedCheckAndAtAHostThatDoesNotReturn() {
-        CellEnforce enforce = new CellEnforce(
-                CELL,
-                (host, script) -> {
-                    if (script.contains("doctor")) {
-                        return Json.encode(List.of(new HostReport("h", Finding.fail("ssh", "refused", "open it"))));
-                    }
-                    if (script.contains("qf cloudstack") || script.contains("coordinator.yaml")) {
-                        return ""; // The doctor's questions about coordinators, which change nothing.
-                    }
-                    changes.add(host.id().value());
-                    if (script.contains("cell await")) {
-                        throw StartException.unavailable("not joined");
-                    }
-                    return Base64.getEncoder().encodeToString("mode: shadow".getBytes(StandardCharsets.UTF_8));
-                },
-                new Steps(false, said::add));
-
-        assertThatThrownBy(() -> enforce.run(HookMode.ENFORCE, Set.of())).hasMessageEndingWith("--ignore ssh");
-        assertThat(changes).isEmpty();
-        assertThatThrownBy(() -> enforce.run(HookMode.ENFORCE, Set.of("ssh"))).hasMessage("not joined");
-        assertThat(changes).containsOnly("h1");
     }
 }

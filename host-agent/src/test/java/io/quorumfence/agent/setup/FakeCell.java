@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,6 +27,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
+import org.bouncycastle.crypto.util.OpenSSHPrivateKeyUtil;
+import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 
 /**
  * Hosts as directories, on which the real scripts run with imitated programs. After each script it checks that the
@@ -77,7 +82,7 @@ final class FakeCell implements RemoteShell {
     }
 
     /** What an agent has read: its file, and its MAC keys with the writing one first. */
-    private record Loaded(String text, List<String> keys) {}
+    private record Loaded(String text, List<String> keys, String trusted, String certificate, String sshKey) {}
 
     final Map<String, Standing> record = new LinkedHashMap<>();
     final Map<String, Life> down = new HashMap<>();
@@ -88,6 +93,9 @@ final class FakeCell implements RemoteShell {
     final List<String> restarts = new ArrayList<>();
     final List<String> said = new ArrayList<>();
     final CellKeys keys;
+    /** Hosts that have missed a new authority, and cannot talk to the others until they have it. */
+    final Set<String> cutOff = new HashSet<>();
+
     int budget = Integer.MAX_VALUE;
 
     private final Path directory;
@@ -218,7 +226,7 @@ final class FakeCell implements RemoteShell {
         }
         List<Loaded> all = new ArrayList<>();
         for (String host : loaded.keySet()) {
-            if (record.get(host) != Standing.REMOVED && !down.containsKey(host)) {
+            if (record.get(host) != Standing.REMOVED && !down.containsKey(host) && !cutOff.contains(host)) {
                 all.addAll(List.of(loaded.get(host), load(host)));
             }
         }
@@ -227,10 +235,41 @@ final class FakeCell implements RemoteShell {
             assertThat(all).allMatch(agent -> agent.keys.get(0).equals(storageKey), "writes with the new key");
         }
         all.forEach(agent -> requireOneCell(agent, all));
+        if (loaded.containsKey(name) && record.get(name) != Standing.REMOVED) {
+            for (Loaded agent : all) {
+                assertThat(read(name, SshKeySteps.AUTHORIZED))
+                        .as("every agent can fence " + name)
+                        .contains(publicHalf(agent.sshKey));
+            }
+        }
+    }
+
+    static String publicHalf(String key) throws IOException {
+        var secret = (Ed25519PrivateKeyParameters) OpenSSHPrivateKeyUtil.parsePrivateKeyBlob(
+                Base64.getMimeDecoder().decode(key.replaceAll("-----.*", "")));
+        return Base64.getEncoder().encodeToString(OpenSSHPublicKeyUtil.encodePublicKey(secret.generatePublicKey()));
+    }
+
+    String read(String host, String name) throws IOException {
+        return Files.readString(file(host, name));
+    }
+
+    /** Gives a host a new system with another ssh host key. */
+    void erase(String host) throws IOException {
+        Files.move(directory.resolve(host), directory.resolve(host + ".erased"));
+        loaded.remove(host);
+        Path key = prepared(host).resolve("etc/ssh/ssh_host_ed25519_key.pub");
+        Files.writeString(key, Files.readString(key).replace("ExampleExample", "AnotherExample"));
     }
 
     private void requireOneCell(Loaded agent, List<Loaded> all) {
         assertThat(agent.keys).doesNotHaveDuplicates();
+        for (Loaded other : all) {
+            assertThat(KeyState.certificates(agent.trusted))
+                    .as("each trusts the others")
+                    .extracting(X509Certificate::getSubjectX500Principal)
+                    .contains(KeyState.certificates(other.certificate).get(0).getIssuerX500Principal());
+        }
         assertThat(all).allMatch(other -> agent.keys.contains(other.keys.get(0)), "each reads what the others write");
         assertThat(storageKey.isEmpty() || agent.keys.contains(storageKey))
                 .as("it reads the storages")
@@ -252,6 +291,6 @@ final class FakeCell implements RemoteShell {
                 .toList()) {
             keys.add(Files.readString(file(name, path.toString().replace(GeneratedFiles.ETC, ""))));
         }
-        return new Loaded(text, keys);
+        return new Loaded(text, keys, read(name, "tls/ca.pem"), read(name, "tls/host.pem"), read(name, "ssh.key"));
     }
 }

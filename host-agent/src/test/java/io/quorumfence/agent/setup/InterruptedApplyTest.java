@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +78,25 @@ class InterruptedApplyTest {
         assertThat(cell.file("h3", "mac.key")).hasSameTextualContentAs(cell.keys.shared("mac.key"));
         assertThat(Files.readString(cell.keys.directory().resolve("h3/mac.key")).equals(before))
                 .isFalse();
+    }
+
+    @Test
+    void theAuthorityIsReplaced() throws IOException {
+        FakeCell cell = new FakeCell(directory, hosts(1, 2));
+        cell.keys.replaceAuthority(Map.of(CellKeys.RETIRED, cell.read("h1", "tls/ca.pem")));
+        applyInterrupted(cell, hosts(1, 2), 1);
+
+        assertThat(cell.file("h2", "tls/ca.pem")).hasSameTextualContentAs(cell.keys.shared("ca.pem"));
+    }
+
+    @Test
+    void theSshKeyIsRotated() throws IOException {
+        FakeCell cell = new FakeCell(directory, hosts(1, 2));
+        String before = FakeCell.publicHalf(cell.read("h1", "ssh.key"));
+        Files.createFile(cell.file("h1", "ssh.key.rotating"));
+        applyInterrupted(cell, hosts(1, 2), 1);
+
+        assertThat(cell.read("h2", SshKeySteps.AUTHORIZED)).hasLineCount(1).doesNotContain(before);
     }
 
     private static List<String> steps(FakeCell cell, String file) throws IOException {

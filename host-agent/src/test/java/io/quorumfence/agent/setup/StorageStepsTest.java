@@ -50,7 +50,7 @@ class StorageStepsTest {
     }
 
     private static StorageSteps steps(String storages, HostState... hosts) {
-        KeyState keys = new KeyState(Path.of("keys"), "", "", "");
+        KeyState keys = new KeyState(Path.of("keys"), "", "", "", "");
         return new StorageSteps(
                 StorageSteps.identified(new CellState(file(storages), List.of(hosts), List.of(), keys)));
     }

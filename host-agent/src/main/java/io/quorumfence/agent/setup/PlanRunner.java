@@ -1,0 +1,121 @@
+package io.quorumfence.agent.setup;
+
+import io.quorumfence.agent.app.StartException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Shows and runs the plans of one set-up command, and says what state it leaves if it ends early. Blocks. */
+final class PlanRunner {
+    private final CellFile cell;
+    private final CellKeys keys;
+    private final RemoteShell shell;
+    private final Steps steps;
+
+    /** Said once, by the failing step or by the shutdown hook: Ctrl-C also ends the step's ssh. */
+    private String stateLeft = "";
+
+    private boolean changed;
+
+    PlanRunner(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
+        this.cell = cell;
+        this.keys = keys;
+        this.shell = shell;
+        this.steps = steps;
+    }
+
+    CellState survey() throws IOException {
+        CellState found = CellState.of(cell, KeyState.of(keys), shell);
+        CellFile file = new CellFileSteps(found).newest().withDefaults(cell);
+        return StorageSteps.identified(new CellState(file, found.hosts(), found.leaving(), found.keys()));
+    }
+
+    boolean hasChanged() {
+        return changed;
+    }
+
+    /** Runs a plan that the next one depends on. Returns the state after it, which a dry run cannot know. */
+    Optional<CellState> runFirst(Plan plan, CellState state) throws IOException {
+        run(plan, state);
+        if (steps.dryRun()) {
+            steps.say("would then plan the rest");
+            steps.finish("");
+            return Optional.empty();
+        }
+        return Optional.of(survey());
+    }
+
+    void run(Plan plan, CellState state) throws IOException {
+        section("Differences from the cell file:", plan.differences());
+        if (!plan.refusals().isEmpty()) {
+            throw refusal(":\n  " + String.join("\n  ", plan.refusals()));
+        }
+        Plan.Tools tools = new Plan.Tools(resolved(state), keys, shell, steps);
+        for (Plan.Action check : plan.checks()) {
+            check.run(tools);
+        }
+        section("Note:", plan.notes());
+        section("This reduces protection:", plan.losses());
+        if (!plan.losses().isEmpty() && !steps.confirm("Continue?")) {
+            throw refusal(", because you did not agree");
+        }
+        Thread hook = new Thread(this::sayStateLeft, "interrupted");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            runSteps(plan.steps(), tools);
+        } finally {
+            sayStateLeft();
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException ending) {
+                // The hook runs already.
+            }
+        }
+    }
+
+    private void runSteps(List<Plan.Step> all, Plan.Tools tools) throws IOException {
+        for (int i = 0; i < all.size(); i++) {
+            Plan.Step step = all.get(i);
+            setStateLeft("Stopped in step " + (i + 1) + " of " + all.size() + " (" + step.what()
+                    + "). The steps before it are done.\n" + step.meanwhile() + "\nRepeat the command to finish.");
+            steps.step(step.what(), () -> step.action().run(tools));
+            changed = true;
+        }
+        setStateLeft("");
+    }
+
+    private synchronized void setStateLeft(String text) {
+        stateLeft = text;
+    }
+
+    private synchronized void sayStateLeft() {
+        if (!stateLeft.isEmpty()) {
+            steps.say(stateLeft);
+            stateLeft = "";
+        }
+    }
+
+    /** Runs a command's last plan, lets passing alerts clear, and lists what is left to do. */
+    void runLast(Plan plan, CellState state) throws IOException {
+        run(plan, state);
+        if (changed && !steps.dryRun()) {
+            CoordinatorSetup.awaitQuiet(resolved(state), shell, steps);
+        }
+        section("Left to do:", plan.leftOver());
+    }
+
+    private StartException refusal(String why) {
+        return new StartException((changed ? "nothing more was changed" : "nothing was changed") + why);
+    }
+
+    private static CellFile resolved(CellState state) {
+        return state.file().withCoordinators(new CoordinatorSteps(state).wanted());
+    }
+
+    private void section(String heading, List<String> lines) {
+        if (!lines.isEmpty()) {
+            steps.say(heading);
+            lines.forEach(line -> steps.say("  " + line));
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package io.quorumfence.agent.setup;
+
+import static io.quorumfence.agent.setup.FakeCell.hosts;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.doctor.Finding;
+import io.quorumfence.agent.doctor.HostReport;
+import io.quorumfence.agent.setup.AgentView.Life;
+import io.quorumfence.config.HookMode;
+import io.vertx.core.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cell is administered from any host. HostReplacementTest does so on real ones. */
+class AnyHostTest {
+    private static final String FILE = hosts(1, 2, 3) + "recovery: {mode: restart}\n";
+    private static final String TTL = "coordinator: {permit: {ttl: 3m}}\n";
+    private static final List<String> ALL = List.of("h1", "h2", "h3");
+    private static final ApplyOptions OVERWRITE = new ApplyOptions(true, false, false, Set.of(), Set.of());
+    private static final ApplyOptions AUTHORITY =
+            new ApplyOptions(false, false, false, Set.of(), Set.of(), true, false);
+    private static final ApplyOptions SSH_KEY = new ApplyOptions(false, false, false, Set.of(), Set.of(), false, true);
+
+    private static FakeCell model;
+
+    @TempDir
+    private Path directory;
+
+    private FakeCell cell;
+    private CellKeys keys;
+    private boolean agrees = true;
+
+    @BeforeAll
+    static void threeHosts(@TempDir Path place) throws IOException {
+        model = new FakeCell(place, FILE);
+    }
+
+    @BeforeEach
+    void aCopy() throws IOException {
+        cell = new FakeCell(directory, model);
+        keys = cell.keys;
+    }
+
+    private Steps steps() {
+        cell.said.clear();
+        return new Steps(false, cell.said::add, question -> agrees);
+    }
+
+    private String said() {
+        return String.join("\n", cell.said);
+    }
+
+    private String apply(String machine, String text, ApplyOptions options) throws IOException {
+        new CellApply(CellFile.parse("f", new CellText(text, machine, "/f")), keys, cell, steps()).run(options);
+        return said();
+    }
+
+    private String apply(String machine, String text) throws IOException {
+        return apply(machine, text, ApplyOptions.NONE);
+    }
+
+    private StoredCellFile stored(String host) throws IOException {
+        return new StoredCellFile(AppliedFile.parse(cell.read(host, AppliedFile.NAME)), List.of()).compared(cell);
+    }
+
+    @Test
+    void anOutdatedFileCannotUndoAChange() throws IOException {
+        String shown = stored("h3").text();
+        assertThat(shown).startsWith("# Revision 1-").endsWith(FILE);
+        apply("h2", shown + TTL);
+
+        for (String old : List.of(FILE, shown, shown + "agent: {rho: 9}")) {
+            assertThatThrownBy(() -> apply("h1", old))
+                    .hasMessageContainingAll("nothing was changed", "coordinator.permit.ttl (changed from h2)");
+        }
+        CellFile old = CellFile.parse("f", FILE);
+        assertThatThrownBy(() -> new HostRejoin(old, keys, cell, steps()).run(old.host("h1")))
+                .hasMessageContaining("outdated");
+        assertThat(apply("h1", FILE + TTL)).endsWith("Nothing to do.");
+        assertThat(apply("h1", FILE, OVERWRITE)).contains("would undo", "permit.ttl: 3m -> unset");
+    }
+
+    @Test
+    void aFileMayUndoTheChangesThatItKnows() {
+        AppliedFile first = AppliedFile.NEW_CELL.after(new CellText(FILE, "h1", "/f"), List.of());
+        AppliedFile own = first.after(new CellText(FILE + TTL, "h1", "/g"), List.of());
+        assertThat(own.undoneBy(new CellText(FILE, "h1", "/f"))).isEmpty();
+        assertThat(own.undoneBy(new CellText(first.shown(), "h1", "/f"))).hasSize(1);
+        assertThat(own.undoneBy(new CellText(own.shown().replace(TTL, "").replace("\n", "\r\n"), "h2", "/f")))
+                .isEmpty();
+
+        AppliedFile edited =
+                first.after(new CellText(first.shown().replace("/dev/q", "/dev/r"), "h2", "/f"), List.of());
+        assertThat(edited.undoneBy(new CellText(first.shown(), "h2", "/f"))).isEmpty();
+        assertThat(edited.undoneBy(new CellText(first.shown().replace("/dev/q", "/dev/q, /dev/s"), "h2", "/g")))
+                .contains("storages[/dev/r] (changed from h2)");
+    }
+
+    @Test
+    void aHostThatWasOffUsesTheNewestCopyAndADamagedOneIsReplaced() throws IOException {
+        cell.down.put("h3", Life.OFF);
+        apply("h1", FILE + TTL);
+        cell.down.clear();
+        Files.writeString(cell.file("h2", AppliedFile.NAME), "{}");
+
+        assertThat(apply("h3", stored("h3").text()))
+                .contains("h3: coordinator permit.ttl: unset -> 3m", "file on h2 and h3");
+    }
+
+    @Test
+    void filesThatWereAppliedApartNeedAChoice() throws IOException {
+        cell.down.put("h3", Life.OFF);
+        apply("h1", FILE + "# one\n");
+        cell.down.clear();
+        cell.down.putAll(Map.of("h1", Life.OFF, "h2", Life.OFF));
+        apply("h3", FILE + "# other\n");
+        cell.down.clear();
+
+        assertThatThrownBy(() -> apply("h1", stored("h1").text())).hasMessageContaining("different cell files");
+        apply("h1", stored("h1").text(), OVERWRITE);
+        assertThat(apply("h3", stored("h3").text())).endsWith("Nothing to do.");
+    }
+
+    @Test
+    void ofTwoCommandsAtOnceTheLaterOneStops() {
+        CellFile other = CellFile.parse("f", FILE);
+        AppliedFile theirs = AppliedFile.NONE.after(other.options().text(), List.of());
+        Steps slow = new Steps(false, line -> cell.run(other.host("h1"), theirs.storing()));
+
+        assertThatThrownBy(() -> new CellApply(CellFile.parse("f", FILE + TTL), keys, cell, slow).run(OVERWRITE))
+                .hasMessageContaining("another command has changed the cell file");
+    }
+
+    @Test
+    void aFailedLoginDoesNotAdviseANewCell() {
+        ALL.forEach(host -> cell.down.put(host, Life.LIVING));
+        assertThatThrownBy(() -> apply("h2", FILE))
+                .hasMessageContaining("h3: no route")
+                .hasMessageNotContaining("init");
+    }
+
+    @Test
+    void onlyANewCellHasTheMaintenanceDefaultsAndItsFileCanBeRebuilt() throws IOException {
+        assertThat(cell.read("h2", "coordinator.yaml")).contains("migrationTransport: tls");
+        assertThat(apply("h1", FILE)).endsWith("Nothing to do.");
+        for (String host : ALL) {
+            Files.delete(cell.file(host, AppliedFile.NAME));
+        }
+        String rebuilt = RebuiltCellFile.of(cell.settings("h2", "agent.yaml"), cell.settings("h2", "coordinator.yaml"));
+        assertThat(apply("h2", rebuilt)).startsWith("keep revision 1-").hasLineCount(2);
+
+        apply("h2", FILE);
+        assertThat(cell.read("h2", "coordinator.yaml")).contains("recovery: {mode: restart}");
+        assertThat(apply("h2", FILE.replace("restart", "restart, migrationTransport: TLS")))
+                .contains("unset -> tls");
+    }
+
+    @Test
+    void lessProtectionIsNamedAndNeedsConsent() throws IOException {
+        agrees = false;
+        cell.budget = 0;
+        assertThatThrownBy(() -> apply(
+                        "h1", hosts(1, 2) + "coordinators: [h1]\nagent: {selfFence: {action: Log-Only, standIn: off}}"))
+                .hasMessage("nothing was changed, because you did not agree");
+        assertThat(said())
+                .contains(
+                        "h1: the VMs of a failed host no longer restart",
+                        "no longer fences itself",
+                        "loses its VMs when its agent stops",
+                        "h3: a removed host",
+                        "fewer coordinators");
+        cell.budget = Integer.MAX_VALUE;
+        assertThat(apply("h1", FILE + TTL)).doesNotContain("reduces protection");
+    }
+
+    @Test
+    void enforceChecksFirstStopsAtAnUnsafeRestartAndKeepsEdits() throws IOException {
+        Files.writeString(
+                directory.resolve("h3/doctor"),
+                Json.encode(List.of(new HostReport("h3", Finding.fail("ssh", "refused", "open it")))));
+        Files.writeString(cell.file("h1", "agent.yaml"), cell.read("h1", "agent.yaml") + "rho: 7 # measured\n");
+        RemoteShell unsafe = (host, script) -> {
+            if (host.id().value().equals("h2") && script.contains("cell restart")) {
+                throw StartException.unavailable("a host is being fenced");
+            }
+            return cell.run(host, script);
+        };
+        CellFile file = CellFile.parse("f", FILE + "agent: {rho: 9}");
+        CellEnforce enforce = new CellEnforce(file, unsafe, steps());
+
+        assertThatThrownBy(() -> enforce.run(HookMode.WARN, Set.of())).hasMessageEndingWith("--ignore ssh");
+        assertThat(cell.restarts).isEmpty();
+        assertThatThrownBy(() -> enforce.run(HookMode.WARN, Set.of("ssh"))).hasMessage("a host is being fenced");
+        assertThat(said()).contains("Stopped in step 2 of 3", "Repeat the command");
+        new CellEnforce(file, cell, steps()).run(HookMode.WARN, Set.of("ssh"));
+        assertThat(cell.restarts).isEqualTo(ALL);
+        assertThat(cell.read("h1", "agent.yaml")).contains("mode: enforce", "mode: warn", "rho: 7 # measured");
+    }
+
+    @Test
+    void theAppliedFileDoesNotUndoEnforce() throws IOException {
+        apply("h1", FILE + "mode: shadow\n");
+        new CellEnforce(CellFile.parse("f", FILE), cell, steps()).run(HookMode.ENFORCE, Set.of());
+        assertThat(apply("h2", stored("h2").text())).endsWith("Nothing to do.");
+    }
+
+    @Test
+    void theFirstHostIsReplacedAlthoughTheKeysWereLostWithIt() throws IOException {
+        cell.erase("h1");
+        keys = new CellKeys(directory.resolve("new keys"));
+        CellFile file = stored("h2").file();
+        HostRejoin rejoin = new HostRejoin(file, keys, cell, steps());
+        assertThatThrownBy(() -> rejoin.run(file.host("h1"))).hasMessageContaining("--replace-authority");
+
+        rejoin.run(file.host("h1"), true);
+
+        assertThat(cell.file("h3", "tls/ca.pem")).hasSameTextualContentAs(keys.shared("ca.pem"));
+        assertThat(cell.read("h3", "agent.yaml")).contains("AnotherExample");
+        assertThat(directory.resolve("h1/.config/quorumfence/token")).hasSameTextualContentAs(cell.keys.adminToken());
+        assertThat(apply("h1", stored("h1").text())).endsWith("Nothing to do.");
+        keys = cell.keys;
+        assertThatThrownBy(() -> apply("h1", FILE.replace(hosts(1, 2, 3), hosts(1, 2, 3, 4))))
+                .hasMessageContaining("other keys than the cell's");
+    }
+
+    @Test
+    void aHostThatMissedANewAuthorityFollowsButBringsNoReplacedOneBack() throws IOException {
+        cell.down.put("h3", Life.OFF);
+        apply("h1", FILE, AUTHORITY);
+        cell.down.clear();
+        cell.cutOff.add("h3");
+        cell.apply(FILE, ApplyOptions.NONE, true);
+        assertThat(said()).contains("would trust the new authority on h3").doesNotContain("on h1");
+
+        cell.down.put("h3", Life.OFF);
+        keys = new CellKeys(directory.resolve("third"));
+        apply("h1", FILE, AUTHORITY);
+        cell.down.clear();
+        assertThat(cell.apply(FILE, ApplyOptions.NONE, true)).isFalse();
+        assertThat(said()).contains("authority is unfinished: name").doesNotContain("would");
+    }
+
+    @Test
+    void theFencingKeyIsRotatedWithoutTheKeyDirectoryAndStaysAfterARejoin() throws IOException {
+        String before = cell.read("h2", SshKeySteps.AUTHORIZED);
+        Files.writeString(cell.file("h2", SshKeySteps.AUTHORIZED), "from=\"10.*\"," + before + "# ours");
+        keys = CellKeys.NONE;
+        cell.down.put("h3", Life.OFF);
+        assertThatThrownBy(() -> apply("h2", FILE, SSH_KEY)).hasMessageContaining("Boot or remove h3");
+        cell.down.clear();
+
+        apply("h2", FILE, SSH_KEY);
+        assertThat(cell.read("h2", SshKeySteps.AUTHORIZED))
+                .startsWith("from=\"10.*\",restrict")
+                .endsWith("# ours")
+                .doesNotContain(before);
+
+        cell.erase("h3");
+        CellFile file = stored("h2").file();
+        new HostRejoin(file, cell.keys, cell, steps()).run(file.host("h3"));
+        assertThat(cell.read("h3", SshKeySteps.AUTHORIZED)).doesNotContain(before);
+    }
+}
