@@ -58,7 +58,7 @@ class KernelDrbdTest {
     void theVmMovesByTheManualAndSurvivesAResync() throws IOException {
         cell.start(second, "mover", DISK);
         cell.awaitRecovery("mover", "DRBD 8.4 does not promote");
-        assertThat(second.attempt("qf doctor").out())
+        assertThat(second.attempt("qf doctor --local").out())
                 .contains("DRBD resource r0: without DRBD's quorum", "docs/drbd.md#promotion", "allow-two-primaries")
                 .doesNotContain("made-up-for-this-test");
         promoteByHook("mover");

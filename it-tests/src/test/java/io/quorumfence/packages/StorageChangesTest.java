@@ -49,7 +49,7 @@ class StorageChangesTest {
                 .contains(
                         "storage s3 (/srv/quorum3/quorumfence.cell) is new",
                         "Failover and VM starts pause",
-                        "Stopped.");
+                        "Stopped in step");
         cell.host(2).await("journalctl -u quorumfence-agent | grep 'cell has changed to .s1, s2, s3.'");
         first.run("rm -r /etc/quorumfence/agent.yaml.old");
 

@@ -295,9 +295,10 @@ public record CellFile(
         readWord(s, "mode", section, "off", "manual", "restart");
         readWord(s, "migrationTransport", section, "ssh", "tls", "tcp");
         readWord(s, "returnVms", section, "never", "maintenance", "always");
-        if (s.has("migrateAtShutdown")) {
-            section.put("migrateAtShutdown", s.flag("migrateAtShutdown", false));
-        }
+        s.text("migrationPlane").ifPresent(plane -> section.put("migrationPlane", plane));
+        Stream.of("migrateAtShutdown", "migrationUnsafe")
+                .filter(s::has)
+                .forEach(key -> section.put(key, s.flag(key, false)));
         if (s.has("stableFor")) {
             section.put(
                     "stableFor",

@@ -22,7 +22,9 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                 : first();
         CellFile file = applied.withDefaults(cell).withCoordinators(HostSurvey.coordinators(cell, surveys));
         CellState state = new CellState(file, hosts, List.of(), KeyState.of(keys), hosts.get(0));
-        new PlanRunner(file, keys, shell, steps).run(plan(state, new Preflight(file, keys, surveys)), state);
+        Plan plan = plan(state, new Preflight(file, keys, surveys));
+        new PlanRunner(file, keys, shell, steps).run(plan, state);
+        plan.leftOver().forEach(steps::say);
         steps.finish("Cell " + cell.cell() + " runs. Next: qf doctor, then qf cell enforce.\n" + keys.reminder());
     }
 
