@@ -28,6 +28,10 @@ cells:
       slowStorage: 500ms         # starts are spaced out while a storage is this slow
       migrationTransport: ssh    # between libvirt daemons in a drain: ssh, tls or tcp
       migrationUnsafe: false     # true for a shared file system that libvirt does not recognise (virsh --unsafe)
+      # qf cell init gives a new cell migrateAtShutdown: true and returnVms: maintenance.
+      migrateAtShutdown: false   # true: a reboot or poweroff first migrates the host's VMs away
+      returnVms: never           # maintenance: VMs return after a drain or shutdown. always: also after a failure
+      stableFor: 10m             # before that return, 10s to 24h. Too low: VMs fail twice. Too high: hosts stay crowded
       # migrationPlane: storage  # default: the first plane of agent.yaml
     # Tells CloudStack of dead and returned hosts (docs/integrations/cloudstack.md). Off without this section.
     # cloudstack: {urls: ["https://cloud.example.org:8443/client/api"], apiKeyFile: FILE, secretKeyFile: FILE}

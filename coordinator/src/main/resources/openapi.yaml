@@ -260,7 +260,8 @@ paths:
       x-role: read
       summary: Where the VMs of a host would restart
       parameters:
-        - {name: lose, in: query, required: true, schema: {type: string}}
+        - {name: lose, in: query, schema: {type: string}}
+        - {name: drain, in: query, description: Plans a drain instead of a loss, schema: {type: string}}
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
       responses:
         "200":
@@ -302,6 +303,44 @@ paths:
         "200":
           description: An agent has the change
           content: {application/json: {schema: {$ref: "#/components/schemas/DrainState"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/hosts/{host}/return:
+    post:
+      operationId: returnVms
+      x-role: operate
+      summary: Live-migrate back the VMs that recovery has moved away from a host
+      description: Refused with not-migrated while the host is drained.
+      parameters:
+        - {name: host, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {type: object, additionalProperties: false}}}
+      responses:
+        "200":
+          description: An agent has the change; the list away of /v1/recovery shows the progress
+          content: {application/json: {schema: {$ref: "#/components/schemas/DrainState"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/vms/{vm}/migrate:
+    post:
+      operationId: migrateVm
+      x-role: operate
+      summary: Live-migrate one VM
+      description: Refused with not-migrated if placement objects. The request stands until the VM has arrived.
+      parameters:
+        - {name: vm, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Migration"}}}
+      responses:
+        "200":
+          description: An agent has the change; the list away of /v1/recovery shows the progress
+          content: {application/json: {schema: {$ref: "#/components/schemas/VmOutlook"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
@@ -1015,6 +1054,19 @@ components:
                         Names of the shut-off VMs that stay behind. Absent until the host's agent knows of the drain,
                         and for an older or a silent agent.
               vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
+              away:
+                type: array
+                description: One item for each VM and each host that recovery has moved it from, or that its owner chose
+                items:
+                  type: object
+                  required: [vm, name, host, home, state, detail]
+                  properties:
+                    vm: {type: string}
+                    name: {type: string}
+                    host: {type: string}
+                    home: {type: string}
+                    state: {type: string, enum: [returning, blocked, stays]}
+                    detail: {type: string}
     LossPlan:
       type: object
       required: [lose, fits, vms]
@@ -1028,6 +1080,12 @@ components:
       properties:
         by: {type: string, minLength: 1, maxLength: 200}
         why: {type: string, maxLength: 200}
+        returnVms: {type: boolean, description: "At a resume, whether the drained VMs return; default by recovery.returnVms"}
+    Migration:
+      type: object
+      additionalProperties: false
+      properties:
+        host: {type: string, description: "Default: the best other host. The VM's own host withdraws any request or return"}
     DrainState:
       type: object
       required: [cell, host, drained]

@@ -4,6 +4,8 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.VmUuid;
 import io.quorumfence.coordinator.core.condition.PlannedVms;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
+import io.quorumfence.coordinator.core.recovery.MoveEdits;
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -14,10 +16,10 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls.Edit;
 import io.quorumfence.model.recovery.VmEntry;
-import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
@@ -35,6 +37,8 @@ public final class RecoveryApi {
 
     record ForgetBody() {}
 
+    record ReturnBody() {}
+
     private interface Action {
         void run(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody;
     }
@@ -49,6 +53,8 @@ public final class RecoveryApi {
         router.get("/v1/plan").handler(Bodies.handler(inCell(this::plan)));
         Bodies.post(router, "/v1/hosts/:host/drain", OneHost.endpoint(gate, (call, one) -> drain(call, one, true)));
         Bodies.post(router, "/v1/hosts/:host/resume", OneHost.endpoint(gate, (call, one) -> drain(call, one, false)));
+        Bodies.post(router, "/v1/hosts/:host/return", OneHost.endpoint(gate, this::returnVms));
+        Bodies.post(router, "/v1/vms/:vm/migrate", inCell(this::migrate));
         router.get("/v1/vms/:vm/policy")
                 .handler(Bodies.handler(inCell((request, view, loop) ->
                         Reply.json(200, policy(vm(request, loop), loop)).send(request))));
@@ -86,17 +92,21 @@ public final class RecoveryApi {
     }
 
     private void plan(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
-        if (request.queryParam("lose").size() != 1) {
-            throw new BadBody("add ?lose= with one host");
+        if (request.queryParam("lose").size() + request.queryParam("drain").size() != 1) {
+            throw new BadBody("add ?lose= with one host, or ?drain=");
         }
+        String event = request.queryParam("lose").isEmpty() ? "drain" : "lose";
         HostId lost =
-                Names.of(request, gate).host("lose", request.queryParam("lose").get(0));
+                Names.of(request, gate).host(event, request.queryParam(event).get(0));
         if (!view.hosts().contains(lost)) {
             Reply.refusal(404, ApiRefusal.UNKNOWN_HOST, "the cell has no host " + lost)
                     .send(request);
             return;
         }
-        List<VmOutlook> plan = loop.planner().planLoss(lost, CellFacts.of(view).orElseThrow(), gate.nowNs());
+        CellFacts facts = CellFacts.of(view).orElseThrow();
+        List<VmOutlook> plan = event.equals("lose")
+                ? loop.planner().planLoss(lost, facts, gate.nowNs())
+                : loop.planner().planDrain(lost, facts, gate.nowNs());
         boolean fits =
                 plan.stream().allMatch(vm -> vm.destination() != null || vm.phase() == VmOutlook.Phase.LEFT_ALONE);
         Reply.json(
@@ -116,19 +126,69 @@ public final class RecoveryApi {
             Catalog catalog = loop.planner().catalog();
             Catalog.Drain drain = new Catalog.Drain(
                     one.host(), after(catalog.drain(one.host()).map(Catalog.Drain::revision)), drained, by, why);
-            List<VmId> failed = catalog.wanted().stream()
-                    .filter(entry -> entry.at().host().equals(one.host()))
-                    .filter(entry -> entry.lastFailure()
-                            .filter(failure -> failure.kind() == VmFailure.Kind.MIGRATION)
-                            .isPresent())
-                    .map(VmEntry::vm)
-                    .toList();
+            if (drained && body.returnVms() != null) {
+                throw new BadBody("returnVms applies only to a resume");
+            }
+            boolean returnVms = Objects.requireNonNullElse(
+                    body.returnVms(),
+                    loop.planner().settings().moves().returnVms() != RecoverySettings.ReturnVms.NEVER);
             answer(
                     request,
-                    loop.edit(new Edit(List.of(), List.of(drain), failed)),
+                    loop.edit(MoveEdits.drain(catalog, drain, returnVms)),
                     () -> new Receipts.DrainState(
                             view.state().cell().value(), one.host().value(), drained));
         });
+    }
+
+    private void returnVms(RoutingContext call, OneHost one) throws BadBody {
+        run(call, one.view(), (request, view, loop) -> {
+            Bodies.read(request, ReturnBody.class);
+            Catalog catalog = loop.planner().catalog();
+            if (catalog.isDrained(one.host())) {
+                notMigrated(one.host() + " is drained; run qf host resume " + one.host() + " first")
+                        .send(request);
+                return;
+            }
+            answer(
+                    request,
+                    loop.edit(MoveEdits.returnTo(catalog, one.host())),
+                    () -> new Receipts.DrainState(
+                            view.state().cell().value(), one.host().value(), false));
+        });
+    }
+
+    private void migrate(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {
+        String named = Bodies.read(request, Requests.Migration.class).host();
+        Optional<HostId> wanted = named == null
+                ? Optional.empty()
+                : Optional.of(Names.of(request, gate).host("host", named));
+        Catalog catalog = loop.planner().catalog();
+        VmEntry entry = catalog.vm(vm(request, loop)).orElse(null);
+        if (wanted.isPresent() && !view.hosts().contains(wanted.get())) {
+            Reply.refusal(404, ApiRefusal.UNKNOWN_HOST, "the cell has no host " + wanted.get())
+                    .send(request);
+            return;
+        }
+        if (entry == null || entry.state() == VmEntry.State.STOPPED) {
+            notMigrated("it does not run, or its agent has not published it yet")
+                    .send(request);
+            return;
+        }
+        VmOutlook plan =
+                loop.planner().planMigration(entry, wanted, CellFacts.of(view).orElseThrow(), gate.nowNs());
+        HostId destination = plan.destination();
+        if (destination == null) {
+            notMigrated(plan.detail()).send(request);
+        } else {
+            answer(
+                    request,
+                    loop.edit(MoveEdits.assign(catalog, entry, destination)),
+                    () -> PlannedVms.of(List.of(plan), catalog).get(0));
+        }
+    }
+
+    private static Reply notMigrated(String why) {
+        return Reply.refusal(409, RecoveryRefusal.NOT_MIGRATED, why);
     }
 
     private void setPolicy(RoutingContext request, CellView view, RecoveryLoop loop) throws BadBody {

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.condition.PlannedVms;
 import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.view.HostState;
@@ -46,7 +47,8 @@ final class RecoveryViews {
                         .toList(),
                 PlannedVms.of(loop.outlooks(), planner.catalog()).stream()
                         .map(vm -> byEvidence(vm, away))
-                        .toList());
+                        .toList(),
+                planner.returns().stream().map(RecoveryViews::away).toList());
     }
 
     /** The catalog keeps a VM as running until its host's agent says otherwise. */
@@ -64,5 +66,15 @@ final class RecoveryViews {
                 null,
                 vm.memoryMiB(),
                 vm.policy());
+    }
+
+    private static Recovery.AwayVm away(ReturnOutlook vm) {
+        return new Recovery.AwayVm(
+                vm.entry().vm().toString(),
+                vm.entry().profile().name(),
+                vm.entry().at().host().value(),
+                vm.home().value(),
+                vm.state().name().toLowerCase(Locale.ROOT),
+                vm.detail());
     }
 }

@@ -1,25 +1,29 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.message.RecoveryRefusal;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code qf host drain|resume HOST}. */
+/** {@code qf host drain|resume|return HOST}. */
 final class DrainCommands {
+    private static final String RETURN_CODES = " Exit code 3 if VMs cannot return, 4 if they are still moving.";
+
     private DrainCommands() {}
 
     /** The options of both commands. */
@@ -34,9 +38,9 @@ final class DrainCommands {
         @Option(names = "--why", paramLabel = "TEXT", description = "shown by qf recovery")
         private String why = "";
 
-        Received<Receipts.DrainState> send(Qf qf, String action) {
+        Received<Receipts.DrainState> send(Qf qf, String action, @Nullable Boolean returnVms) {
             return Received.change(
-                    qf, host.path(action), new Requests.DrainChange(by, why), Receipts.DrainState.class, "");
+                    qf, host.path(action), new Requests.DrainChange(by, why, returnVms), Receipts.DrainState.class, "");
         }
     }
 
@@ -46,7 +50,7 @@ final class DrainCommands {
                     "Live-migrates a host's VMs away and keeps the host out of placement. Waits until it is empty;"
                             + " exit code 3 if VMs cannot move, 4 if they are still moving.")
     static final class Drain implements Callable<Integer> {
-        private static final long LOOK_MS = 500;
+
         /** A drain that is repeated clears old failures, and the agents' reports take a moment to show that. */
         private static final int STUCK_LOOKS = 6;
 
@@ -58,27 +62,17 @@ final class DrainCommands {
         @SuppressWarnings("NullAway.Init")
         private Change change;
 
-        @Option(
-                names = "--wait",
-                paramLabel = "TIME",
-                description = "how long to wait; default 60m. The drain goes on afterwards")
-        private String wait = "60m";
+        @Mixin
+        private MoveWait wait = new MoveWait();
 
         @Override
         public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
-            long endNs = System.nanoTime()
-                    + Spans.parse(wait)
-                            .orElseThrow(() -> new CliFault(Exit.USAGE, "--wait must be a time such as 0s or 10m"))
-                            .toNanos();
-            Received<Receipts.DrainState> answer = change.send(qf, "/drain");
+            long endNs = wait.endNs();
+            Received<Receipts.DrainState> answer = change.send(qf, "/drain", null);
             String host = answer.value().host();
-            for (int stuck = 0; ; Thread.sleep(LOOK_MS)) {
-                Recovery.CellRecovery cell = Received.get(
-                                qf, "/v1/recovery" + Text.inCell(answer.value().cell()), Recovery.class)
-                        .value()
-                        .cells()
-                        .get(0);
+            for (int stuck = 0; ; Thread.sleep(MoveWait.LOOK_MS)) {
+                Recovery.CellRecovery cell = MoveWait.look(qf, answer.value().cell());
                 List<PlannedVm> left =
                         cell.vms().stream().filter(vm -> occupies(vm, host)).toList();
                 boolean current = cell.current();
@@ -125,8 +119,10 @@ final class DrainCommands {
         }
     }
 
-    @Command(name = "resume", description = "Puts a drained host back into placement. No VM moves back.")
-    static final class Resume implements Runnable {
+    @Command(
+            name = "resume",
+            description = "Puts a drained host back into placement, and waits for the VMs that return." + RETURN_CODES)
+    static final class Resume implements Callable<Integer> {
         @Spec
         @SuppressWarnings("NullAway.Init")
         private CommandSpec spec;
@@ -135,11 +131,80 @@ final class DrainCommands {
         @SuppressWarnings("NullAway.Init")
         private Change change;
 
+        @Mixin
+        private MoveWait wait = new MoveWait();
+
+        @Option(
+                names = "--return",
+                negatable = true,
+                description = "whether the drained VMs return; default by recovery.returnVms")
+        private @Nullable Boolean returnVms;
+
         @Override
-        public void run() {
+        public Integer call() throws InterruptedException {
             Qf qf = RecoveryScreens.root(spec);
-            Received<Receipts.DrainState> answer = change.send(qf, "/resume");
-            answer.print(qf, List.of("RESUMED: host " + answer.value().host() + " takes VMs again"));
+            long endNs = wait.endNs();
+            Received<Receipts.DrainState> answer = change.send(qf, "/resume", returnVms);
+            return awaitReturns(
+                    qf, answer, List.of("RESUMED: host " + answer.value().host() + " takes VMs again"), endNs);
         }
+    }
+
+    @Command(
+            name = "return",
+            description =
+                    "Live-migrates back the VMs that a failure or a drain has moved away from a host." + RETURN_CODES)
+    static final class Return implements Callable<Integer> {
+        @Spec
+        @SuppressWarnings("NullAway.Init")
+        private CommandSpec spec;
+
+        @Mixin
+        @SuppressWarnings("NullAway.Init")
+        private NamedHost host;
+
+        @Mixin
+        private MoveWait wait = new MoveWait();
+
+        @Override
+        public Integer call() throws InterruptedException {
+            Qf qf = RecoveryScreens.root(spec);
+            long endNs = wait.endNs();
+            return awaitReturns(
+                    qf,
+                    Received.change(qf, host.path("/return"), new JsonObject(), Receipts.DrainState.class, ""),
+                    List.of(),
+                    endNs);
+        }
+    }
+
+    private static int awaitReturns(Qf qf, Received<Receipts.DrainState> answer, List<String> heading, long endNs)
+            throws InterruptedException {
+        String host = answer.value().host();
+        String cell = answer.value().cell();
+        Predicate<Recovery.AwayVm> isDue =
+                vm -> vm.home().equals(host) && !vm.state().equals("stays");
+        List<String> due = Text.orNone(MoveWait.look(qf, cell).away()).stream()
+                .filter(isDue)
+                .map(Recovery.AwayVm::vm)
+                .toList();
+        MoveWait.Result result = MoveWait.await(qf, cell, isDue, endNs);
+        List<String> back = result.cell().vms().stream()
+                .filter(vm -> vm.host().equals(host) && due.contains(vm.vm()))
+                .map(PlannedVm::name)
+                .toList();
+        List<Recovery.AwayVm> away = Text.orNone(result.cell().away()).stream()
+                .filter(vm -> vm.home().equals(host))
+                .toList();
+        List<String> lines = new ArrayList<>(heading);
+        if (!back.isEmpty()) {
+            lines.add("RETURNED to " + host + ": " + String.join(", ", back));
+        }
+        lines.addAll(RecoveryScreens.away(away));
+        answer.json()
+                .put("returned", back)
+                .put("away", away.stream().map(ApiJson::object).toList());
+        answer.print(qf, lines.isEmpty() ? List.of("no VM is away from " + host) : lines);
+        return result.exit();
     }
 }

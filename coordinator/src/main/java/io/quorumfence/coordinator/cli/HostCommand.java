@@ -20,7 +20,8 @@ import picocli.CommandLine.ParentCommand;
             FenceHostCommand.class,
             EvacuateCommand.class,
             DrainCommands.Drain.class,
-            DrainCommands.Resume.class
+            DrainCommands.Resume.class,
+            DrainCommands.Return.class
         })
 final class HostCommand {
     @ParentCommand

@@ -11,26 +11,36 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code qf plan --lose HOST}. */
+/** {@code qf plan --lose|--drain HOST}. */
 @Command(
         name = "plan",
-        description = "Where the VMs of a host would restart. Changes nothing. Exit code 1 if one would not fit.")
+        description = "Where the VMs of a host would restart or migrate. Changes nothing."
+                + " Exit code 1 if one would not fit.")
 final class PlanCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private Qf qf;
 
-    @Option(names = "--lose", required = true, paramLabel = "HOST", description = "the host to assume lost")
-    private String host = "";
+    @Option(names = "--lose", paramLabel = "HOST", description = "the host to assume lost")
+    private @Nullable String lost;
+
+    @Option(names = "--drain", paramLabel = "HOST", description = "the host to assume drained")
+    private @Nullable String drained;
 
     @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
     private @Nullable String cell;
 
     @Override
     public Integer call() {
+        String host = lost == null ? drained : lost;
+        if (host == null || (lost != null && drained != null)) {
+            throw new CliFault(Exit.USAGE, "give either --lose HOST or --drain HOST");
+        }
         Received<Recovery.LossPlan> plan = Received.get(
                 qf,
-                "/v1/plan?lose=" + Text.encoded(host) + Text.inCell(cell).replace('?', '&'),
+                (lost == null ? "/v1/plan?drain=" : "/v1/plan?lose=")
+                        + Text.encoded(host)
+                        + Text.inCell(cell).replace('?', '&'),
                 Recovery.LossPlan.class);
         List<PlannedVm> vms = plan.value().vms();
         Table table = new Table().row("VM", "MIB", "TO", "REASON");
@@ -41,7 +51,8 @@ final class PlanCommand implements Callable<Integer> {
                 RecoveryScreens.reason(vm)));
         List<String> lines = new ArrayList<>(vms.isEmpty() ? List.of() : table.lines());
         lines.add("without " + plan.value().lose() + ": "
-                + vms.stream().filter(vm -> vm.destination() != null).count() + " would restart, "
+                + vms.stream().filter(vm -> vm.destination() != null).count()
+                + (lost == null ? " would migrate, " : " would restart, ")
                 + vms.stream().filter(PlannedVm::isStuck).count() + " would not fit");
         plan.print(qf, lines);
         return plan.value().fits() ? Exit.OK : Exit.DEGRADED;

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,12 @@ final class RecoveryScreens {
                 RecoveryRefusal.RESTARTED_PAUSED.is(vm.code()) ? "paused" : vm.state(),
                 Objects.requireNonNullElse(vm.destination(), "-"),
                 reason(vm)));
+        return vms.isEmpty() ? List.of() : table.lines();
+    }
+
+    static List<String> away(List<Recovery.AwayVm> vms) {
+        Table table = new Table().row("VM", "HOST", "AWAY FROM", "STATE", "REASON");
+        vms.forEach(vm -> table.row(vm.name(), vm.host(), vm.home(), vm.state(), vm.detail()));
         return vms.isEmpty() ? List.of() : table.lines();
     }
 }

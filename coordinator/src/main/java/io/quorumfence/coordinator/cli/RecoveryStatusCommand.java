@@ -41,6 +41,11 @@ final class RecoveryStatusCommand implements Callable<Integer> {
                 .forEach(host -> lines.add(
                         "host " + host.host() + " is drained by " + host.by() + Text.after(": ", host.why())));
         lines.addAll(RecoveryScreens.table(cell.vms()));
+        List<String> away = RecoveryScreens.away(Text.orNone(cell.away()));
+        if (!away.isEmpty()) {
+            lines.add("");
+            lines.addAll(away);
+        }
         return lines;
     }
 }

@@ -24,6 +24,7 @@ import picocli.CommandLine.ParentCommand;
         subcommands = {
             VmCommand.ListClasses.class,
             VmCommand.SetClass.class,
+            VmRecoveryCommands.Migrate.class,
             VmRecoveryCommands.Policy.class,
             VmRecoveryCommands.Retry.class,
             VmRecoveryCommands.Forget.class

@@ -1,11 +1,15 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Receipts;
+import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.wire.api.PolicyField;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,13 +19,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code qf vm policy|retry|forget VM}. */
+/** {@code qf vm policy|migrate|retry|forget VM}. */
 final class VmRecoveryCommands {
     private VmRecoveryCommands() {}
 
     /** The VM that a command is about. */
     static final class NamedVm {
-        @Parameters(paramLabel = "VM", description = "UUID or libvirt name")
+        @Parameters(index = "0", paramLabel = "VM", description = "UUID or libvirt name")
         private String name = "";
 
         @Option(names = "--cell", paramLabel = "CELL", description = "needed where the coordinator has several")
@@ -85,6 +89,74 @@ final class VmRecoveryCommands {
                     .map(word -> word.toString().strip())
                     .filter(word -> !word.isEmpty())
                     .toList();
+        }
+    }
+
+    @Command(
+            name = "migrate",
+            description = "Live-migrates a VM, with the checks of placement. It then returns to no earlier host."
+                    + " Exit code 3 if it cannot move, 4 if it is still moving.")
+    static final class Migrate implements Callable<Integer> {
+        @Spec
+        @SuppressWarnings("NullAway.Init")
+        private CommandSpec spec;
+
+        @Mixin
+        @SuppressWarnings("NullAway.Init")
+        private NamedVm vm;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "HOST",
+                description = "default: the best other host; its own host keeps it there")
+        private @Nullable String host;
+
+        @Mixin
+        private MoveWait wait = new MoveWait();
+
+        @Override
+        public Integer call() throws InterruptedException {
+            Qf qf = RecoveryScreens.root(spec);
+            long endNs = wait.endNs();
+            PlannedVm plan = request(qf, host);
+            MoveWait.Result result =
+                    MoveWait.await(qf, vm.cell, away -> away.vm().equals(plan.vm()), endNs);
+            PlannedVm now = result.cell().vms().stream()
+                    .filter(one -> one.vm().equals(plan.vm()))
+                    .findFirst()
+                    .orElse(plan);
+            String line;
+            if (result.exit() == Exit.PENDING) {
+                line = "MIGRATING: VM " + plan.name() + " is on its way to " + plan.destination() + "; see qf recovery";
+            } else if (now.host().equals(plan.destination())) {
+                line = (now.host().equals(plan.host()) ? "STAYS" : "MIGRATED") + ": VM " + plan.name() + " is on "
+                        + now.host();
+            } else {
+                throw withdrawn(qf, result);
+            }
+            Text.print(qf, ApiJson.object(now), List.of(line));
+            return result.exit();
+        }
+
+        /** A request that stood on would move the VM when nobody expects it. */
+        private CliFault withdrawn(Qf qf, MoveWait.Result result) {
+            String why = " was stopped or moved elsewhere meanwhile";
+            if (!result.open().isEmpty()) {
+                Recovery.AwayVm stuck = result.open().get(0);
+                why = " stays on " + request(qf, stuck.host()).host() + ": " + stuck.detail();
+            }
+            return new CliFault(Exit.REFUSED, Text.printable("NOT MIGRATED: VM " + vm.name + why));
+        }
+
+        private PlannedVm request(Qf qf, @Nullable String destination) {
+            return Received.change(
+                            qf,
+                            vm.path("/migrate"),
+                            new Requests.Migration(destination),
+                            PlannedVm.class,
+                            "VM " + vm.name + ": ")
+                    .value();
         }
     }
 

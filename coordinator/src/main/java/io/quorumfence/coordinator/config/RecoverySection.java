@@ -24,7 +24,18 @@ final class RecoverySection {
                         standard.migrationTransport(),
                         YamlSection.words(RecoveryCalls.Transport.values())),
                 section.text("migrationPlane").orElse(standard.migrationPlane()),
-                section.flag("migrationUnsafe", standard.migrationUnsafe()));
+                section.flag("migrationUnsafe", standard.migrationUnsafe()),
+                new RecoverySettings.Moves(
+                        section.choice(
+                                "returnVms",
+                                standard.moves().returnVms(),
+                                YamlSection.words(RecoverySettings.ReturnVms.values())),
+                        section.duration(
+                                "stableFor",
+                                standard.moves().stableFor(),
+                                Duration.ofSeconds(10),
+                                Duration.ofHours(24)),
+                        section.flag("migrateAtShutdown", standard.moves().migrateAtShutdown())));
         return settings.mode() == Mode.OFF ? Optional.empty() : Optional.of(settings);
     }
 }

@@ -167,6 +167,10 @@ public final class RecoveryLoop implements GateListener {
     /** Sends an operator's edit to all agents that can take it. Succeeds once one has it, and passes it on. */
     public Future<?> edit(RecoveryCalls.Edit edit) {
         List<HostId> agents = planner.takers(edit);
+        if (agents.isEmpty() && edit.origins() != null && !edit.drains().isEmpty()) {
+            // Older agents can still resume a host.
+            return edit(new RecoveryCalls.Edit(edit.policies(), edit.drains(), edit.retries()));
+        }
         if (agents.isEmpty()) {
             return Future.failedFuture(planner.reporting().isEmpty() ? "no agent answers" : ONLY_OLDER);
         }
@@ -175,7 +179,9 @@ public final class RecoveryLoop implements GateListener {
                 .toList();
         return Future.any(receipts).andThen(done -> {
             if (done.succeeded()) {
-                planner.catalog().merge(new Catalog.Changes(List.of(), edit.policies(), edit.drains()));
+                planner.catalog()
+                        .merge(new Catalog.Changes(
+                                List.of(), edit.policies(), edit.drains(), null, null, edit.origins()));
                 step();
             }
         });
@@ -284,6 +290,9 @@ public final class RecoveryLoop implements GateListener {
         }
         if (command instanceof RecoveryCommand.MigrateVm migrate) {
             return call(migrate.agent(), RecoveryCalls.MIGRATE, migrate.order(), Receipt.class);
+        }
+        if (command instanceof RecoveryCommand.ProceedWithShutdown proceed) {
+            return call(proceed.agent(), RecoveryCalls.PROCEED, proceed.reported(), Receipt.class);
         }
         if (command instanceof RecoveryCommand.ResetGuest reset) {
             return call(reset.agent(), RecoveryCalls.RESET, reset.run(), Receipt.class);

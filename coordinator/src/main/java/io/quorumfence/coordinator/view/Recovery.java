@@ -14,9 +14,26 @@ public record Recovery(List<CellRecovery> cells) {
      *
      * @param mode off, manual or restart
      * @param current false while the planner waits for the agents
+     * @param away absent from a coordinator of an earlier release
      */
     public record CellRecovery(
-            String cell, String mode, boolean current, List<DrainedHost> drained, List<PlannedVm> vms) {}
+            String cell,
+            String mode,
+            boolean current,
+            List<DrainedHost> drained,
+            List<PlannedVm> vms,
+            @JsonInclude(NON_NULL) @Nullable List<AwayVm> away) {
+        public CellRecovery(String cell, String mode, boolean current, List<DrainedHost> drained, List<PlannedVm> vms) {
+            this(cell, mode, current, drained, vms, List.of());
+        }
+    }
+
+    /**
+     * A VM and one host that recovery has moved it away from, or that its owner has chosen.
+     *
+     * @param state returning, blocked or stays
+     */
+    public record AwayVm(String vm, String name, String host, String home, String state, String detail) {}
 
     /**
      * A host that is kept out of placement.
@@ -29,6 +46,6 @@ public record Recovery(List<CellRecovery> cells) {
             String why,
             @JsonInclude(NON_NULL) @Nullable List<String> shutOff) {}
 
-    /** {@code GET /v1/plan}: where the VMs of a host would restart. */
+    /** {@code GET /v1/plan}: where the VMs of a host would restart, or would migrate in a drain. */
     public record LossPlan(String lose, boolean fits, List<PlannedVm> vms) {}
 }

@@ -102,7 +102,17 @@ public final class Requests {
     public record Redemption(String vm) {}
 
     @JsonInclude(NON_NULL)
-    public record DrainChange(@Nullable String by, @Nullable String why) {}
+    public record DrainChange(
+            @Nullable String by,
+            @Nullable String why,
+            @Nullable Boolean returnVms) {
+        public DrainChange(@Nullable String by, @Nullable String why) {
+            this(by, why, null);
+        }
+    }
+
+    @JsonInclude(NON_NULL)
+    public record Migration(@Nullable String host) {}
 
     @JsonInclude(NON_NULL)
     public record Retry(@Nullable Boolean force) {}

@@ -277,4 +277,42 @@ class RecoveryCommandsTest {
         assertThat(run("host", "drain", "h1")).isEqualTo(Exit.REFUSED);
         assertThat(qf.out).contains("not-migrated", "has not listed its shut-off VMs", "NOT EMPTY");
     }
+
+    @Test
+    void aDrainedVmReturnsOnlyWhenAsked() {
+        start();
+        cell.migrates = true;
+        VmId vm = running("web", List.of());
+        awaitOutput("1 would migrate", "plan", "--drain", "h1");
+        assertThat(run("host", "drain", "h1")).isZero();
+        assertThat(run("host", "return", "h1")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("run qf host resume h1 first");
+
+        assertThat(run("host", "resume", "h1")).isZero();
+        assertThat(qf.out).containsPattern("web +h2 +h1 +stays +qf host return h1 brings it back");
+
+        assertThat(run("host", "return", "h1")).isZero();
+        assertThat(cell.entry(vm).at().host().value()).isEqualTo("h1");
+    }
+
+    @Test
+    void migrateAppliesTheChecksOfPlacement() {
+        start();
+        cell.migrates = true;
+        running("web", List.of());
+        running("db", LOCAL_DISK);
+        awaitOutput("1 would migrate, 1 would not fit", "plan", "--drain", "h1");
+        assertThat(run("vm", "policy", "web", "--hosts", "h1,h3")).isZero();
+
+        assertThat(run("vm", "migrate", "web", "h2")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("h2 is not an allowed host");
+        assertThat(run("vm", "migrate", "db")).isEqualTo(Exit.REFUSED);
+        assertThat(qf.err).contains("/local/a.img, is local to h1");
+        assertThat(run("vm", "migrate", "web", "h9")).isEqualTo(Exit.USAGE);
+
+        assertThat(run("vm", "migrate", "web")).as(qf.err).isZero();
+        assertThat(qf.out).contains("MIGRATED: VM web is on h3");
+        assertThat(run("host", "return", "h1")).isZero();
+        assertThat(qf.out).contains("no VM is away from h1");
+    }
 }

@@ -11,6 +11,7 @@ import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
@@ -40,6 +41,9 @@ public final class FakeRecovery implements AutoCloseable {
     /** Confirms force and forget without effect, as an agent that knows another run does. */
     public volatile boolean knowsAnotherRun;
 
+    /** Migrations succeed at once. Otherwise their orders fail. */
+    public volatile boolean migrates;
+
     private final Catalog catalog = new Catalog();
     private final Rig rig;
     private final Coordinator coordinator;
@@ -49,6 +53,7 @@ public final class FakeRecovery implements AutoCloseable {
         older.addAll(List.of(olderHosts));
         for (FakeAgent agent : rig.cell.agents()) {
             agent.calls.put(RecoveryCalls.POLL, body -> Optional.of(report(agent.host())));
+            agent.calls.put(RecoveryCalls.MIGRATE, this::migrate);
             agent.calls.put(RecoveryCalls.EDIT, body -> edit(agent.host().value(), body));
         }
         coordinator = Coordinator.start(rig.config("recovery.db")
@@ -123,7 +128,7 @@ public final class FakeRecovery implements AutoCloseable {
         } catch (InvalidMessage e) {
             throw new AssertionError(e);
         }
-        catalog.merge(new Catalog.Changes(List.of(), edit.policies(), edit.drains()));
+        catalog.merge(new Catalog.Changes(List.of(), edit.policies(), edit.drains(), null, null, edit.origins()));
         if (edit.forget() != null && !knowsAnotherRun) {
             replace(entry(edit.forget().vm()).ended(VmEntry.State.STOPPED));
         }
@@ -134,6 +139,19 @@ public final class FakeRecovery implements AutoCloseable {
             replace(entry.described(
                     entry.profile(), requireNonNull(entry.machine()).released(false)));
         }
+        return Optional.of(json(RecoveryCalls.Receipt.ACCEPTED));
+    }
+
+    private synchronized Optional<JsonObject> migrate(JsonObject order) {
+        if (!migrates) {
+            return Optional.empty();
+        }
+        VmEntry entry = entry(VmId.of(order.getString("vm")));
+        FakeAgent to = rig.cell.agent(order.getString("destination"));
+        VmOrigin origin = catalog.origin(entry).moved(entry, to.host(), VmOrigin.Cause.MAINTENANCE, entry.run());
+        VmEntry moved =
+                entry.started(new VmEntry.Location(to.host(), to.life().bootId(), entry.run() + 1), entry.profile());
+        catalog.merge(new Catalog.Changes(List.of(moved), List.of(), List.of(), null, null, List.of(origin)));
         return Optional.of(json(RecoveryCalls.Receipt.ACCEPTED));
     }
 

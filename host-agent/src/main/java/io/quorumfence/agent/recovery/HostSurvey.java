@@ -151,7 +151,7 @@ final class HostSurvey {
                     ? "gets no answer from libvirt"
                     : scanTrouble;
             return new RecoveryCalls.Capacity(
-                    host.forced().isShuttingDown() ? "is shutting down" : trouble,
+                    host.forced().isShuttingDown() || core.shutdown().hasBegun() ? "is shutting down" : trouble,
                     memory.totalMiB(),
                     memory.availableMiB(),
                     missing,

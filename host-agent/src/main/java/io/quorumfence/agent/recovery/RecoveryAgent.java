@@ -236,6 +236,7 @@ public final class RecoveryAgent {
                 immediate(RecoveryCalls.RESET, false, RecoveryCalls.Run.class, health::reset),
                 immediate(RecoveryCalls.EDIT, false, RecoveryCalls.Edit.class, this::edit),
                 immediate(RecoveryCalls.MEMORY, false, RecoveryCalls.MemoryLimit.class, this::limit),
+                immediate(RecoveryCalls.PROCEED, false, RecoveryCalls.Shutdown.class, reported -> proceed()),
                 immediate(RecoveryCalls.RAISE, false, RecoveryCalls.Alerts.class, this::raise),
                 immediate(
                         VmLookup.PATH,
@@ -291,6 +292,11 @@ public final class RecoveryAgent {
         return Receipt.ACCEPTED;
     }
 
+    private Receipt proceed() {
+        replica.run(core -> core.shutdown().proceed());
+        return Receipt.ACCEPTED;
+    }
+
     private Receipt edit(RecoveryCalls.Edit edit) {
         replica.run(core -> core.edit(edit, cell.get()));
         return Receipt.ACCEPTED;
@@ -302,6 +308,7 @@ public final class RecoveryAgent {
         }
         LOG.info("recovery keeps the cell's VM definitions in {}", spec.catalog());
         threads.execute(this::keepOnDisk);
+        threads.execute(new ShutdownWatch(spec.run(), replica));
         threads.execute(() -> {
             loaded.completeOnTimeout(false, LOAD_WAIT_MS, TimeUnit.MILLISECONDS).join();
             known.complete(true);

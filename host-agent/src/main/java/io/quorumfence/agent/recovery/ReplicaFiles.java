@@ -9,6 +9,7 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.json.Json;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -102,6 +104,9 @@ final class ReplicaFiles {
         }
         for (Catalog.Drain drain : changes.drains()) {
             write("drain-" + drain.host() + ".json", new Bundle(List.of(), List.of(), List.of(drain), null));
+        }
+        for (VmOrigin origin : Objects.requireNonNull(changes.origins())) {
+            write("origin-" + origin.vm() + ".json", Bundle.of(origin));
         }
         saveCopies();
         if (hasUnsynced) {

@@ -82,6 +82,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         FreezeAttacks.all(),
                         BlocklistAttacks.all(),
                         RecoveryAttacks.all(),
+                        ReturnAttacks.all(),
                         FailoverStepAttacks.all(),
                         DirectPermitAttacks.all(),
                         DegradedHostAttacks.all(),

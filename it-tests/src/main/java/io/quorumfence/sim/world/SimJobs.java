@@ -125,6 +125,7 @@ final class SimJobs {
         if (!process.core.mover().order(order).accepted()) {
             return false;
         }
+        recovery.migrations++;
         process.scan();
         process.core.mover().send(order);
         handOver(order, HANDOVER_LOOKS);

@@ -1,11 +1,15 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.coordinator.core.recovery.MoveEdits;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
+import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,7 +35,8 @@ public final class SimPlanner {
         this.recovery = recovery;
         gate = new SimCoordinator(cell, 120_000, 0);
         gate.serve(this::stepSoon);
-        RecoverySettings settings = RecoverySettings.standard(RecoverySettings.Mode.RESTART);
+        RecoverySettings settings =
+                RecoverySettings.standard(RecoverySettings.Mode.RESTART).with(recovery.moves);
         planner = new Planner(cell.host(0).config.cell(), settings, process, false);
         cell.time.after(cell.upTo(TICK_NS), this::tick);
     }
@@ -48,6 +53,31 @@ public final class SimPlanner {
                 .filter(outlook -> isAlive && outlook.vm().equals(vm))
                 .map(outlook -> outlook.phase().word() + " " + outlook.code() + " " + outlook.detail())
                 .findFirst();
+    }
+
+    /** For reading only. */
+    public Planner planner() {
+        return planner;
+    }
+
+    /** As {@code qf host drain}. */
+    public void drain(SimHost host, String why) {
+        setDrained(host, true, why, false);
+    }
+
+    /** As {@code qf host resume}. */
+    public void resume(SimHost host, boolean returnVms) {
+        setDrained(host, false, "", returnVms);
+    }
+
+    private void setDrained(SimHost host, boolean drained, String why, boolean returnVms) {
+        Catalog.Drain drain = new Catalog.Drain(host.id, cell.time.nowNs(), drained, "operator", why);
+        edit(MoveEdits.drain(planner.catalog(), drain, returnVms));
+    }
+
+    /** Sends an operator's edit to the agents. It shows in the planner after their next reports. */
+    public void edit(RecoveryCalls.Edit edit) {
+        planner.takers(edit).forEach(host -> tell(host, agent -> agent.core.edit(edit, agent.view())));
     }
 
     private void tick() {
@@ -96,13 +126,15 @@ public final class SimPlanner {
                 }
             });
         } else if (command instanceof RecoveryCommand.MigrateVm move) {
-            if (!planner.catalog().isDrained(move.agent())) {
+            if (isEvacuation(move)) {
                 recovery.hardware.checkMove(
                         cell.host(move.agent()),
                         cell.host(move.order().destination()),
                         move.order().vm());
             }
             call(move.agent(), agent -> agent.jobs.migrate(move.order()), accepted -> {});
+        } else if (command instanceof RecoveryCommand.ProceedWithShutdown proceed) {
+            tell(proceed.agent(), agent -> agent.core.shutdown().proceed());
         } else if (command instanceof RecoveryCommand.ResetGuest reset) {
             call(reset.agent(), agent -> agent.health.reset(reset.run()), accepted -> {});
         } else if (command instanceof RecoveryCommand.DropPermit drop) {
@@ -110,6 +142,24 @@ public final class SimPlanner {
         } else if (command instanceof RecoveryCommand.EndReservation failed) {
             end(failed.agent(), failed.permit(), true);
         }
+    }
+
+    private boolean isEvacuation(RecoveryCommand.MigrateVm move) {
+        return !planner.catalog().isDrained(move.agent())
+                && !recovery.draining.contains(move.agent())
+                && planner.returns().stream()
+                        .noneMatch(back -> back.state() == ReturnOutlook.State.RETURNING
+                                && back.entry().vm().equals(move.order().vm()));
+    }
+
+    private void tell(HostId host, Consumer<SimRecoveryProcess> order) {
+        call(
+                host,
+                agent -> {
+                    order.accept(agent);
+                    return true;
+                },
+                accepted -> {});
     }
 
     private void end(HostId agent, long permit, boolean idle) {

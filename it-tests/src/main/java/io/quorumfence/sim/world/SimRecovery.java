@@ -1,5 +1,7 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.coordinator.core.recovery.RecoverySettings;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -30,6 +32,15 @@ public final class SimRecovery {
 
     /** Hosts whose reports say nothing of direct permits, like those of an older agent. */
     public final Set<SimHost> withoutDirect = new HashSet<>();
+
+    /** The settings of the coordinators that start from now on. */
+    public RecoverySettings.Moves moves = RecoverySettings.Moves.NONE;
+
+    /** Migrations that agents have taken on. */
+    public int migrations;
+
+    /** Hosts whose shutdown waits for their agent. */
+    final Set<HostId> draining = new HashSet<>();
 
     final SimImages images = new SimImages();
     final SimMarks marks = new SimMarks(this);
@@ -93,6 +104,25 @@ public final class SimRecovery {
         Catalog.Drain drain = new Catalog.Drain(host.id, 1, true, "operator", "");
         RecoveryCalls.Edit edit = new RecoveryCalls.Edit(List.of(), List.of(drain), List.of());
         agent(host).now(process -> process.core.edit(edit, process.view()));
+    }
+
+    /** A plain reboot or poweroff, which first waits for the agent as qf-drain does. */
+    public void shutDown(SimHost host, boolean powersOff, long offNs) {
+        draining.add(host.id);
+        agent(host).now(process -> process.core.shutdown().begin(powersOff, host.nowNs()));
+        awaitDrain(host, offNs);
+    }
+
+    private void awaitDrain(SimHost host, long offNs) {
+        if (agent(host)
+                .present()
+                .filter(process -> process.core.shutdown().waits(host.nowNs()))
+                .isPresent()) {
+            host.after(BATCH_NS, () -> awaitDrain(host, offNs));
+        } else {
+            draining.remove(host.id);
+            host.shutDown(offNs);
+        }
     }
 
     /** The host's agent fetches nothing from its peers' catalogs, and otherwise works. */

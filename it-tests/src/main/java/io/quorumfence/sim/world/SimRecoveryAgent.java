@@ -71,7 +71,8 @@ final class SimRecoveryAgent {
                             .toList(),
                     all.policies(),
                     all.drains(),
-                    all.sync());
+                    all.sync(),
+                    all.origins());
             recovery.followSoon();
         }
     }

@@ -205,7 +205,7 @@ final class SimRecoveryProcess {
         return new RecoveryCalls.Report(
                 since(seen),
                 new RecoveryCalls.Capacity(
-                        host.tmpfs.isShuttingDown ? "is shutting down" : trouble,
+                        host.tmpfs.isShuttingDown || core.shutdown().hasBegun() ? "is shutting down" : trouble,
                         HOST_MIB,
                         HOST_MIB,
                         List.of(),

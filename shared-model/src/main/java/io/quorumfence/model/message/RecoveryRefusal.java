@@ -11,6 +11,10 @@ public enum RecoveryRefusal implements RefusalCode {
             "not-migrated",
             "No host accepted the VM's migration.",
             "Fix the cause on any one host, then run qf host drain HOST again."),
+    CELL_POWERING_DOWN(
+            "cell-powering-down",
+            "Most hosts have just been powered off, so their VMs wait 5 minutes for a restart.",
+            "Power off the other hosts too, or boot these again."),
     NO_DEFINITION(
             "no-definition",
             "No agent has published the VM's definition.",

@@ -22,6 +22,7 @@ public final class Catalog {
     private final Table<VmId, Policy> policies =
             new Table<>(Policy::vm, (Policy one, Policy other) -> one.merged(other));
     private final Table<HostId, Drain> drains = new Table<>(Drain::host, Comparator.comparingLong(Drain::revision));
+    private final Table<VmId, VmOrigin> origins = new Table<>(VmOrigin::vm, VmOrigin.ORDER);
     private final Table<VmId, Change> announced =
             new Table<>(Change::vm, Comparator.comparingLong(Change::run).thenComparingLong(Change::edit));
     private final Table<HostId, Progress> reached = progress();
@@ -119,13 +120,24 @@ public final class Catalog {
      *
      * @param sync null from an older agent
      * @param starts all {@link Catalog#announce announced} starts of the sender's own host; null from an older agent
+     * @param origins null from an older agent
      */
     public record Changes(
             List<VmEntry> vms,
             List<Policy> policies,
             List<Drain> drains,
             @Nullable Sync sync,
-            @Nullable List<VmEntry> starts) {
+            @Nullable List<VmEntry> starts,
+            @Nullable List<VmOrigin> origins) {
+        public Changes(
+                List<VmEntry> vms,
+                List<Policy> policies,
+                List<Drain> drains,
+                @Nullable Sync sync,
+                @Nullable List<VmEntry> starts) {
+            this(vms, policies, drains, sync, starts, null);
+        }
+
         public Changes(List<VmEntry> vms, List<Policy> policies, List<Drain> drains, @Nullable Sync sync) {
             this(vms, policies, drains, sync, null);
         }
@@ -152,7 +164,8 @@ public final class Catalog {
                 policies.since(seen),
                 drains.since(seen),
                 new Sync(announced.since(seen), reached.since(seen), omitted.since(seen)),
-                starts);
+                starts,
+                origins.since(seen));
     }
 
     /** Tells this replica's readers of its host's starts; refused ones are STOPPED. They are not merged or stored. */
@@ -167,6 +180,7 @@ public final class Catalog {
         changes.vms().forEach(this::merge);
         changes.policies().forEach(policies::merge);
         changes.drains().forEach(drains::merge);
+        Optional.ofNullable(changes.origins()).ifPresent(all -> all.forEach(origins::merge));
         Optional.ofNullable(changes.sync()).ifPresent(this::merge);
     }
 
@@ -291,6 +305,14 @@ public final class Catalog {
     public boolean hasLeft(VmId vm, HostId host) {
         return vm(vm).filter(entry -> !entry.at().host().equals(host) || entry.state() == VmEntry.State.STOPPED)
                 .isPresent();
+    }
+
+    public VmOrigin origin(VmEntry entry) {
+        return origins.find(entry.vm()).orElseGet(() -> VmOrigin.none(entry));
+    }
+
+    public List<VmOrigin> origins() {
+        return origins.since(0);
     }
 
     public Optional<Drain> drain(HostId host) {

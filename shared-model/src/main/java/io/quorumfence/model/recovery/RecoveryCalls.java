@@ -19,6 +19,9 @@ public final class RecoveryCalls {
     /** Takes a {@link MemoryLimit}. An older agent answers 404. */
     public static final String MEMORY = "/v1/recovery/memory";
 
+    /** Takes the {@link Shutdown} that the agent has reported: no more VMs will leave. May be repeated. */
+    public static final String PROCEED = "/v1/recovery/proceed";
+
     /** Takes {@link Alerts}, also where recovery is off. */
     public static final String RAISE = "/v1/recovery/alerts";
 
@@ -87,13 +90,24 @@ public final class RecoveryCalls {
      * @param vitals null if the agent does not watch them
      * @param direct true if the agent takes {@link #isDirect direct} requests; null from an older one
      * @param obstacles null from an older agent
+     * @param shutdown null unless the host shuts down
      */
     public record Survey(
             List<Finding> findings,
             List<String> shutOff,
             @Nullable Vitals vitals,
             @Nullable Boolean direct,
-            @Nullable List<Obstacle> obstacles) {
+            @Nullable List<Obstacle> obstacles,
+            @Nullable Shutdown shutdown) {
+        public Survey(
+                List<Finding> findings,
+                List<String> shutOff,
+                @Nullable Vitals vitals,
+                @Nullable Boolean direct,
+                @Nullable List<Obstacle> obstacles) {
+            this(findings, shutOff, vitals, direct, obstacles, null);
+        }
+
         public Survey(List<Finding> findings, List<String> shutOff, @Nullable Vitals vitals, @Nullable Boolean direct) {
             this(findings, shutOff, vitals, direct, null);
         }
@@ -107,9 +121,17 @@ public final class RecoveryCalls {
         }
 
         public Survey with(List<Obstacle> found) {
-            return new Survey(findings, shutOff, vitals, direct, found);
+            return new Survey(findings, shutOff, vitals, direct, found, shutdown);
         }
     }
+
+    /**
+     * A host's shutdown.
+     *
+     * @param powersOff false for a reboot
+     * @param waits the host holds it up, so that its VMs can migrate away
+     */
+    public record Shutdown(boolean powersOff, boolean waits) {}
 
     /**
      * Something else on the host has the VM's name or one of its ports.
@@ -179,13 +201,24 @@ public final class RecoveryCalls {
      * @param retries VMs whose crashes and failures are forgotten
      * @param force a VM that may start from its entry although that may be out of date
      * @param forget a VM that is down and shall stay so
+     * @param origins null unless there are some, because an older agent refuses the field
      */
     public record Edit(
             List<Catalog.Policy> policies,
             List<Catalog.Drain> drains,
             List<VmId> retries,
             @Nullable Run force,
-            @Nullable Run forget) {
+            @Nullable Run forget,
+            @Nullable List<VmOrigin> origins) {
+        public Edit(
+                List<Catalog.Policy> policies,
+                List<Catalog.Drain> drains,
+                List<VmId> retries,
+                @Nullable Run force,
+                @Nullable Run forget) {
+            this(policies, drains, retries, force, forget, null);
+        }
+
         public Edit(List<Catalog.Policy> policies, List<Catalog.Drain> drains, List<VmId> retries) {
             this(policies, drains, retries, null, null);
         }

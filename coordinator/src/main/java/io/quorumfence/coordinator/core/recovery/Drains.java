@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Live-migrates the VMs of drained and degraded hosts, a few at a time. */
 final class Drains {
-    private static final int AT_ONCE = 2;
+    static final int AT_ONCE = 2;
     /** An order counts as under way until the agent's report can show it. This also spaces out retries. */
     private static final long ORDER_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -53,7 +53,7 @@ final class Drains {
     void step(Pass pass) {
         endedNs.values().removeIf(atNs -> pass.nowNs - atNs > ORDER_NS);
         List<VmEntry> leaving =
-                pass.inOrder(entry -> pass.catalog.isDrained(entry.at().host()) && pass.runs(entry));
+                pass.inOrder(entry -> pass.isBeingEmptied(entry.at().host()) && pass.runs(entry));
         ports.observe(leaving.stream()
                 .filter(entry -> pass.reports.containsKey(entry.at().host()))
                 .toList());
@@ -64,15 +64,34 @@ final class Drains {
                         .flatMap(host -> ports.objection(pass, entry, host))
                         .ifPresentOrElse(
                                 why -> pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", why)),
-                                () -> move(pass, entry, destination));
+                                () -> move(pass, entry, destination).ifPresent(pass::show));
             }
         }
+        endFailedEvacuations(pass);
         if (pass.settings.mode() == RecoverySettings.Mode.RESTART) {
-            endFailedEvacuations(pass);
             if (!pass.facts.onHold()) {
                 evacuate(pass);
             }
         }
+    }
+
+    /** Where a drain of the host would put its VMs. */
+    static List<VmOutlook> plan(Pass pass, HostId host) {
+        for (VmEntry entry : pass.inOrder(vm -> vm.at().host().equals(host) && pass.runs(vm))) {
+            // A drain begins by forgetting failed migrations.
+            Optional<HostId> destination = pass.placer.elsewhere(entry.cleared());
+            destination.ifPresent(other -> pass.placer.reserve(entry, other));
+            pass.show(destination
+                    .map(VmOutlook.of(entry, Phase.MIGRATING, "", "")::to)
+                    .orElseGet(() -> unmoved(pass, entry.cleared())));
+        }
+        pass.showUnknown(host);
+        return List.copyOf(pass.outlooks.values());
+    }
+
+    /** Whether a migration of the VM was under way in the last seconds. */
+    boolean hasJustMoved(VmId vm) {
+        return underWayNs.containsKey(vm);
     }
 
     /** Adds to the outlook of a running VM that it stays on a degraded host. */
@@ -106,7 +125,7 @@ final class Drains {
     /** Empties one degraded host at a time: the one that has begun, or else the first with a VM that can leave. */
     private void evacuate(Pass pass) {
         Set<HostId> leaving = pass.outlooks.values().stream()
-                .filter(vm -> vm.phase() == Phase.MIGRATING && !pass.catalog.isDrained(vm.host()))
+                .filter(vm -> vm.phase() == Phase.MIGRATING && !pass.isBeingEmptied(vm.host()))
                 .map(VmOutlook::host)
                 .collect(Collectors.toCollection(HashSet::new));
         List<HostId> fit = pass.facts.having(CellFacts.Health.FIT);
@@ -118,7 +137,7 @@ final class Drains {
             for (VmEntry entry : pass.inOrder(entry -> entry.at().host().equals(source) && mayLeave(pass, entry))) {
                 Optional<HostId> refuge = pass.placer.refuge(entry);
                 if (refuge.isPresent() && (leaving.isEmpty() || leaving.contains(source))) {
-                    move(pass, entry, refuge);
+                    move(pass, entry, refuge).ifPresent(pass::show);
                     if (sent.containsKey(entry.vm())) {
                         leaving.add(source);
                     }
@@ -138,7 +157,7 @@ final class Drains {
                     .filter(entry -> pass.runs(entry) && !pass.outlooks.containsKey(entry.vm()))
                     .filter(entry -> entry.failuresOn(permit.destination(), VmFailure.Kind.MIGRATION) > 0)
                     .filter(entry -> underWayNs.containsKey(entry.vm()))
-                    .ifPresent(entry -> awaitEnd(pass, entry, permit));
+                    .ifPresent(entry -> pass.show(awaitEnd(pass, entry, permit)));
         }
     }
 
@@ -150,7 +169,8 @@ final class Drains {
                 && pass.ailing(entry).isEmpty();
     }
 
-    private void move(Pass pass, VmEntry entry, Optional<HostId> destination) {
+    /** Orders the migration, or returns why it does not begin now. */
+    Optional<VmOutlook> move(Pass pass, VmEntry entry, Optional<HostId> destination) {
         HostId source = entry.at().host();
         long moving = pass.outlooks.values().stream()
                 .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(source))
@@ -160,23 +180,20 @@ final class Drains {
                         permit.vm().equals(entry.vm()) && !permit.destination().equals(source))
                 .findFirst();
         if (open.isPresent()) {
-            awaitEnd(pass, entry, open.get());
+            return Optional.of(awaitEnd(pass, entry, open.get()));
         } else if (!pass.reports.containsKey(source)) {
-            pass.show(VmOutlook.of(
+            return Optional.of(VmOutlook.of(
                     entry,
                     Phase.WAITING,
                     ApiRefusal.AGENT_SILENT.code(),
                     "the agent of " + source + " does not answer"));
         } else if (destination.isEmpty()) {
-            pass.show(VmOutlook.of(
-                    entry,
-                    Phase.BLOCKED,
-                    RecoveryRefusal.NOT_MIGRATED.code(),
-                    pass.placer.objections(entry, VmFailure.Kind.MIGRATION)));
+            return Optional.of(unmoved(pass, entry));
         } else if (moving >= AT_ONCE) {
-            pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
+            return Optional.of(
+                    VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
         } else if (!pass.knows(destination.get(), entry)) {
-            pass.show(VmOutlook.of(
+            return Optional.of(VmOutlook.of(
                     entry,
                     Phase.WAITING,
                     ApiRefusal.AGENT_SILENT.code(),
@@ -195,26 +212,35 @@ final class Drains {
             sent.put(entry.vm(), new Sent(order, pass.nowNs));
             pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
             underWay(pass, entry, destination.get());
+            return Optional.empty();
         }
     }
 
     /** The hook would refuse every other destination while one that has failed still holds its reservation. */
-    private void awaitEnd(Pass pass, VmEntry entry, PermitView permit) {
+    private VmOutlook awaitEnd(Pass pass, VmEntry entry, PermitView permit) {
         if (permit.requestId().startsWith(Permit.MOVE_CLAIM)
                 && entry.failuresOn(permit.destination(), VmFailure.Kind.MIGRATION) > 0
                 && endedNs.putIfAbsent(permit.id(), pass.nowNs) == null) {
             pass.commands.add(new RecoveryCommand.EndReservation(permit.destination(), permit.id()));
         }
-        pass.show(Restarts.outlook(
+        return Restarts.outlook(
                 entry,
                 Phase.WAITING,
                 RecoveryRefusal.PERMIT_OPEN.code(),
-                permit.destination() + " still has permit " + permit.id()));
+                permit.destination() + " still has permit " + permit.id());
     }
 
     private void underWay(Pass pass, VmEntry entry, HostId destination) {
         underWayNs.put(entry.vm(), pass.nowNs);
         pass.placer.reserve(entry, destination);
         pass.show(VmOutlook.of(entry, Phase.MIGRATING, "", "").to(destination));
+    }
+
+    static VmOutlook unmoved(Pass pass, VmEntry entry) {
+        return VmOutlook.of(
+                entry,
+                Phase.BLOCKED,
+                RecoveryRefusal.NOT_MIGRATED.code(),
+                pass.placer.objections(entry, VmFailure.Kind.MIGRATION));
     }
 }

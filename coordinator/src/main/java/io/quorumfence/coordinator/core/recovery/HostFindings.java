@@ -47,6 +47,10 @@ final class HostFindings {
                 && Boolean.TRUE.equals(capacity.survey().direct());
     }
 
+    Optional<RecoveryCalls.Shutdown> shutdown() {
+        return Optional.ofNullable(capacity.survey()).map(RecoveryCalls.Survey::shutdown);
+    }
+
     boolean isOlder() {
         return capacity.survey() == null;
     }

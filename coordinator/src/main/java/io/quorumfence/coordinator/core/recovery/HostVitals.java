@@ -30,6 +30,10 @@ final class HostVitals {
         isUntroubled = checks.values().stream().allMatch(check -> badness(check.subject()) == 0);
     }
 
+    boolean isUntroubled() {
+        return isUntroubled;
+    }
+
     boolean isKnown() {
         return vitals != null;
     }

@@ -37,6 +37,12 @@ final class Pass {
     final List<RecoveryCommand> commands = new ArrayList<>();
     final Map<VmId, VmOutlook> outlooks = new LinkedHashMap<>();
 
+    /** Hosts whose shutdown waits for their VMs to migrate away. */
+    final Set<HostId> shuttingDown = new HashSet<>();
+
+    /** Hosts that are off because the whole cell is being powered down. */
+    final Set<HostId> poweredDown = new HashSet<>();
+
     private final Confirmations confirmations;
     private final Holds holds;
 
@@ -113,6 +119,10 @@ final class Pass {
                 || catalog.latestChange(entry.vm())
                         .filter(change -> !confirmations.has(host, change))
                         .isEmpty();
+    }
+
+    boolean isBeingEmptied(HostId host) {
+        return catalog.isDrained(host) || shuttingDown.contains(host);
     }
 
     boolean runs(VmEntry entry) {

@@ -88,6 +88,12 @@ final class Placer {
         return choose(entry, move, refusals, host -> true);
     }
 
+    /** The best destination of a migration from a host that could also keep the VM. */
+    Optional<HostId> elsewhere(VmEntry entry) {
+        return choose(
+                entry, Kind.MIGRATION, Map.of(), host -> !host.equals(entry.at().host()));
+    }
+
     /** A host on which a VM of a degraded host is known to be better off. */
     Optional<HostId> refuge(VmEntry entry) {
         HostVitals source = vitals(entry.at().host());
@@ -117,6 +123,10 @@ final class Placer {
                 move == Kind.MIGRATION || health == CellFacts.Health.GONE || health == CellFacts.Health.SUSPECTED;
         Optional<String> tie = tie(entry, move);
         List<HostId> allowed = traits(entry).policy().hostsOrDefault();
+        boolean allowsAll = allowed.isEmpty()
+                || facts.hosts().keySet().stream()
+                        .allMatch(host ->
+                                allowed.contains(host) || facts.removed().contains(host));
         Objections found = new Objections();
         facts.hosts().keySet().stream()
                 .filter(host -> !(leaves && host.equals(own)) && (tie.isEmpty() || host.equals(entry.home())))
@@ -127,19 +137,23 @@ final class Placer {
                         .ifPresentOrElse(
                                 found::add, () -> objection(entry, move, host).ifPresent(why -> found.add(host, why))));
         return found.text(tie.map(why -> "it can run only on " + entry.home() + ": " + why)
-                .or(() -> allowed.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of("its policy allows only " + Phrases.some(allowed))));
+                .or(() ->
+                        allowsAll ? Optional.empty() : Optional.of("its policy allows only " + Phrases.some(allowed))));
     }
 
     Optional<String> objection(VmEntry entry, Kind move, HostId host) {
+        return objection(entry, move, host, host.equals(entry.at().host()));
+    }
+
+    /** @param isOwn the host has had the VM before */
+    Optional<String> objection(VmEntry entry, Kind move, HostId host, boolean isOwn) {
         return unavailable(host)
                 .or(() -> forbidden(entry, move, host))
                 .or(() -> unequipped(entry, move, host))
                 .or(() -> move == Kind.MIGRATION
                         ? vitals(host).newFault(entry, vitals(entry.at().host()))
                         : Optional.empty())
-                .or(() -> crowded(entry, host));
+                .or(() -> crowded(entry, host, isOwn));
     }
 
     HostVitals vitals(HostId host) {
@@ -253,9 +267,9 @@ final class Placer {
         });
     }
 
-    private Optional<String> crowded(VmEntry entry, HostId host) {
+    private Optional<String> crowded(VmEntry entry, HostId host, boolean isOwn) {
         // A host that its owner overcommitted takes its own VMs back.
-        long freeMiB = host.equals(entry.at().host()) ? Math.max(0, availableMiB(host)) : freeMiB(host);
+        long freeMiB = isOwn ? Math.max(0, availableMiB(host)) : freeMiB(host);
         return freeMiB >= entry.profile().memoryMiB()
                 ? Optional.empty()
                 : Optional.of("has " + freeMiB + " MiB of memory free, "

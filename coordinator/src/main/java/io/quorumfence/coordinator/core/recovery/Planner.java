@@ -10,6 +10,7 @@ import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,12 +28,14 @@ public final class Planner {
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long CATALOG_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private record Heard(HostFindings findings, long atNs) {}
+    private record Heard(HostFindings findings, boolean keepsOrigins, long atNs) {}
 
     private final RecoverySettings settings;
     private final Catalog catalog = new Catalog();
     private final Restarts restarts;
     private final Drains drains = new Drains();
+    private final Returns returns = new Returns(drains);
+    private final Shutdowns shutdowns = new Shutdowns();
     private final Resets resets = new Resets();
     private final LossPlans losses = new LossPlans();
     private final Confirmations confirmations = new Confirmations();
@@ -55,7 +58,12 @@ public final class Planner {
 
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
         catalog.merge(report.feed().changes());
-        reports.put(host, new Heard(new HostFindings(host, report.capacity()), nowNs));
+        reports.put(
+                host,
+                new Heard(
+                        new HostFindings(host, report.capacity()),
+                        report.feed().changes().origins() != null,
+                        nowNs));
         confirmations.note(host, report.feed().changes());
         report.feed().changes().drains().stream()
                 .filter(drain -> drain.host().equals(host))
@@ -83,12 +91,15 @@ public final class Planner {
         }
         CellFacts facts = known.orElseThrow();
         Pass pass = pass(facts, nowNs);
+        shutdowns.observe(pass);
         drains.reserve(pass);
         if (settings.mode() == RecoverySettings.Mode.RESTART) {
             restarts.step(pass, verdicts);
             facts.having(CellFacts.Health.GONE).forEach(pass::showUnknown);
         }
+        returns.step(pass);
         drains.step(pass);
+        shutdowns.step(pass);
         resets.step(pass);
         facts.hosts().keySet().stream().filter(catalog::isDrained).forEach(pass::showUnknown);
         losses.step(pass, assumed -> pass(assumed, nowNs));
@@ -101,6 +112,39 @@ public final class Planner {
     /** Where the VMs of a host would go if it were lost now, in start order. Changes nothing. */
     public List<VmOutlook> planLoss(HostId lost, CellFacts facts, long nowNs) {
         return LossPlans.plan(pass(facts.without(lost), nowNs), lost);
+    }
+
+    /** Where a drain of the host would put its VMs. Changes nothing. */
+    public List<VmOutlook> planDrain(HostId host, CellFacts facts, long nowNs) {
+        return Drains.plan(pass(facts, nowNs), host);
+    }
+
+    /**
+     * Checks a migration that an owner asks for. The result has a destination, or says why there is none.
+     *
+     * @param wanted empty for the best other host; the VM's own host to keep it there
+     */
+    public VmOutlook planMigration(VmEntry vm, Optional<HostId> wanted, CellFacts facts, long nowNs) {
+        Pass pass = pass(facts, nowNs);
+        drains.reserve(pass);
+        VmEntry entry = vm.cleared();
+        Optional<HostId> destination = wanted.or(() -> pass.placer.elsewhere(entry));
+        return Optional.ofNullable(pass.outlooks.get(entry.vm()))
+                .map(moving -> "it is already migrating to " + moving.destination())
+                .or(() -> destination
+                        .filter(host -> !host.equals(entry.at().host()))
+                        .flatMap(host -> Returns.immobility(pass, entry)
+                                .or(() -> pass.placer
+                                        .objection(entry, VmFailure.Kind.MIGRATION, host)
+                                        .map(why -> host + " " + why))))
+                .map(why -> VmOutlook.of(entry, Phase.BLOCKED, RecoveryRefusal.NOT_MIGRATED.code(), why))
+                .or(() -> destination.map(VmOutlook.of(entry, Phase.MIGRATING, "", "")::to))
+                .orElseGet(() -> Drains.unmoved(pass, entry));
+    }
+
+    /** The VMs that are away from a host, as of the latest step. */
+    public List<ReturnOutlook> returns() {
+        return returns.outlooks();
     }
 
     public RecoverySettings settings() {
@@ -138,6 +182,12 @@ public final class Planner {
      * retry drops what the entry says of the machine, a hold included.
      */
     public List<HostId> takers(RecoveryCalls.Edit edit) {
+        if (edit.origins() != null) {
+            return reports.entrySet().stream()
+                    .filter(host -> host.getValue().keepsOrigins())
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
         boolean needsCurrent = edit.policies().stream().anyMatch(set -> set.newerRevision() != null)
                 || edit.retries().stream()
                         .anyMatch(vm -> catalog.vm(vm).flatMap(catalog::hold).isPresent());

@@ -26,4 +26,7 @@ public sealed interface RecoveryCommand {
 
     /** Have the host that runs the VM reset its guest. */
     record ResetGuest(HostId agent, RecoveryCalls.Run run) implements RecoveryCommand {}
+
+    /** Tell the host that no more VMs will leave before its shutdown. */
+    record ProceedWithShutdown(HostId agent, RecoveryCalls.Shutdown reported) implements RecoveryCommand {}
 }

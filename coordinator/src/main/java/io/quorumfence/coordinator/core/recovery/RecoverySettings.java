@@ -18,7 +18,56 @@ public record RecoverySettings(
         Duration slowStorage,
         RecoveryCalls.Transport migrationTransport,
         String migrationPlane,
-        boolean migrationUnsafe) {
+        boolean migrationUnsafe,
+        Moves moves) {
+    public RecoverySettings(
+            Mode mode,
+            int reserveMemoryMiB,
+            int memoryCommitPercent,
+            Duration slowStorage,
+            RecoveryCalls.Transport migrationTransport,
+            String migrationPlane,
+            boolean migrationUnsafe) {
+        this(
+                mode,
+                reserveMemoryMiB,
+                memoryCommitPercent,
+                slowStorage,
+                migrationTransport,
+                migrationPlane,
+                migrationUnsafe,
+                Moves.NONE);
+    }
+
+    /**
+     * The migrations that no operator has to ask for.
+     *
+     * @param stableFor how long a host must be sound after a failure before its VMs return
+     */
+    public record Moves(ReturnVms returnVms, Duration stableFor, boolean migrateAtShutdown) {
+        public static final Moves NONE = new Moves(ReturnVms.NEVER, Duration.ofMinutes(10), false);
+    }
+
+    /** When VMs return to their hosts by themselves. */
+    public enum ReturnVms {
+        NEVER,
+        MAINTENANCE,
+        /** Also after a failure. */
+        ALWAYS
+    }
+
+    public RecoverySettings with(Moves chosen) {
+        return new RecoverySettings(
+                mode,
+                reserveMemoryMiB,
+                memoryCommitPercent,
+                slowStorage,
+                migrationTransport,
+                migrationPlane,
+                migrationUnsafe,
+                chosen);
+    }
+
     /** What the coordinator does in the cell. */
     public enum Mode {
         OFF,

@@ -121,6 +121,14 @@ final class Restarts {
     }
 
     private VmOutlook place(Pass pass, VmEntry entry, Attempt attempt) {
+        if (pass.poweredDown.contains(entry.at().host())) {
+            attempt.cancel(pass);
+            return outlook(
+                    entry,
+                    Phase.WAITING,
+                    RecoveryRefusal.CELL_POWERING_DOWN.code(),
+                    "most hosts have just been powered off; it restarts after 5 minutes, or when they boot");
+        }
         if (edits.holds(entry.vm(), pass.nowNs)) {
             attempt.cancel(pass);
             return outlook(

@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmOrigin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +12,19 @@ import org.jspecify.annotations.Nullable;
  * Catalog entries with their definitions, as agents store and exchange them.
  *
  * @param sync null from an older agent
+ * @param origins null if there are none
  */
 public record Bundle(
-        List<Vm> vms, List<Catalog.Policy> policies, List<Catalog.Drain> drains, Catalog.@Nullable Sync sync) {
+        List<Vm> vms,
+        List<Catalog.Policy> policies,
+        List<Catalog.Drain> drains,
+        Catalog.@Nullable Sync sync,
+        @Nullable List<VmOrigin> origins) {
+    public Bundle(
+            List<Vm> vms, List<Catalog.Policy> policies, List<Catalog.Drain> drains, Catalog.@Nullable Sync sync) {
+        this(vms, policies, drains, sync, null);
+    }
+
     /**
      * An entry and its definition.
      *
@@ -30,5 +41,9 @@ public record Bundle(
 
     public static Bundle of(Catalog.Sync sync) {
         return new Bundle(List.of(), List.of(), List.of(), sync);
+    }
+
+    public static Bundle of(VmOrigin origin) {
+        return new Bundle(List.of(), List.of(), List.of(), null, List.of(origin));
     }
 }

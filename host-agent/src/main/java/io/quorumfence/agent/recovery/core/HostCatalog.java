@@ -11,6 +11,7 @@ import io.quorumfence.model.recovery.Catalog.Sync;
 import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmOrigin;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +79,8 @@ public final class HostCatalog {
 
     public void merge(Bundle bundle) {
         bundle.vms().forEach(vm -> merge(vm.entry(), vm.definition()));
-        catalog.merge(new Catalog.Changes(List.of(), bundle.policies(), bundle.drains(), bundle.sync()));
+        catalog.merge(new Catalog.Changes(
+                List.of(), bundle.policies(), bundle.drains(), bundle.sync(), null, bundle.origins()));
     }
 
     /** Takes what needs no definition from a peer's feed. Returns the VMs to fetch before {@link #fetched}. */
@@ -87,7 +89,8 @@ public final class HostCatalog {
         changes.vms().stream()
                 .filter(entry -> entry.state() == VmEntry.State.STOPPED)
                 .forEach(entry -> merge(entry, null));
-        catalog.merge(new Catalog.Changes(List.of(), changes.policies(), changes.drains()));
+        catalog.merge(
+                new Catalog.Changes(List.of(), changes.policies(), changes.drains(), null, null, changes.origins()));
         Optional.ofNullable(changes.sync())
                 .ifPresent(sync -> catalog.merge(new Sync(sync.announced(), List.of(), sync.omitted())));
         return changes.vms().stream().filter(catalog::lacks).map(VmEntry::vm).toList();
@@ -138,6 +141,23 @@ public final class HostCatalog {
     /** Publishes the entry within its run, so a host with an old catalog cannot undo a later run. */
     void publishEdit(VmEntry entry, @Nullable Definition definition) {
         publish(entry.numbered(entry.run(), stamp(entry.vm())), definition);
+    }
+
+    /** Notes that recovery moves this run to the destination, or keeps it there after all. */
+    void noteMove(VmEntry entry, HostId destination, boolean hostShutsDown) {
+        VmOrigin.Cause cause = hostShutsDown || catalog.isDrained(entry.at().host())
+                ? VmOrigin.Cause.MAINTENANCE
+                : VmOrigin.Cause.FAILURE;
+        long newestRun = catalog.vm(entry.vm()).orElse(entry).run();
+        merge(Bundle.of(catalog.origin(entry).moved(entry, destination, cause, newestRun)));
+    }
+
+    /** A VM that somebody else has brought here returns nowhere, even if it is later moved back. */
+    void noteArrival(VmEntry entry) {
+        VmOrigin origin = catalog.origin(entry);
+        if (!origin.explains(entry.at())) {
+            merge(Bundle.of(origin.ended()));
+        }
     }
 
     /** Notes an end or the result of a try, without a new stamp, unless another run has begun since the given one. */

@@ -183,7 +183,7 @@ final class OwnerActs {
                 .map(Bundle.Vm::entry)
                 .ifPresent(
                         entry -> catalog.publishRun(entry.ended(State.STOPPED).described(entry.profile(), null), null));
-        catalog.merge(new Bundle(List.of(), edit.policies(), edit.drains(), null));
+        catalog.merge(new Bundle(List.of(), edit.policies(), edit.drains(), null, edit.origins()));
     }
 
     /** One order accepts one risk: a hold, or else an old replica. */

@@ -33,6 +33,7 @@ public final class RecoveryCore {
     private final StoredDefinitions stored;
     private final VmStarter starter;
     private final VmMover mover;
+    private final HostShutdown shutdown;
     private final HostChecks checks = new HostChecks();
     private final Guests guests;
     private final DiskGuard disks;
@@ -51,7 +52,8 @@ public final class RecoveryCore {
         stored = new StoredDefinitions(self, bootId, catalog, acts);
         disks = new DiskGuard(self, bootId, catalog, tracker, jobs);
         starter = new VmStarter(self, catalog, tracker, stored, acts, disks, jobs);
-        mover = new VmMover(catalog, tracker, jobs, checks);
+        shutdown = new HostShutdown(catalog, tracker, jobs);
+        mover = new VmMover(catalog, tracker, jobs, checks, shutdown);
         guests = new Guests(self, catalog, tracker, jobs);
     }
 
@@ -65,6 +67,10 @@ public final class RecoveryCore {
 
     public VmMover mover() {
         return mover;
+    }
+
+    public HostShutdown shutdown() {
+        return shutdown;
     }
 
     public HostChecks checks() {
@@ -262,6 +268,7 @@ public final class RecoveryCore {
                 catalog.entries().isDrained(self) ? shutOff : List.of(),
                 guests.vitals(checks.all(nowNs), nowNs),
                 hookEnforces,
-                List.of());
+                List.of(),
+                shutdown.polled(nowNs));
     }
 }

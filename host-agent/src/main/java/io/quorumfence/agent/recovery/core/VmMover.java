@@ -18,8 +18,10 @@ public final class VmMover {
     private final VmTracker tracker;
     private final Jobs jobs;
     private final HostChecks checks;
+    private final HostShutdown shutdown;
 
-    VmMover(HostCatalog catalog, VmTracker tracker, Jobs jobs, HostChecks checks) {
+    VmMover(HostCatalog catalog, VmTracker tracker, Jobs jobs, HostChecks checks, HostShutdown shutdown) {
+        this.shutdown = shutdown;
         this.checks = checks;
         this.catalog = catalog;
         this.tracker = tracker;
@@ -35,6 +37,9 @@ public final class VmMover {
         if (here(order).isEmpty()) {
             return new Receipt(false, "the VM does not run here");
         }
+        if (shutdown.isProceeding()) {
+            return new Receipt(false, "this host is shutting its guests down");
+        }
         if (tracker.isRestoring(order.vm())
                 || jobs.resetting.contains(order.vm())
                 || jobs.migrating.size() >= JOBS_MAX
@@ -44,9 +49,10 @@ public final class VmMover {
         return Receipt.ACCEPTED;
     }
 
-    /** Publishes the VM's extras for the destination. */
+    /** Publishes the VM's origin, and its extras for the destination. */
     public void send(Migrate order) {
         here(order).ifPresent(known -> {
+            catalog.noteMove(known.entry(), order.destination(), shutdown.hasBegun());
             Definition definition = known.definition();
             if (definition != null && !definition.extrasOrNone().sent().equals(definition.extrasOrNone())) {
                 catalog.publishEdit(
@@ -75,6 +81,10 @@ public final class VmMover {
         if (failure.isEmpty()) {
             catalog.find(order.vm())
                     .ifPresent(known -> checks.left(known.entry().profile().needs(), nowNs));
+        } else {
+            here(order)
+                    .map(Bundle.Vm::entry)
+                    .ifPresent(entry -> catalog.noteMove(entry, entry.at().host(), shutdown.hasBegun()));
         }
         jobs.ended(order.vm(), nowNs);
     }

@@ -111,6 +111,7 @@ final class VmTracker {
                                                 && !entry.profile().resumes()),
                                 machine == null ? null : machine.on(self)),
                 definition.with(definition.extrasOrNone().sent()));
+        catalog.noteMove(entry, self, catalog.entries().origin(entry).leavesForMaintenance(entry));
     }
 
     /** The half-received qemu would keep the VM from restarting until libvirt's keepalive ends it. */
@@ -158,6 +159,7 @@ final class VmTracker {
                     ? VmEntry.first(vm, at, profile)
                     : known.entry().started(at, profile);
             catalog.publishRun(next.described(profile, machine), definition);
+            catalog.noteArrival(next);
             return;
         }
         VmEntry entry = known.entry();

@@ -1,0 +1,179 @@
+package io.quorumfence.coordinator.core.recovery;
+
+import io.quorumfence.coordinator.core.recovery.RecoverySettings.ReturnVms;
+import io.quorumfence.coordinator.core.recovery.ReturnOutlook.State;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.recovery.Port;
+import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmOrigin;
+import io.quorumfence.model.recovery.VmOrigin.Home;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Migrates VMs back to the hosts that they have left. A VM that cannot return is no problem of the cell. */
+final class Returns {
+    /** A host that has just booted may report before its libvirt accepts migrations. */
+    private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private record Sound(@Nullable UUID bootId, long sinceNs) {}
+
+    private final Drains drains;
+    private final FixedPortsFirst ports = new FixedPortsFirst(VmFailure.Kind.MIGRATION);
+    private final Map<HostId, Sound> sound = new HashMap<>();
+    private final Map<HostId, Long> troubledNs = new HashMap<>();
+    private final Map<HostId, Integer> arriving = new HashMap<>();
+    private List<ReturnOutlook> outlooks = List.of();
+
+    Returns(Drains drains) {
+        this.drains = drains;
+    }
+
+    List<ReturnOutlook> outlooks() {
+        return outlooks;
+    }
+
+    void step(Pass pass) {
+        pass.facts.hosts().forEach((id, host) -> observe(pass, id, host));
+        arriving.clear();
+        pass.outlooks.values().stream()
+                .flatMap(vm -> Stream.ofNullable(vm.destination()))
+                .forEach(host -> arriving.merge(host, 1, Integer::sum));
+        List<VmEntry> away = pass.catalog.origins().stream()
+                .flatMap(origin -> pass.catalog.vm(origin.vm()).stream())
+                // The source reports the end of a migration before the destination reports the VM.
+                .filter(entry -> entry.state() != VmEntry.State.STOPPED || drains.hasJustMoved(entry.vm()))
+                .filter(entry -> !homes(pass, entry).isEmpty())
+                .toList();
+        ports.observe(away.stream()
+                .filter(entry -> !Port.fixed(entry).isEmpty())
+                .filter(entry -> homes(pass, entry).stream()
+                        .anyMatch(home -> whyNotDue(pass, home)
+                                .or(() -> obstacle(pass, entry, home))
+                                .isEmpty()))
+                .toList());
+        List<ReturnOutlook> next = new ArrayList<>();
+        away.forEach(entry -> homes(pass, entry).forEach(home -> next.add(plan(pass, entry, home))));
+        outlooks = List.copyOf(next);
+    }
+
+    private void observe(Pass pass, HostId id, CellFacts.Host host) {
+        if (host.health() == CellFacts.Health.FIT && !host.lacksStorage() && pass.reports.containsKey(id)) {
+            sound.merge(
+                    id,
+                    new Sound(host.bootId(), pass.nowNs),
+                    (old, now) -> Objects.equals(old.bootId, now.bootId) ? old : now);
+        } else {
+            sound.remove(id);
+        }
+        if (!host.lostDisks().isEmpty() || !pass.placer.vitals(id).isUntroubled()) {
+            troubledNs.put(id, pass.nowNs);
+        }
+    }
+
+    private static List<Home> homes(Pass pass, VmEntry entry) {
+        return pass.catalog.origin(entry).awayFrom(entry).stream()
+                .filter(home -> pass.facts.hosts().containsKey(home.host())
+                        && !pass.facts.removed().contains(home.host()))
+                .toList();
+    }
+
+    private ReturnOutlook plan(Pass pass, VmEntry entry, Home home) {
+        Optional<String> notDue = whyNotDue(pass, home);
+        if (notDue.isPresent()) {
+            return new ReturnOutlook(entry, home.host(), State.STAYS, notDue.get());
+        }
+        VmOutlook shown = pass.outlooks.get(entry.vm());
+        if (entry.state() == VmEntry.State.STOPPED || (shown != null && shown.phase() == VmOutlook.Phase.MIGRATING)) {
+            return new ReturnOutlook(entry, home.host(), State.RETURNING, "it is migrating");
+        }
+        return obstacle(pass, entry, home)
+                .map(why -> new ReturnOutlook(entry, home.host(), State.BLOCKED, why))
+                .orElseGet(
+                        () -> new ReturnOutlook(entry, home.host(), State.RETURNING, move(pass, entry, home.host())));
+    }
+
+    private Optional<String> whyNotDue(Pass pass, Home home) {
+        RecoverySettings.Moves moves = pass.settings.moves();
+        boolean isWanted = switch (home.cause()) {
+            case REQUESTED -> true;
+            case MAINTENANCE -> moves.returnVms() != ReturnVms.NEVER;
+            case FAILURE -> moves.returnVms() == ReturnVms.ALWAYS;
+            case DECLINED -> false;
+        };
+        if (pass.catalog.isDrained(home.host())) {
+            return Optional.of(home.host() + " is drained");
+        }
+        if (!isWanted) {
+            return Optional.of("qf host return " + home.host() + " brings it back");
+        }
+        return home.cause() == VmOrigin.Cause.FAILURE
+                        && stableNs(pass, home.host()) < moves.stableFor().toNanos()
+                ? Optional.of("it returns once " + home.host() + " has been stable for "
+                        + Phrases.roughly(moves.stableFor().toMillis()))
+                : Optional.empty();
+    }
+
+    private static Optional<String> obstacle(Pass pass, VmEntry entry, Home home) {
+        return immobility(pass, entry)
+                .or(() -> pass.placer
+                        .objection(entry, VmFailure.Kind.MIGRATION, home.host(), true)
+                        .map(why -> worded(entry, home.host(), why)));
+    }
+
+    /** Why no migration of the VM should begin that could as well wait. */
+    static Optional<String> immobility(Pass pass, VmEntry entry) {
+        HostId source = entry.at().host();
+        if (!pass.runs(entry)) {
+            return Optional.of("it does not run");
+        }
+        if (pass.facts.onHold()) {
+            return Optional.of("the cell is on hold");
+        }
+        return pass.facts.mayBeDown(entry) || !pass.reports.containsKey(source)
+                ? Optional.of("the agent of " + source + " does not answer")
+                : Optional.empty();
+    }
+
+    /** An objection completes "the host ...", unless it is libvirt's error. */
+    private static String worded(VmEntry entry, HostId host, String objection) {
+        return entry.failures().stream().anyMatch(failure -> failure.reason().equals(objection))
+                ? "its migration to " + host + " failed: " + objection
+                : host + " " + objection;
+    }
+
+    /** Orders the migration if it is the VM's turn, and says what happens. */
+    private String move(Pass pass, VmEntry entry, HostId home) {
+        if (soundNs(pass, home) < SETTLE_NS) {
+            return home + " has only just become ready";
+        }
+        if (arriving.getOrDefault(home, 0) >= Drains.AT_ONCE) {
+            return "other VMs are on their way to " + home;
+        }
+        Optional<String> wait = ports.objection(pass, entry, home)
+                .or(() -> drains.move(pass, entry, Optional.of(home)).map(VmOutlook::detail));
+        if (wait.isEmpty()) {
+            arriving.merge(home, 1, Integer::sum);
+        }
+        return wait.orElse("it is migrating");
+    }
+
+    private long soundNs(Pass pass, HostId host) {
+        Sound since = sound.get(host);
+        return since == null ? 0 : pass.nowNs - since.sinceNs;
+    }
+
+    private long stableNs(Pass pass, HostId host) {
+        Long lastNs = troubledNs.get(host);
+        return Math.min(soundNs(pass, host), lastNs == null ? Long.MAX_VALUE : pass.nowNs - lastNs);
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorumfence.model.recovery;
+
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The hosts that recovery has moved a VM away from. It is apart from the VM's entry, so that an older agent cannot drop
+ * it and a survivor that has missed it holds no VM. It applies only while the VM is where recovery has put it.
+ *
+ * @param from the run that recovery last moved, or is moving
+ * @param to the destination of that move
+ * @param homes the earliest first
+ */
+public record VmOrigin(VmId vm, long revision, VmEntry.Location from, HostId to, List<Home> homes) {
+    static final Comparator<VmOrigin> ORDER =
+            Comparator.comparingLong(VmOrigin::revision).thenComparing(origin -> origin.homes.isEmpty());
+
+    /** Of concurrent changes, a move outranks a new cause, and an owner's choice outranks both. */
+    private static final int MOVE_STEP = 16;
+
+    private static final int OWNER_STEP = 256;
+
+    /** A host that the VM may return to. */
+    public record Home(HostId host, Cause cause) {}
+
+    /** Why the VM left a host, or what an operator has decided since. */
+    public enum Cause {
+        FAILURE,
+        MAINTENANCE,
+        /** An operator wants the VM there. */
+        REQUESTED,
+        /** The maintenance has ended without a return. */
+        DECLINED
+    }
+
+    public VmOrigin {
+        homes = List.copyOf(homes);
+    }
+
+    /** Of a VM that recovery has never moved. */
+    static VmOrigin none(VmEntry entry) {
+        return new VmOrigin(entry.vm(), 0, entry.at(), entry.at().host(), List.of());
+    }
+
+    /** Whether a VM that runs there has not been moved by anybody else. */
+    public boolean explains(VmEntry.Location at) {
+        return at.equals(from) || at.host().equals(to);
+    }
+
+    /** The hosts that the VM is away from. Its return to one ends the claims of the later ones. */
+    public List<Home> awayFrom(VmEntry entry) {
+        return explains(entry.at())
+                ? homes.stream()
+                        .takeWhile(home -> !home.host().equals(entry.at().host()))
+                        .toList()
+                : List.of();
+    }
+
+    /** Whether the VM's host has said that this run leaves it for maintenance. */
+    public boolean leavesForMaintenance(VmEntry entry) {
+        return from.equals(entry.at()) && homes.contains(new Home(from.host(), Cause.MAINTENANCE));
+    }
+
+    /**
+     * After recovery has begun to move this run.
+     *
+     * @param newestRun the stamp of the VM's newest run, which orders the changes of hosts that missed each other's
+     */
+    public VmOrigin moved(VmEntry entry, HostId destination, Cause cause, long newestRun) {
+        List<Home> next = new ArrayList<>(awayFrom(entry));
+        next.add(new Home(entry.at().host(), cause));
+        return new VmOrigin(vm, Math.max(revision, newestRun) + MOVE_STEP, entry.at(), destination, next);
+    }
+
+    /** After the owner has chosen the VM's host, which may be the one that runs it. */
+    public VmOrigin assigned(VmEntry entry, HostId host) {
+        return new VmOrigin(
+                vm,
+                Math.max(revision, entry.run()) + OWNER_STEP,
+                entry.at(),
+                entry.at().host(),
+                List.of(new Home(host, Cause.REQUESTED)));
+    }
+
+    public VmOrigin withCause(HostId host, Cause cause) {
+        return new VmOrigin(
+                vm,
+                revision + 1,
+                from,
+                to,
+                homes.stream()
+                        .map(home -> home.host().equals(host) ? new Home(host, cause) : home)
+                        .toList());
+    }
+
+    /** Keeps the revision, so that it cannot undo a later move which this host has not heard of yet. */
+    public VmOrigin ended() {
+        return new VmOrigin(vm, revision, from, to, List.of());
+    }
+}
