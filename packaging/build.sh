@@ -106,7 +106,7 @@ natives() { # DIRECTORY
 agent() {
   begin quorumfence-agent
   program host-agent
-  units agent keeper stand-in classes joined down
+  units agent keeper stand-in classes joined down drain
   mkdir -p "$root/usr/libexec/quorumfence" "$root/usr/bin" "$root/usr/sbin" \
     "$root/usr/share/doc/$package/examples" "$root/etc/libvirt/hooks/qemu.d"
   natives "$root/usr/libexec/quorumfence"
@@ -119,7 +119,7 @@ agent() {
   (cd "$work" && jar xf "$root"/usr/share/quorumfence/host-agent/lib/jna-[0-9]*.jar "$unpacked")
   mv "$work/$unpacked" "$root/usr/libexec/quorumfence"
   install -D "$here/agent/sleep.conf" "$root/usr/lib/systemd/sleep.conf.d/quorumfence.conf"
-  cp "$here"/bin/qf-{down,java,joined,migration} "$root/usr/libexec/quorumfence"
+  cp "$here"/bin/qf-{down,drain,java,joined,migration} "$root/usr/libexec/quorumfence"
   cp "$here/bin/qf-agent" "$root/usr/bin"
   cp "$home/conf/agent.yaml" "$home/conf/prometheus/alerts.yaml" "$root/usr/share/doc/$package/examples"
   manual qf-agent 8 "the host agent of Quorumfence, by hand" host-agent io.quorumfence.agent.app.AgentMain

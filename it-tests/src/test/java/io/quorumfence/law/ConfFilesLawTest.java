@@ -70,6 +70,7 @@ class ConfFilesLawTest {
                             "systemd/quorumfence-classes.service",
                             "systemd/quorumfence-coordinator.service",
                             "systemd/quorumfence-down.service",
+                            "systemd/quorumfence-drain.service",
                             "systemd/quorumfence-joined.service",
                             "systemd/quorumfence-keeper.service",
                             "systemd/quorumfence-stand-in.service");

@@ -103,11 +103,12 @@ class OperationFilesLawTest {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")), "skipped: no systemd-analyze here");
         Path programs = SourceTree.root().resolve("host-agent/target/native");
         List<Path> units = new ArrayList<>();
-        for (String name : List.of("agent", "classes", "coordinator", "down", "joined", "keeper", "stand-in")) {
+        for (String name :
+                List.of("agent", "classes", "coordinator", "down", "drain", "joined", "keeper", "stand-in")) {
             // Of the package's directories there is none here; the programs are the ones that were just built.
             String text = unit(name)
                     .replaceAll(
-                            "/usr/libexec/quorumfence/(qf-down|qf-joined)",
+                            "/usr/libexec/quorumfence/(qf-down|qf-drain|qf-joined)",
                             SourceTree.root().resolve("packaging/bin") + "/$1")
                     .replaceAll(
                             "/usr/libexec/quorumfence/qf-(coordinator-)?java",

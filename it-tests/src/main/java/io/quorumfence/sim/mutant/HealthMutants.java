@@ -43,7 +43,7 @@ final class HealthMutants {
                 planner(
                                 "degraded-host-restarts-nothing",
                                 "Placer",
-                                ".or(() -> crowded(entry, host))",
+                                ".or(() -> crowded(entry, host, isOwn))",
                                 ".or(() -> vitals(host).newFault(entry, new HostVitals(null)))")
                         .shownBy("uplinks-down"),
                 planner("drain-ignores-faults", "HostVitals", "!source.grade(check.subject()).isFaulty()", "false")

@@ -40,6 +40,7 @@ public final class Mutants {
                         StorageChangeMutants.all(),
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
+                        ReturnMutants.all(),
                         DirectPermitMutants.all(),
                         DefinitionMutants.all(),
                         SecondWriterMutants.all(),

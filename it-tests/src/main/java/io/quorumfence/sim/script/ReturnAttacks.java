@@ -10,6 +10,7 @@ import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.sim.world.SimCell;
+import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimMove;
 import io.quorumfence.sim.world.SimOwners;
 import io.quorumfence.sim.world.SimPlanner;
@@ -175,7 +176,7 @@ final class ReturnAttacks {
 
     private void off() {
         recovery.shutDown(cell.h(1), false, BOOT_NS);
-        cell.within(2_000, () -> !cell.h(1).vms.isRunning(VM), "the shutdown waits");
+        cell.within(2_000, recovery.draining::isEmpty, "the shutdown waits");
         cell.mustHaveStarted(1, 2 * MOVE_MS);
         mustHaveMigrated(0);
     }
@@ -194,7 +195,7 @@ final class ReturnAttacks {
     private void unanswered() {
         coordinator.kill();
         recovery.shutDown(cell.h(1), false, 2 * BOOT_NS);
-        cell.within(12_000, () -> !cell.h(1).vms.isRunning(VM), "the shutdown waits");
+        cell.within(12_000, recovery.draining::isEmpty, "the shutdown waits");
         restartCoordinator();
         cell.mustHaveStarted(1, MOVE_MS);
         mustAllBeHome();

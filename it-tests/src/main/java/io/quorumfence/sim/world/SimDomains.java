@@ -26,6 +26,9 @@ public final class SimDomains implements VmEvents {
 
     /** The run that began with a migration. */
     final Map<VmId, Long> migratedRuns = new HashMap<>();
+    /** VMs whose last run here ended with a migration. */
+    final Set<VmId> movedAway = new TreeSet<>();
+
     /** VMs that leave this host without their stored definition, as with a plain virsh migrate --live. */
     public final Set<VmId> leavesDefinition = new TreeSet<>();
 
@@ -163,6 +166,7 @@ public final class SimDomains implements VmEvents {
     @Override
     public void migrated(VmId vm, SimHost to) {
         SimDomains there = recovery.domains(to);
+        movedAway.add(vm);
         if (!leavesDefinition.remove(vm)) {
             stored(vm).ifPresent(spec -> there.stored.put(vm, spec));
             undefine(vm);
@@ -172,6 +176,7 @@ public final class SimDomains implements VmEvents {
     }
 
     private void runs(VmSpec spec) {
+        movedAway.remove(spec.vm());
         live.put(spec.vm(), spec);
         recovery.history.add(Kind.RUN, host, spec, recovery.owners.whileItRuns(host, spec.vm()));
     }

@@ -40,7 +40,7 @@ public final class SimRecovery {
     public int migrations;
 
     /** Hosts whose shutdown waits for their agent. */
-    final Set<HostId> draining = new HashSet<>();
+    public final Set<HostId> draining = new HashSet<>();
 
     final SimImages images = new SimImages();
     final SimMarks marks = new SimMarks(this);

@@ -62,7 +62,7 @@ final class SimScans {
         });
         core.expected().keySet().stream()
                 .filter(vm -> !active.containsKey(vm))
-                .forEach(vm -> ended.put(vm, ending(host.vms.endOf(vm))));
+                .forEach(vm -> ended.put(vm, ending(vm, host.vms.endOf(vm))));
         return new Scan(host.nowNs(), cell, active, stored, described, ended);
     }
 
@@ -115,10 +115,13 @@ final class SimScans {
                 .toList();
     }
 
-    private Scan.Ending ending(VmEntry.State how) {
+    private Scan.Ending ending(VmId vm, VmEntry.State how) {
         boolean isLost = how == VmEntry.State.LOST;
         boolean shutsDown = isLost && host.tmpfs.isShuttingDown;
         Hypervisor.End end = how == VmEntry.State.CRASHED ? Hypervisor.End.CRASHED : Hypervisor.End.STOPPED;
+        if (how == VmEntry.State.STOPPED && domains.movedAway.contains(vm)) {
+            end = Hypervisor.End.MOVED;
+        }
         return new Scan.Ending(
                 Optional.of(end).filter(any -> how != VmEntry.State.VANISHED), isLost && !shutsDown, shutsDown);
     }

@@ -199,7 +199,7 @@ public final class SimVms {
         begin(vm);
     }
 
-    boolean isArriving(VmId vm) {
+    public boolean isArriving(VmId vm) {
         return arriving.containsKey(vm);
     }
 

@@ -39,6 +39,7 @@ public record VmEntry(
             .thenComparingLong(VmEntry::edit)
             .thenComparing(entry -> entry.machine != null);
 
+    private static final long UNKNOWN_DOMAIN = -1;
     private static final int REASON_MAX = 1_000;
 
     public VmEntry {
@@ -82,6 +83,25 @@ public record VmEntry(
 
     public VmEntry started(Location now, VmProfile described) {
         return new VmEntry(vm, run + 1, 0, now, State.RUNNING, described, crashes, List.of());
+    }
+
+    /** What the source of a migration knows of the next run. The destination's own stamp is always higher. */
+    public VmEntry handedOver(HostId destination, UUID bootId) {
+        return new VmEntry(
+                vm,
+                run + 1,
+                edit,
+                new Location(destination, bootId, UNKNOWN_DOMAIN),
+                State.RUNNING,
+                profile,
+                crashes,
+                List.of(),
+                machine);
+    }
+
+    /** Whether the VM has migrated, and its destination has not described it yet. */
+    public boolean awaitsDestination() {
+        return at.domainId() == UNKNOWN_DOMAIN;
     }
 
     public VmEntry redefined(VmProfile described) {

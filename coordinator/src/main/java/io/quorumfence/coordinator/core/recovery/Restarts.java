@@ -121,21 +121,10 @@ final class Restarts {
     }
 
     private VmOutlook place(Pass pass, VmEntry entry, Attempt attempt) {
-        if (pass.poweredDown.contains(entry.at().host())) {
+        Optional<VmOutlook> paused = pause(pass, entry);
+        if (paused.isPresent()) {
             attempt.cancel(pass);
-            return outlook(
-                    entry,
-                    Phase.WAITING,
-                    RecoveryRefusal.CELL_POWERING_DOWN.code(),
-                    "most hosts have just been powered off; it restarts after 5 minutes, or when they boot");
-        }
-        if (edits.holds(entry.vm(), pass.nowNs)) {
-            attempt.cancel(pass);
-            return outlook(
-                    entry,
-                    Phase.WAITING,
-                    RecoveryRefusal.JUST_EDITED.code(),
-                    "its definition has just changed, and may change again");
+            return paused.get();
         }
         Optional<HostId> chosen = attempt.pendingDestination()
                 .filter(host ->
@@ -180,6 +169,24 @@ final class Restarts {
             ask(pass, entry, attempt, destination);
         }
         return outlook(entry, Phase.WAITING, attempt.code, attempt.detail).to(destination);
+    }
+
+    private Optional<VmOutlook> pause(Pass pass, VmEntry entry) {
+        if (pass.poweredDown.contains(entry.at().host())) {
+            return Optional.of(outlook(
+                    entry,
+                    Phase.WAITING,
+                    RecoveryRefusal.CELL_POWERING_DOWN.code(),
+                    "most hosts have just been powered off; it restarts after 5 minutes, or when they boot"));
+        }
+        if (edits.holds(entry.vm(), pass.nowNs)) {
+            return Optional.of(outlook(
+                    entry,
+                    Phase.WAITING,
+                    RecoveryRefusal.JUST_EDITED.code(),
+                    "its definition has just changed, and may change again"));
+        }
+        return Optional.empty();
     }
 
     /** Requests that wait for a proof would all be granted at once, so on slow storage only one does. */

@@ -50,7 +50,7 @@ final class Returns {
                 .forEach(host -> arriving.merge(host, 1, Integer::sum));
         List<VmEntry> away = pass.catalog.origins().stream()
                 .flatMap(origin -> pass.catalog.vm(origin.vm()).stream())
-                // The source reports the end of a migration before the destination reports the VM.
+                // An older source reports the end of a migration before the destination reports the VM.
                 .filter(entry -> entry.state() != VmEntry.State.STOPPED || drains.hasJustMoved(entry.vm()))
                 .filter(entry -> !homes(pass, entry).isEmpty())
                 .toList();

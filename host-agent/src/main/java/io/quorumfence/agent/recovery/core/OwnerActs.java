@@ -149,6 +149,7 @@ final class OwnerActs {
     void undefined(VmId vm, boolean inThisBoot, List<HostAction> out) {
         catalog.find(vm)
                 .filter(known -> known.entry().home().equals(self)
+                        && !known.entry().awaitsDestination()
                         && known.entry().state() != State.STOPPED
                         && known.definition() != null
                         && !known.definition().persistent().isEmpty())

@@ -66,6 +66,11 @@ public record Scan(
                     .isPresent();
         }
 
+        Optional<UUID> bootOf(HostId host) {
+            return record.flatMap(known -> known.host(host))
+                    .map(entry -> entry.incarnation().bootId());
+        }
+
         boolean ignores(VmId vm) {
             return record.filter(known -> known.ignores(vm)).isPresent();
         }

@@ -53,6 +53,7 @@ public final class VmMover {
     public void send(Migrate order) {
         here(order).ifPresent(known -> {
             catalog.noteMove(known.entry(), order.destination(), shutdown.hasBegun());
+            tracker.leaves(order.vm(), order.destination());
             Definition definition = known.definition();
             if (definition != null && !definition.extrasOrNone().sent().equals(definition.extrasOrNone())) {
                 catalog.publishEdit(
@@ -82,6 +83,7 @@ public final class VmMover {
             catalog.find(order.vm())
                     .ifPresent(known -> checks.left(known.entry().profile().needs(), nowNs));
         } else {
+            tracker.stays(order.vm());
             here(order)
                     .map(Bundle.Vm::entry)
                     .ifPresent(entry -> catalog.noteMove(entry, entry.at().host(), shutdown.hasBegun()));

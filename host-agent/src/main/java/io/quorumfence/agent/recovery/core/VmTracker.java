@@ -38,6 +38,9 @@ final class VmTracker {
     /** The VMs that this process has started, until their extras are applied. */
     private final Set<VmId> restarted = new HashSet<>();
 
+    /** Where recovery is migrating VMs to, or has migrated them, until their end here is published. */
+    private final Map<VmId, HostId> destinations = new HashMap<>();
+
     VmTracker(HostId self, UUID bootId, HostCatalog catalog) {
         this.self = self;
         this.bootId = bootId;
@@ -88,6 +91,14 @@ final class VmTracker {
         runningSinceNs.put(vm, nowNs);
     }
 
+    void leaves(VmId vm, HostId destination) {
+        destinations.put(vm, destination);
+    }
+
+    void stays(VmId vm) {
+        destinations.remove(vm);
+    }
+
     boolean wasRestarted(VmId vm) {
         return restarted.contains(vm);
     }
@@ -103,6 +114,7 @@ final class VmTracker {
         runningSinceNs.put(entry.vm(), nowNs);
         restoredNs.remove(entry.vm());
         restarted.add(entry.vm());
+        stays(entry.vm());
         catalog.publishRun(
                 entry.started(new Location(self, bootId, id), entry.profile())
                         .described(
@@ -160,6 +172,7 @@ final class VmTracker {
                     : known.entry().started(at, profile);
             catalog.publishRun(next.described(profile, machine), definition);
             catalog.noteArrival(next);
+            stays(vm);
             return;
         }
         VmEntry entry = known.entry();
@@ -206,6 +219,9 @@ final class VmTracker {
         catalog.find(vm).filter(known -> runsHere(known.entry())).ifPresent(known -> {
             VmEntry entry = known.entry().ended(state);
             Scan.Ending ending = scan.ended().getOrDefault(vm, new Scan.Ending(Optional.empty(), false, false));
+            if (ending.end().equals(Optional.of(Hypervisor.End.MOVED)) && handOver(scan, known.entry())) {
+                return;
+            }
             if (state == State.LOST && isSavedWithHost(scan, vm)) {
                 entry = entry.redefined(entry.profile().saved());
             } else if (state == State.LOST
@@ -225,5 +241,15 @@ final class VmTracker {
                 catalog.publishEdit(entry, known.definition());
             }
         });
+    }
+
+    /** If the VM counted as stopped, nobody would restart it should its destination fail before publishing it. */
+    private boolean handOver(Scan scan, VmEntry entry) {
+        Hypervisor.Stored stored = scan.stored().get(entry.vm());
+        Optional<VmEntry> next = Optional.ofNullable(destinations.remove(entry.vm()))
+                .filter(any -> stored == null || !stored.saved())
+                .flatMap(host -> scan.cell().bootOf(host).map(boot -> entry.handedOver(host, boot)));
+        next.ifPresent(moved -> catalog.count(entry, current -> moved));
+        return next.isPresent();
     }
 }
