@@ -130,7 +130,7 @@ agent() {
 coordinator() {
   begin quorumfence-coordinator
   program coordinator
-  units coordinator
+  units coordinator reboot
   mkdir -p "$root/usr/bin" "$root/usr/share/doc/$package/examples"
   install -D "$here/bin/qf-java" "$root/usr/libexec/quorumfence/qf-coordinator-java"
   cp "$here/bin/qf" "$root/usr/bin"

@@ -22,6 +22,8 @@ prepare() {
     printf '%s=%q\n' ID "${LAB##*/}" CGROUP "$cgroups/qflab-${LAB##*/}" ROOT "$root" SCRIPTS "$SCRIPTS" \
         NATIVE "${SCRIPTS%/src/main/lab}/target/native" >"$LAB/lab.env"
     ssh-keygen -q -t ed25519 -N '' -f "$LAB/operator"
+    as --32 -o "$LAB/guest.o" "$SCRIPTS/counter-guest.s"
+    ld -m elf_i386 -Ttext 0x7c00 --oformat binary -o "$LAB/shared/guest.bin" "$LAB/guest.o"
     for index in 1 2 3 4; do
         mkdir -p "$LAB/boxes/kvm$index/ctl"
         printf '%s\n' INDEX=$index INIT=systemd-init.sh WATCHDOG_MS=10000 WATCHDOG_ACTION=off \
@@ -38,8 +40,6 @@ kernels() {
     mkdir -p "$LAB/shared/modules" "$LAB/boxes/nas/ctl"
     cp "$LAB"/operator* "$LAB/shared"
     cp "$SCRIPTS/systemd-first-boot.sh" "$LAB/shared/first-boot.sh"
-    as --32 -o "$LAB/guest.o" "$SCRIPTS/counter-guest.s"
-    ld -m elf_i386 -Ttext 0x7c00 --oformat binary -o "$LAB/shared/guest.bin" "$LAB/guest.o"
     for index in 0 1 2 3; do
         printf '%s\n' INDEX=$index INIT=systemd-kernel.sh WATCHDOG_MS=0 >"$LAB/boxes/${names[index]}/box.env"
     done

@@ -2,10 +2,8 @@ package io.quorumfence.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -24,22 +22,19 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Nightly
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class InstallGuideTest {
-    private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n# on (every host|kvm1)[^\n]*\n(.*?)```");
     private static final Pattern RECIPE = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final Pattern EXAMPLE_VM = Pattern.compile("6b1f6b0e-[0-9a-f-]{27}");
 
     private static SystemdCell cell;
     private static Map<String, Long> vms;
 
-    private record Block(boolean everywhere, String script) {}
-
     @BeforeAll
     static void followTheGuide() throws IOException {
-        List<Block> guide = blocks("docs/install.md");
+        List<Guide.Block> guide = Guide.blocks("docs/install.md", "");
         assertThat(guide).filteredOn(block -> block.script().startsWith("qf ")).hasSizeGreaterThanOrEqualTo(3);
         cell = SystemdCell.bare("install-guide");
         vms = cell.qemuPids();
-        follow(guide);
+        Guide.follow(guide, cell);
     }
 
     @AfterAll
@@ -108,7 +103,7 @@ class InstallGuideTest {
         second.powerOn();
         second.install(SystemdCell.CURRENT);
         first.run("ssh-keygen -R kvm2");
-        follow(blocks("docs/operations/reinstall.md"));
+        Guide.follow(Guide.blocks("docs/operations/reinstall.md", ""), cell);
         assertThat(first.run("qf doctor /root/cell.yaml || [ $? = 1 ]")).contains("equal on the 3 hosts");
         second.await("qf status && qf hook status");
         assertThat(cell.qemuPids()).isEqualTo(others);
@@ -120,7 +115,7 @@ class InstallGuideTest {
     void aHostWithoutAgentAndStandInIsFencedOverSsh() throws IOException {
         cell.host(2).define("vm3");
         cell.host(3).run("systemctl stop quorumfence-stand-in quorumfence-agent");
-        Matcher recipe = RECIPE.matcher(page("docs/integrations/README.md"));
+        Matcher recipe = RECIPE.matcher(Guide.page("docs/integrations/README.md"));
         assertThat(recipe.find()).isTrue();
         String call = EXAMPLE_VM
                 .matcher(recipe.group(1))
@@ -131,28 +126,5 @@ class InstallGuideTest {
                 .containsKey("kvm2/vm3")
                 .doesNotContainKey("kvm3/vm3")
                 .containsEntry("kvm1/vm1", vms.get("kvm1/vm1"));
-    }
-
-    private static void follow(List<Block> blocks) {
-        for (Block block : blocks) {
-            for (SystemdHost host : block.everywhere() ? cell.hosts() : List.of(cell.host(1))) {
-                host.run(block.script());
-                if (block.script().contains("systemctl restart")) {
-                    host.run("qf-agent cell await");
-                    cell.awaitHealthy();
-                }
-            }
-        }
-    }
-
-    private static List<Block> blocks(String path) throws IOException {
-        return BLOCK.matcher(page(path).replace("\nstorages: ", "\n" + SystemdCell.AGENT + "storages: "))
-                .results()
-                .map(found -> new Block(found.group(1).equals("every host"), found.group(2)))
-                .toList();
-    }
-
-    private static String page(String path) throws IOException {
-        return Files.readString(Checkout.find().home().resolve(path));
     }
 }

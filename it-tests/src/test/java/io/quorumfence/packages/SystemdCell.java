@@ -80,13 +80,18 @@ final class SystemdCell implements AutoCloseable {
      * first run saves that cell, and later runs boot it and install the current packages, which is much quicker.
      */
     static SystemdCell enforcing(String name, int storages) {
+        return madeBy(name, String.valueOf(storages), cell -> cell.setUp(CURRENT, cellFile(3, storages)));
+    }
+
+    /** The same with another set-up of the bare hosts, which is saved as this kind. */
+    static SystemdCell madeBy(String name, String kind, Consumer<SystemdCell> setUp) {
         String reuse = System.getProperty("qf.systemd.reuse", "");
-        Path saved = BASE.resolve("saved-" + reuse + "-" + storages);
+        Path saved = BASE.resolve("saved-" + reuse + "-" + kind);
         if (Files.exists(saved)) {
             return new SystemdCell(name).closedOnFailure(cell -> cell.restore(saved));
         }
         return bare(name).closedOnFailure(cell -> {
-            cell.setUp(CURRENT, cellFile(3, storages));
+            setUp.accept(cell);
             if (!reuse.isEmpty()) {
                 script("systemd-host.sh", "save", cell.lab, saved).check("cannot save the cell");
             }

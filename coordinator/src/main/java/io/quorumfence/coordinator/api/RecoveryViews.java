@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The public form of recovery's state. Coordinators never hold a VM's definition, so none can appear here. */
-final class RecoveryViews {
+public final class RecoveryViews {
     private RecoveryViews() {}
 
     static Recovery.CellRecovery cell(CellView view, @Nullable RecoveryLoop loop) {
@@ -27,7 +27,12 @@ final class RecoveryViews {
         if (loop == null) {
             return new Recovery.CellRecovery(cell, "off", true, List.of(), List.of());
         }
-        Planner planner = loop.planner();
+        return cell(view, loop.planner(), loop.outlooks());
+    }
+
+    /** Pure. */
+    public static Recovery.CellRecovery cell(CellView view, Planner planner, List<VmOutlook> outlooks) {
+        String cell = view.state().cell().value();
         Set<String> away = view.hosts().stream()
                 .filter(host -> view.assessment(host).state() == HostState.AGENT_AWAY)
                 .map(HostId::value)
@@ -45,7 +50,7 @@ final class RecoveryViews {
                                 drain.why(),
                                 planner.shutOff(drain.host()).orElse(null)))
                         .toList(),
-                PlannedVms.of(loop.outlooks(), planner.catalog()).stream()
+                PlannedVms.of(outlooks, planner.catalog()).stream()
                         .map(vm -> byEvidence(vm, away))
                         .toList(),
                 planner.returns().stream().map(RecoveryViews::away).toList());

@@ -34,6 +34,7 @@ import picocli.CommandLine.ParentCommand;
         description = "Puts a cell on hold, changes its members, and arms or disarms its hosts.",
         footer = "With the agent's package also: init, enforce, rejoin.",
         subcommands = {
+            RebootCommand.class,
             HoldCommand.class,
             CellCommand.Disarm.class,
             CellCommand.Arm.class,

@@ -102,7 +102,7 @@ final class TokenCommand {
     private Optional<TokenCopies> copies() {
         return Optional.of(qf.credentials().hostFile("coordinators"))
                 .filter(list -> given == null && Files.exists(list))
-                .map(list -> new TokenCopies(list, TokenCopies::overSsh));
+                .map(list -> new TokenCopies(list, RootShell::overSsh));
     }
 
     private static void require(List<String> missed, String consequence) {

@@ -4,7 +4,6 @@ import io.quorumfence.config.TokenLists;
 import io.quorumfence.coordinator.access.TokenFile;
 import io.quorumfence.coordinator.config.CoordinatorList;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
@@ -120,33 +119,5 @@ final class TokenCopies {
         } catch (IOException e) {
             return false;
         }
-    }
-
-    /** With the operator's own ssh configuration. The script goes by standard input, and runs only if all arrives. */
-    static String overSsh(String login, String script) throws IOException {
-        Process ssh = new ProcessBuilder(
-                        "timeout",
-                        "60",
-                        "ssh",
-                        "-T",
-                        "-oBatchMode=yes",
-                        "-oConnectTimeout=10",
-                        "-oLogLevel=ERROR",
-                        "--",
-                        login,
-                        "sh -c '[ $(id -u) = 0 ] || set -- sudo -nH; exec \"$@\" sh -es 2>&1'")
-                .redirectErrorStream(true)
-                .start();
-        try (OutputStream in = ssh.getOutputStream()) {
-            in.write(("{\n" + script + "\n} </dev/null\n").getBytes(StandardCharsets.UTF_8));
-        } catch (IOException ended) {
-            // Its output and exit code say why.
-        }
-        String said = new String(ssh.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (ssh.onExit().join().exitValue() != 0) {
-            throw new IOException(
-                    said.strip().lines().reduce((first, last) -> last).orElse("no answer"));
-        }
-        return said;
     }
 }

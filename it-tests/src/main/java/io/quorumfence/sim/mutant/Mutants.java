@@ -30,6 +30,7 @@ public final class Mutants {
                         ConfigMutants.all(),
                         ClassMutants.all(),
                         StorageMutants.all(),
+                        RebootMutants.all(),
                         DiskMutants.ofOwnHost(),
                         DiskMutants.ofKnowledge(),
                         DiskMutants.ofPeers(),

@@ -84,6 +84,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         RecoveryAttacks.all(),
                         ReturnAttacks.all(),
                         FailoverStepAttacks.all(),
+                        RebootAttacks.all(),
                         DirectPermitAttacks.all(),
                         DegradedHostAttacks.all(),
                         GuestAttacks.all(),

@@ -97,6 +97,10 @@ public final class SimCoordinator {
         return state.cell(id).flatMap(known -> CellFacts.of(CellView.of(known, policy, nowNs())));
     }
 
+    CellView view() {
+        return CellView.of(state.cell(id).orElseThrow(), policy, nowNs());
+    }
+
     GateState state() {
         return state;
     }

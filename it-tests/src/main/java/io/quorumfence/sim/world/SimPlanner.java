@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.recovery.MoveEdits;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
@@ -78,6 +79,10 @@ public final class SimPlanner {
     /** Sends an operator's edit to the agents. It shows in the planner after their next reports. */
     public void edit(RecoveryCalls.Edit edit) {
         planner.takers(edit).forEach(host -> tell(host, agent -> agent.core.edit(edit, agent.view())));
+    }
+
+    CellView view() {
+        return gate.view();
     }
 
     private void tick() {

@@ -1,0 +1,59 @@
+package io.quorumfence.coordinator.cli;
+
+import io.quorumfence.coordinator.core.reboot.RebootRound;
+import io.quorumfence.coordinator.core.reboot.RebootSight;
+import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.model.message.Phrases;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * What {@code qf cell reboot} shows before it changes anything.
+ *
+ * @param stuck the VMs that cannot move and may not be stopped
+ */
+record RebootPlan(List<String> lines, List<String> stuck) {
+
+    /** @param moves where the VMs of a host would migrate */
+    static RebootPlan of(
+            RebootRound round, List<String> order, RebootSight cell, Function<String, List<PlannedVm>> moves) {
+        List<String> lines = new ArrayList<>();
+        List<String> stuck = new ArrayList<>();
+        for (String host : order) {
+            Map<String, PlannedVm> planned = new HashMap<>();
+            moves.apply(host).forEach(vm -> planned.put(vm.vm(), vm));
+            Map<String, List<String>> byDestination = new TreeMap<>();
+            List<String> staying = new ArrayList<>();
+            for (VmCondition vm : cell.on(host)) {
+                Optional<PlannedVm> move = Optional.ofNullable(planned.get(vm.vm()));
+                Optional<String> destination =
+                        Optional.ofNullable(vm.destination()).or(() -> move.map(PlannedVm::destination));
+                if (destination.isPresent()) {
+                    byDestination
+                            .computeIfAbsent(destination.get(), key -> new ArrayList<>())
+                            .add(vm.name());
+                    continue;
+                }
+                boolean mayStop = round.mayStop(vm.vm(), vm.name());
+                staying.add("    " + vm.name() + (mayStop ? " WILL BE SHUT DOWN: " : " CANNOT MOVE: ")
+                        + move.map(PlannedVm::detail).orElse("recovery does not have its definition"));
+                if (!mayStop) {
+                    stuck.add(vm.name());
+                }
+            }
+            String going = byDestination.entrySet().stream()
+                    .map(to -> Phrases.some(to.getValue()) + " to " + to.getKey())
+                    .collect(Collectors.joining("; "));
+            lines.add("  " + host + ": " + (going.isEmpty() ? "no VM migrates" : going));
+            lines.addAll(staying);
+        }
+        return new RebootPlan(lines, stuck);
+    }
+}

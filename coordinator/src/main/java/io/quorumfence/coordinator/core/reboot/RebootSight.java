@@ -1,0 +1,116 @@
+package io.quorumfence.coordinator.core.reboot;
+
+import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.message.AlertCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** A cell as a coordinator shows it, and what in it stands in the way of a reboot. Immutable. */
+public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.CellRecovery recovery) {
+
+    /** These make a reboot no more dangerous, or follow from the drain. Every other code halts, also an unknown one. */
+    private static final List<AlertCode> HARMLESS = List.of(
+            AlertCode.ALERT_UNDELIVERED,
+            AlertCode.CERTIFICATE,
+            AlertCode.GUEST_AGENT_MISSING,
+            AlertCode.HOST_NEARLY_FULL,
+            AlertCode.JOURNAL_TORN,
+            AlertCode.RECORD_NEARLY_FULL,
+            AlertCode.START_FORCED,
+            AlertCode.START_ORDER_TIMEOUT,
+            AlertCode.VM_DISK_CACHED);
+
+    private static final Set<VmState> ALIVE = Set.of(VmState.RUNNING, VmState.PAUSED, VmState.MIGRATING);
+
+    public Optional<HostCondition> host(String name) {
+        return status.hosts().stream().filter(host -> host.host().equals(name)).findFirst();
+    }
+
+    public boolean isDrained(String host) {
+        return recovery.drained().stream().anyMatch(drain -> drain.host().equals(host));
+    }
+
+    public boolean isDrainedForReboot(String host) {
+        return recovery.drained().stream()
+                .anyMatch(drain -> drain.host().equals(host) && drain.why().equals(RebootRound.WHY));
+    }
+
+    /** The VMs that a reboot of the host would hit, those on their way to it included. */
+    public List<VmCondition> on(String host) {
+        return vms.stream()
+                .filter(vm -> host.equals(vm.destination()) || (host.equals(vm.host()) && vm.state() != VmState.DOWN))
+                .toList();
+    }
+
+    /** Why no host should be taken out now, one sentence each. */
+    public List<String> troubles(RebootRound round) {
+        List<String> troubles = new ArrayList<>(troublesOf(host -> true, round));
+        if (status.failover().suspendedForMs() != null) {
+            troubles.add("The cell is on hold; end that with qf cell hold --release.");
+        }
+        vms.stream()
+                .filter(vm -> !ALIVE.contains(vm.state()) && !planned(vm).equals("left-alone"))
+                .filter(vm -> !round.ignored().contains(vm.name()))
+                .forEach(vm -> troubles.add("VM " + vm.name() + " is not running" + ignoring(vm.name())));
+        return troubles;
+    }
+
+    /** @param which gets the empty name for what concerns the whole cell */
+    List<String> troublesOf(Predicate<String> which, RebootRound round) {
+        Stream<String> hosts = status.hosts().stream()
+                .filter(host -> which.test(host.host()) && host.state().isProblem() && !isExcused(host, round))
+                .map(host -> isOff(host) && !round.hosts().contains(host.host())
+                        ? host.host() + " is down" + ignoring(host.host())
+                        : host.text());
+        Stream<String> alerts = status.alerts().stream()
+                .filter(alert -> which.test(Objects.requireNonNullElse(alert.host(), "")))
+                .filter(alert -> HARMLESS.stream().noneMatch(code -> code.is(alert.code())))
+                .filter(alert -> !round.ignored().contains(alert.code()))
+                .map(alert -> alert.line().replaceFirst("\\.$", "") + ignoring(alert.code()));
+        return Stream.concat(hosts, alerts).toList();
+    }
+
+    Optional<HostCondition> failedBeside(String name, RebootRound round) {
+        return status.hosts().stream()
+                .filter(host -> !host.host().equals(name) && host.state().hasFailed() && !isExcused(host, round))
+                .findFirst();
+    }
+
+    /** Whether the planner moves the VM, or is about to. */
+    boolean isMoving(VmCondition vm) {
+        return vm.destination() != null || planned(vm).equals("waiting");
+    }
+
+    static String ignoring(String word) {
+        return " (to accept that: --ignore " + word + ").";
+    }
+
+    private String planned(VmCondition vm) {
+        return recovery.vms().stream()
+                .filter(planned -> planned.vm().equals(vm.vm()))
+                .map(PlannedVm::state)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static boolean isExcused(HostCondition host, RebootRound round) {
+        return isOff(host)
+                && round.ignored().contains(host.host())
+                && !round.hosts().contains(host.host());
+    }
+
+    private static boolean isOff(HostCondition host) {
+        return host.state() == HostState.SHUT_DOWN || host.state() == HostState.FENCED;
+    }
+}

@@ -1,0 +1,158 @@
+package io.quorumfence.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.testkit.Nightly;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/**
+ * Maintenance in a cell that was made by docs/install.md alone, with guests that count their boots. The tests share
+ * that cell, and each can run alone.
+ */
+@Nightly
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PatchDayTest {
+
+    /** libvirt does not know the lab's FUSE storage as shared. */
+    private static final String RECOVERY =
+            "recovery: {mode: restart}\ncoordinator: {recovery: {migrationUnsafe: true}}\n";
+
+    private static final String BOOTS = "journalctl -q --list-boots | grep -vc IDX";
+
+    private static SystemdCell cell;
+
+    @BeforeAll
+    static void followTheGuide() throws IOException {
+        List<Guide.Block> guide = Guide.blocks("docs/install.md", RECOVERY).stream()
+                .filter(block -> !block.script().contains("--reinstall"))
+                .toList();
+        cell = SystemdCell.madeBy("patch-day", "guide", bare -> Guide.follow(guide, bare));
+        cell.host(3).run("rm /root/.ssh/id_ed25519"); // Its VMs must migrate without root's ssh.
+        for (int n = 1; n <= 3; n++) {
+            cell.host(n)
+                    .run("dd if=/shared/guest.bin of=/srv/vms/vm%1$d.raw conv=notrunc,fsync; virsh reset vm%1$d"
+                            .formatted(n));
+        }
+        assertGuestsAreAtHomeInTheirFirstBoot();
+    }
+
+    @AfterAll
+    static void takeDown() {
+        if (cell != null) {
+            cell.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void libvirtAcceptsOnlyTheMigrationKeysOfHosts() {
+        SystemdHost third = cell.host(3);
+        String own = "/etc/pki/quorumfence/own.key";
+        String qemu = "/etc/pki/qemu/quorumfence/own.key";
+        String tls = "/etc/quorumfence/tls/";
+        assertThat(connects(third, own)).isTrue();
+        assertThat(List.of(qemu, tls + "coordinator.{pem,key}", tls + "host.{pem,key}"))
+                .noneMatch(files -> connects(third, files));
+        assertThat(third.run("for key in " + own + " " + qemu + " " + tls + "*.key; do"
+                        + " ! runuser -u libvirt-qemu -- test -r $key || echo $key; done"))
+                .isEqualTo(qemu + "\n");
+        assertThat(third.run("""
+                        trap 'sed -i \\$d /etc/libvirt/libvirtd.conf' EXIT
+                        echo 'tls_no_verify_certificate = 1' >>/etc/libvirt/libvirtd.conf
+                        ! /usr/libexec/quorumfence/qf-migration enable""")).contains("libvirtd.conf sets tls_no_verify_certificate");
+    }
+
+    @Test
+    @Order(2)
+    void doctorAndMigrationNameAClosedPortAndApplyOpensIt() {
+        SystemdHost first = cell.host(1);
+        cell.host(3).run("/usr/libexec/quorumfence/qf-migration disable");
+        assertThat(first.run("! qf doctor " + SystemdCell.CELL_FILE))
+                .contains("no VM can migrate from kvm2 to kvm3")
+                .doesNotContain("from kvm1 to kvm2");
+        assertThat(first.run("! qf cell reboot kvm3")).contains("HALTED at kvm3", "Next: run qf cell apply");
+        assertThat(first.run("qf cell reboot --cancel")).contains("kvm3 is no longer drained");
+        assertThat(first.run("qf cell apply " + SystemdCell.CELL_FILE)).contains("keys for live migration on kvm3");
+        assertGuestsAreAtHomeInTheirFirstBoot();
+    }
+
+    @Test
+    @Order(3)
+    void allHostsRebootAcrossAFailedCommandAndAnInterruption() {
+        SystemdHost first = cell.host(1);
+        SystemdHost second = cell.host(2);
+        List<Integer> boots = boots();
+        assertThat(first.run("qf vm policy vm3 --hosts kvm3; sleep 2; ! qf cell reboot"))
+                .contains("vm3 CANNOT MOVE", "--stop vm3");
+        first.run("qf vm policy vm3 --hosts kvm1,kvm2,kvm3; sleep 2");
+        assertThat(first.run("! qf cell reboot --run 'echo no mirror; false'"))
+                .contains("HALTED at kvm2", "  no mirror", "stays drained");
+        assertThat(first.run("""
+                        qf cell reboot --run 'echo "it'\\''s patched" >>/root/patched' >/root/said 2>&1 &
+                        while kill -0 $! && ! grep -q 'kvm3: waiting for it to come back' /root/said; do sleep 1; done
+                        kill -HUP $! || true
+                        wait
+                        cat /root/said""")).contains("kvm2: done", "INTERRUPTED: kvm3");
+        assertThat(second.run("qf cell reboot")).contains("Continuing", "REBOOTED: kvm3 and kvm1");
+
+        assertThat(boots()).isEqualTo(boots.stream().map(count -> count + 1).toList());
+        cell.onEach(host -> assertThat(host.run("cat /root/patched")).isEqualTo("it's patched\n"));
+        assertGuestsAreAtHomeInTheirFirstBoot();
+    }
+
+    @Test
+    @Order(4)
+    void theHostThatRunsTheCommandFinishesByItself() {
+        SystemdHost third = cell.host(3);
+        assertThat(third.attempt("qf cell reboot kvm3").out()).contains("This session ends with kvm3");
+        third.await("journalctl -u quorumfence-reboot | grep 'REBOOTED: kvm3'");
+        third.await("! systemctl is-enabled quorumfence-reboot");
+        assertGuestsAreAtHomeInTheirFirstBoot();
+        assertThat(cell.host(1).run("qf cell reboot --dry-run")).contains("is over");
+    }
+
+    /** With migrate_tls_force, libvirt refuses to send guest memory unencrypted. */
+    @Test
+    @Order(5)
+    void aPlainRebootMigratesFirstAndEncrypted() {
+        cell.host(2).run("echo 'migrate_tls_force = 1' >>/etc/libvirt/qemu.conf; systemctl restart libvirtd");
+        cell.awaitHealthy();
+        cell.host(2).reboot();
+        assertGuestsAreAtHomeInTheirFirstBoot();
+    }
+
+    /** Whether libvirt on kvm2 accepts the certificate and the key in these files. */
+    private static boolean connects(SystemdHost from, String files) {
+        return from.run("""
+                        cd $(mktemp -d)
+                        cp /etc/pki/quorumfence/trusted.pem cacert.pem
+                        cat %s | tee clientcert.pem >clientkey.pem
+                        virsh -q -c "qemu+tls://192.0.2.12/system?no_sanity=1&pkipath=$PWD" hostname || true
+                        rm -r $PWD""".formatted(files)).startsWith("kvm2");
+    }
+
+    private static List<Integer> boots() {
+        return cell.hosts().stream()
+                .map(host -> Integer.valueOf(host.run(BOOTS).strip()))
+                .toList();
+    }
+
+    /** The second sector of each disk holds the guest's seconds, failed writes and boots. */
+    private static void assertGuestsAreAtHomeInTheirFirstBoot() {
+        cell.onEach(host -> {
+            String vm = host.name().substring(1);
+            String sector = "dd if=/srv/vms/" + vm + ".raw iflag=direct skip=1 count=1 status=none | od -An -tu4 -N12";
+            host.await("[ \"$(virsh list --name --state-running)\" = " + vm + " ]");
+            host.await("a=$(%1$s); sleep 2; [ \"$a\" != \"$(%1$s)\" ]".formatted(sector));
+            assertThat(host.run(sector)).matches("\\s*\\d+\\s+0\\s+1\\s*");
+        });
+        cell.awaitHealthy();
+    }
+}
