@@ -37,6 +37,22 @@ class CellHealthTest {
         assertThat(health().level()).isEqualTo(Level.DEGRADED);
     }
 
+    @Test
+    void theNextStepInShadowModeIsToEnforce() {
+        seenAsNotProvableByTime(bench.h3, "no-watchdog: the host promised no watchdog");
+        assertThat(nextSteps()).contains("working watchdog");
+        bench.h3.ownTerms = new HostTerms("shadow", 6_000, 1_000, 2_000, "device", false, 2_000);
+        assertThat(nextSteps()).contains("qf cell enforce").doesNotContain("working watchdog");
+    }
+
+    private String nextSteps() {
+        CellView view = view();
+        return CellAlerts.of(view, FailoverOutlook.of(view), VmRefs.listed(view.state())).stream()
+                .map(alert -> alert.nextStep())
+                .toList()
+                .toString();
+    }
+
     private void seenAsNotProvableByTime(HostDouble host, String why) {
         bench.hosts.values().stream()
                 .filter(observer -> observer != host)
@@ -53,8 +69,12 @@ class CellHealthTest {
     }
 
     private CellHealth health() {
+        return CellHealth.of(view());
+    }
+
+    private CellView view() {
         bench.statuses();
         CellState cell = bench.state.cell(GateBench.CELL).orElseThrow();
-        return CellHealth.of(CellView.of(cell, Policies.judgingAtOnce(), bench.nowNs));
+        return CellView.of(cell, Policies.judgingAtOnce(), bench.nowNs);
     }
 }

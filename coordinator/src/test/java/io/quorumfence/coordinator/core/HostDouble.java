@@ -34,6 +34,7 @@ final class HostDouble {
     AgentStatus.@Nullable Hold hold;
     final List<VmId> vms = new ArrayList<>();
     final Set<VmId> bestEffort = new HashSet<>();
+    HostTerms ownTerms = FAST;
     boolean vmsComplete = true;
     String vmState = "running";
     List<AgentStatus.StorageLane> storages = List.of(new AgentStatus.StorageLane("s1", "ok", 100L, 2L, ""));
@@ -61,7 +62,7 @@ final class HostDouble {
                 bootId,
                 phase,
                 new AgentStatus.Lease(leaseLive, leaseLeftMs, 100L, 100L, hold),
-                FAST,
+                ownTerms,
                 new AgentStatus.Keeper(true, true, 5_000L, latched),
                 storages,
                 List.copyOf(views.values()),

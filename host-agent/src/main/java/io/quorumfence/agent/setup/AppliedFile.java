@@ -28,7 +28,8 @@ record AppliedFile(String text, List<Revision> history, Map<String, Object> reco
     static final String NAME = ".applied/cell.json";
     static final String PATH = GeneratedFiles.ETC + NAME;
     static final AppliedFile NONE = new AppliedFile("", List.of(), Map.of());
-    static final AppliedFile NEW_CELL = new AppliedFile("", List.of(), Map.of("migrationTransport", "tls"));
+    static final AppliedFile NEW_CELL = new AppliedFile(
+            "", List.of(), Map.of("migrationTransport", "tls", "returnVms", "maintenance", "migrateAtShutdown", true));
 
     /**
      * One applied change.

@@ -151,7 +151,8 @@ class AnyHostTest {
 
     @Test
     void onlyANewCellHasTheMaintenanceDefaultsAndItsFileCanBeRebuilt() throws IOException {
-        assertThat(cell.read("h2", "coordinator.yaml")).contains("migrationTransport: tls");
+        assertThat(cell.read("h2", "coordinator.yaml"))
+                .contains("migrationTransport: tls", "returnVms: maintenance", "migrateAtShutdown: true");
         assertThat(apply("h1", FILE)).endsWith("Nothing to do.");
         for (String host : ALL) {
             Files.delete(cell.file(host, AppliedFile.NAME));
