@@ -1,18 +1,19 @@
 #!/bin/bash
 # Prints the path of a Debian 12 root file system with systemd, libvirt and Java. The first run makes it.
-# The packages come from the Debian mirror that this machine's apt uses.
+# The packages come from the Debian mirror that this machine's apt uses. QF_SYSTEMD_SUITE names another Debian.
 set -euo pipefail
 packages=(systemd-sysv dbus ifupdown iproute2 openssh-server openssh-client libpam-systemd procps curl jq
     default-jre-headless libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils)
 cache=/var/tmp/qf-systemd
-root=$cache/root-$(md5sum <<<"${packages[*]}" | cut -c1-8)
+suite=${QF_SYSTEMD_SUITE:-bookworm}
+root=$cache/root${suite#bookworm}-$(md5sum <<<"${packages[*]}" | cut -c1-8)
 
 make_root() {
     local new=$root.new mirror
     # shellcheck disable=SC2016 # apt's variable
     mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
     rm -rf --one-file-system "$new"
-    unshare --mount --pid --fork debootstrap --variant=minbase bookworm "$new" ${mirror:+"$mirror"}
+    unshare --mount --pid --fork debootstrap --variant=minbase "$suite" "$new" ${mirror:+"$mirror"}
     printf '#!/bin/sh\nexit 101\n' >"$new/usr/sbin/policy-rc.d"
     chmod 755 "$new/usr/sbin/policy-rc.d"
     DEBIAN_FRONTEND=noninteractive unshare --mount --pid --fork --root="$new" --mount-proc \

@@ -21,7 +21,8 @@ class HostEventsTest {
 
     @BeforeAll
     static void setUp() {
-        cell = SystemdCell.enforcing("host-events", 3);
+        String file = SystemdCell.cellFile(3, 3).replace("mode: restart", "mode: restart, migrateAtShutdown: false");
+        cell = SystemdCell.madeBy("host-events", "events", bare -> bare.setUp(SystemdCell.CURRENT, file));
     }
 
     @AfterAll

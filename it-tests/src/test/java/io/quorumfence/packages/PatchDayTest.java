@@ -21,8 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 class PatchDayTest {
 
     /** libvirt does not know the lab's FUSE storage as shared. */
-    private static final String RECOVERY =
-            "recovery: {mode: restart}\ncoordinator: {recovery: {migrationUnsafe: true}}\n";
+    private static final String RECOVERY = "recovery: {mode: restart, migrationUnsafe: true}\n";
 
     private static final String BOOTS = "journalctl -q --list-boots | grep -vc IDX";
 
@@ -126,6 +125,18 @@ class PatchDayTest {
         cell.awaitHealthy();
         cell.host(2).reboot();
         assertGuestsAreAtHomeInTheirFirstBoot();
+    }
+
+    @Test
+    @Order(6)
+    void theFirstHostIsErasedAndReplacedAndItsOldKeyIsRefused() {
+        SystemdHost second = cell.host(2);
+        second.run("scp -p kvm1:/etc/pki/quorumfence/own.key /root/old-kvm1.key");
+        assertThat(connects(second, "/root/old-kvm1.key")).isTrue();
+        HostReplacement.replaceFirstHost(cell);
+        assertThat(connects(second, "/root/old-kvm1.key")).isFalse();
+        second.run("qf vm migrate vm1 kvm1");
+        assertThat(cell.qemuPids()).containsOnlyKeys("kvm1/vm1", "kvm2/vm2", "kvm3/vm3");
     }
 
     /** Whether libvirt on kvm2 accepts the certificate and the key in these files. */

@@ -13,11 +13,14 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -47,7 +50,7 @@ record MigrationKeys(String authority, String secret) {
             authority.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
             JcaX509v3CertificateBuilder leaf = certificate(issuer, new X500Principal("CN=" + host.id()), own);
             leaf.addExtension(Extension.subjectAlternativeName, false, names(host));
-            String key = Base64.getEncoder().encodeToString(own.getPrivate().getEncoded());
+            String key = Base64.getEncoder().encodeToString(withPublicHalf(own));
             return new MigrationKeys(signed(authority, signer), pem(signed(leaf, signer)) + pem("PRIVATE KEY", key));
         } catch (GeneralSecurityException | OperatorCreationException e) {
             throw new IOException("cannot make the migration keys of " + host.id() + ": " + Causes.of(e), e);
@@ -60,6 +63,15 @@ record MigrationKeys(String authority, String secret) {
 
     private static String pem(String kind, String base64) {
         return "-----BEGIN " + kind + "-----\n" + base64.replaceAll(".{1,64}", "$0\n") + "-----END " + kind + "-----\n";
+    }
+
+    /** GnuTLS refuses Java's own encoding, which leaves the public half out. */
+    private static byte[] withPublicHalf(KeyPair key) throws IOException {
+        SubjectPublicKeyInfo half =
+                SubjectPublicKeyInfo.getInstance(key.getPublic().getEncoded());
+        BigInteger secret = ((java.security.interfaces.ECPrivateKey) key.getPrivate()).getS();
+        return new PrivateKeyInfo(half.getAlgorithm(), new ECPrivateKey(256, secret, half.getPublicKeyData(), null))
+                .getEncoded();
     }
 
     private static GeneralNames names(CellFile.Host host) {

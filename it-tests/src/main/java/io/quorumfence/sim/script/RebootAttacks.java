@@ -152,6 +152,7 @@ final class RebootAttacks {
         pin(3, 1);
         reboot.start(only("h1"));
         stage.await(LONG_MS, () -> last().contains("RUN"));
+        stage.run(3_900); // The command ends before any coordinator can know of the failure.
         stage.powerOff(3);
         must(stage.await(200_000, () -> cell.runs(PINNED)), "the VM stays down beside a drained host");
         must(reboot.rebooted.isEmpty(), "h1 reboots although h3 has failed");

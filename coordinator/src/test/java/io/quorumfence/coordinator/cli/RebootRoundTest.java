@@ -1,0 +1,83 @@
+package io.quorumfence.coordinator.cli;
+
+import static io.quorumfence.coordinator.core.reboot.RebootStage.BOOTED;
+import static io.quorumfence.coordinator.core.reboot.RebootStage.DONE;
+import static io.quorumfence.coordinator.core.reboot.RebootStage.DUE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.core.condition.PlannedVms;
+import io.quorumfence.coordinator.core.reboot.RebootRound;
+import io.quorumfence.coordinator.core.reboot.RebootSight;
+import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.render.ApiReader;
+import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.Failover;
+import io.quorumfence.coordinator.view.Health;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.SelfFencing;
+import io.quorumfence.coordinator.view.VmCounts;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Where a repeated {@code qf cell reboot} continues. The simulator's reboot scripts cover the steps of one host. */
+class RebootRoundTest {
+
+    private static final List<String> HOSTS = List.of("h1", "h2", "h3");
+    private static final RebootRound ROUND = new RebootRound("r", 2, HOSTS, "a\nb", List.of("db"), List.of());
+
+    private static RebootSight cell(String... drained) {
+        List<HostCondition> hosts = HOSTS.stream()
+                .map(host ->
+                        new HostCondition(host, HostState.UP, "", "", SelfFencing.UNAVAILABLE, false, 0, List.of()))
+                .toList();
+        CellStatus status = new CellStatus(
+                "c",
+                Health.HEALTHY,
+                List.of(),
+                List.of(),
+                VmCounts.of(List.of()),
+                List.of(),
+                hosts,
+                List.of(),
+                new Failover(1, 1, null, 0, ""),
+                PlannedVms.risks(Risks.NONE));
+        List<Recovery.DrainedHost> drains = Stream.of(drained)
+                .map(host -> new Recovery.DrainedHost(host, "root", RebootRound.WHY, null))
+                .toList();
+        return new RebootSight(status, List.of(), new Recovery.CellRecovery("c", "restart", true, drains, List.of()));
+    }
+
+    @Test
+    void theOwnHostGoesLastUnlessItsTurnHasBegun() {
+        assertThat(ROUND.remaining(Map.of("h1", DUE), cell(), "h1")).containsExactly("h2", "h3", "h1");
+        assertThat(ROUND.remaining(Map.of("h1", DONE), cell("h3"), "h3")).containsExactly("h3", "h2");
+        assertThat(ROUND.remaining(Map.of("h3", BOOTED), cell(), "h1")).containsExactly("h3", "h2", "h1");
+    }
+
+    @Test
+    void aHostThatSaysNothingKeepsTheRoundOpenOnlyWhileItIsDrainedForIt() {
+        assertThat(ROUND.remaining(Map.of("h1", DONE, "h2", DONE), cell("h3"), ""))
+                .containsExactly("h3");
+        assertThat(ROUND.remaining(Map.of("h1", DONE, "h2", DONE), cell(), "")).isEmpty();
+    }
+
+    @Test
+    void readsAStoredRound() {
+        JsonObject stored = new JsonObject("""
+                {"begun":"r","revision":2,"hosts":["h1","h2","h3"],"command":"a\\nb","stopped":["db"],"ignored":[]}""");
+        assertThat(ApiReader.read(stored, RebootRound.class)).isEqualTo(ROUND);
+        assertThat(ApiJson.object(ROUND).encode()).isEqualTo(stored.encode());
+    }
+
+    @Test
+    void takesLoginsFromTheCellFile() {
+        assertThat(RebootHosts.logins("hosts: [{host: H1, login: ops@one}, {host: h2}]"))
+                .isEqualTo(Map.of("h1", "ops@one"));
+    }
+}
