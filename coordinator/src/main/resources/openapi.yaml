@@ -1631,6 +1631,7 @@ components:
       type: object
       required: [cell, verdict, summary, incidents, vmCounts, vms, hosts, alerts, failover, risks]
       properties:
+        recovery: {type: string, enum: ["off", manual, restart], description: "The mode of automatic recovery"}
         cell: {type: string}
         verdict: {$ref: "#/components/schemas/Health"}
         summary:

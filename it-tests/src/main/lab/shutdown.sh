@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# Inside a box: what quorumfence-down.service does as its host is shut down, with a stand-in for systemctl. Returns
+# Inside a box: what quorumfence-drain and -down.service do at a reboot, with a stand-in for systemctl. Returns
 # when the agent has ended.
 set -euo pipefail
 standin=/run/shutdown
 mkdir -p "$standin"
 printf '#!/bin/sh\n[ "$1" = show ] && exec cat /run/qf-lab/agent.pid\necho stopping\n' >"$standin/systemctl"
 chmod 755 "$standin/systemctl"
-PATH=$standin:$PATH sh "$(dirname "$0")/../../../../packaging/bin/qf-down"
+for script in qf-drain qf-down; do
+  PATH=$standin:$PATH sh "$(dirname "$0")/../../../../packaging/bin/$script"
+done

@@ -157,8 +157,6 @@ public final class StatusApi {
 
     private static Reply unknown(String text) {
         return Reply.refusal(
-                404,
-                ApiRefusal.UNKNOWN_VM,
-                "no VM '" + StartRequestBody.shown(text) + "' is known; see qf vm list --all");
+                404, ApiRefusal.UNKNOWN_VM, "no VM '" + StartRequestBody.shown(text) + "' is known; see qf vms");
     }
 }

@@ -13,6 +13,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,13 @@ final class Credentials {
 
     Credentials(Map<String, String> environment) {
         this.environment = environment;
+    }
+
+    /** systemd gives a system unit no HOME. Java then still knows the user's home from the account database. */
+    static Map<String, String> withHome(Map<String, String> environment) {
+        Map<String, String> complete = new HashMap<>(environment);
+        complete.merge("HOME", System.getProperty("user.home", ""), (set, own) -> set.isBlank() ? own : set);
+        return complete;
     }
 
     List<URI> savedCoordinators() {

@@ -20,7 +20,8 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "evacuate",
         description = "Requests a permit for every VM of a failed host. Repeat it with the same --request-id to follow"
-                + " the requests. Exit code 0 all allowed, 3 one was refused, 4 one is pending.")
+                + " the requests. Exit code 0 all allowed, 3 one was refused, 4 one is pending."
+                + " It moves no VM: to empty a running host, use qf host drain.")
 final class EvacuateCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
+
 import io.quorumfence.coordinator.view.CellStatus;
 import io.quorumfence.coordinator.view.Host;
 import io.quorumfence.coordinator.view.HostCondition;
@@ -57,7 +58,7 @@ final class HostScreens {
         for (Host host : hosts) {
             table.row(
                     host.host(),
-                    state(host),
+                    state(host) + (host.condition() != null && host.condition().drained() ? ", drained" : ""),
                     vms(host),
                     host.leaseRemainingMs() == null || host.presentVms().isEmpty()
                             ? "-"

@@ -39,6 +39,7 @@ public final class Qf implements Runnable {
             WatchCommand.class,
             ExplainCommand.class,
             HostsCommand.class,
+            VmsCommand.class,
             HostCommand.class,
             CellCommand.class,
             VmCommand.class,
@@ -97,7 +98,7 @@ public final class Qf implements Runnable {
         // Configuring Logback only to silence it would take a third of the run.
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.setProperty("slf4j.internal.verbosity", "WARN");
-        System.exit(command(System.getenv(), args).execute(args));
+        System.exit(command(Credentials.withHome(System.getenv()), args).execute(args));
     }
 
     /** The command line, for the main and for tests that give it their own streams. */

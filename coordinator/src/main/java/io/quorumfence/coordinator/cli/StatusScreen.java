@@ -51,6 +51,10 @@ final class StatusScreen {
         screen.lines.add("");
         screen.lines.addAll(RiskLines.notes(cell.risks()));
         screen.lines.addAll(failover(cell.failover()));
+        if (cell.recovery() != null && !cell.recovery().equals("restart")) {
+            screen.lines.add("Recovery is " + cell.recovery()
+                    + ": only your cloud or an operator restarts a failed host's VMs.");
+        }
         Stream.ofNullable(cell.coordinators()).map(StatusScreen::coordinators).forEach(screen.lines::add);
         return screen.lines;
     }
@@ -102,7 +106,7 @@ final class StatusScreen {
             body.add(more(listed - shown));
         }
         if (which.test(VmState.DOWN) && cell.vmCounts().down() > listed) {
-            body.add("and " + (cell.vmCounts().down() - listed) + " more; qf vm list --all names them");
+            body.add("and " + (cell.vmCounts().down() - listed) + " more; qf vms names them");
         }
         return body;
     }

@@ -1,20 +1,16 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.ClassList;
-import io.quorumfence.coordinator.view.Host;
-import io.quorumfence.coordinator.view.HostState;
-import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Requests;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** {@code qf vm list|class}: which VMs are of another class than protected. */
 @Command(
@@ -41,7 +37,7 @@ final class VmCommand {
     /** All others are protected. */
     @Command(
             name = "list",
-            description = "Lists the VMs whose class is not protected, and who set it. With --all, lists every VM.")
+            description = "Lists the VMs whose class is not protected, and who set it. qf vms lists every VM.")
     static final class ListClasses implements Runnable {
         @ParentCommand
         @SuppressWarnings("NullAway.Init")
@@ -55,22 +51,22 @@ final class VmCommand {
                 description = "every VM, with its host and state")
         private boolean all;
 
+        @Spec
+        @SuppressWarnings("NullAway.Init")
+        private CommandSpec spec;
+
         @Override
         public void run() {
             Qf qf = parent.qf;
-            Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell), ClassList.class);
-            if (!all) {
-                classes.print(qf, lines(classes.value()));
+            if (all) {
+                VmsCommand.print(qf, cell);
                 return;
             }
-            List<Hosts.CellHosts> cells = CellPages.cells(qf.client(), cell);
-            VmInventory vms = VmInventory.of(cells, classes.value(), CellPages.conditions(qf.client()));
-            Set<String> fenced = cells.stream()
-                    .flatMap(one -> one.hosts().stream())
-                    .filter(host -> host.condition() != null && host.condition().state() == HostState.FENCED)
-                    .map(Host::host)
-                    .collect(Collectors.toSet());
-            Text.print(qf, ApiJson.object(vms), vms.lines(fenced));
+            Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell), ClassList.class);
+            classes.print(qf, lines(classes.value()));
+            if (!qf.wantsJson()) {
+                spec.commandLine().getErr().println("qf: this shows only VMs of a special class; qf vms lists all VMs");
+            }
         }
 
         private static List<String> lines(ClassList classes) {

@@ -1,5 +1,4 @@
 package io.quorumfence.coordinator.core;
-import io.quorumfence.model.SelfFenceAction;
 
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
@@ -8,6 +7,7 @@ import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.SelfFencing;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.ApiRefusal;
@@ -94,6 +94,14 @@ public final class CellAlerts {
                         && record.host(host).filter(RecordView.RecordHost::gone).isEmpty())
                 .count();
         long fit = view.assessments().stream().filter(HostAssessment::isFit).count();
+        long closed = view.assessments().stream()
+                .filter(host -> host.isFit() && has(AlertCode.STORAGES_CHANGED, host))
+                .count();
+        if (closed > 0 && fit - closed < Quorum.blocking(counted)) {
+            return Optional.of(ofCell(
+                    AlertCode.STORAGES_CHANGED,
+                    "No VM can fail over until the change of the quorum storages has finished."));
+        }
         return counted > 0 && fit < Quorum.blocking(counted)
                 ? Optional.of(ofCell(
                         AlertCode.TOO_FEW_HOSTS,
@@ -172,7 +180,7 @@ public final class CellAlerts {
         }
     }
 
-    private boolean has(AlertCode code, HostAssessment host) {
+    private static boolean has(AlertCode code, HostAssessment host) {
         return host.own().stream().flatMap(own -> own.alerts().stream()).anyMatch(alert -> code.is(alert.code()));
     }
 
@@ -188,14 +196,17 @@ public final class CellAlerts {
                 code,
                 Phrases.ended(names.in(text)),
                 AlertCode.NO_TIME_PROOF.is(code) && host != null && isInShadowMode(host)
- ? "Shadow mode fences nothing. Run qf doctor, then qf cell enforce." : Remedies.ofAlert(code, host, refs),
+                        ? "Shadow mode fences nothing. Run qf doctor, then qf cell enforce."
+                        : Remedies.ofAlert(code, host, refs),
                 host == null ? null : host.value(),
                 refs,
                 raisedBy);
     }
 
     private boolean isInShadowMode(HostId host) {
-        return view.assessment(host).own().map(AgentStatus::terms)
+        return view.assessment(host)
+                .own()
+                .map(AgentStatus::terms)
                 .filter(terms -> terms.action().equals(SelfFenceAction.SHADOW.word()))
                 .isPresent();
     }

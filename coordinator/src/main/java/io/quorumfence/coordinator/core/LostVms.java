@@ -30,7 +30,8 @@ public record LostVms(String code, String text, List<VmId> vms) {
         if (view.answering(host).isPresent()) {
             return no(
                     ApiRefusal.HOST_ANSWERS.code(),
-                    "the agent of host " + host + " answers: it has not lost its VMs; name the VMs" + " to move");
+                    "the agent of host " + host + " answers: it has not lost its VMs; name the VMs to move,"
+                            + " or live-migrate them with qf host drain " + host);
         }
         long counter = newestCounter(host, view);
         List<HostView> beats = view.sightsOf(host).stream()

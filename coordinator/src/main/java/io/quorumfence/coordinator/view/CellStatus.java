@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     alerts are left out, because {@code vms} and {@code risks} say the same in more detail. So is the alert of a
  *     hold, which leads the summary
  * @param coordinators null if the answering coordinator has no list of them
+ * @param recovery off, manual or restart; null from a coordinator of an earlier release
  */
 public record CellStatus(
         String cell,
@@ -30,7 +31,23 @@ public record CellStatus(
         List<Alert> alerts,
         Failover failover,
         RiskSummary risks,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoordinatorCount coordinators) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoordinatorCount coordinators,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String recovery) {
+    public CellStatus(
+            String cell,
+            Health verdict,
+            List<String> summary,
+            List<Incident> incidents,
+            VmCounts vmCounts,
+            List<VmCondition> vms,
+            List<HostCondition> hosts,
+            List<Alert> alerts,
+            Failover failover,
+            RiskSummary risks,
+            @Nullable CoordinatorCount coordinators) {
+        this(cell, verdict, summary, incidents, vmCounts, vms, hosts, alerts, failover, risks, coordinators, null);
+    }
+
     public CellStatus(
             String cell,
             Health verdict,

@@ -7,10 +7,12 @@ import io.quorumfence.coordinator.fake.FakeRecovery;
 import io.quorumfence.coordinator.fake.FakeRecovery.Sent;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.Waits;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Machine.Hold;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry.State;
+import io.quorumfence.model.recovery.VmFailure;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -285,6 +287,7 @@ class RecoveryCommandsTest {
         VmId vm = running("web", List.of());
         awaitOutput("1 would migrate", "plan", "--drain", "h1");
         assertThat(run("host", "drain", "h1")).isZero();
+        awaitOutput("up, drained", "hosts");
         assertThat(run("host", "return", "h1")).isEqualTo(Exit.REFUSED);
         assertThat(qf.err).contains("run qf host resume h1 first");
 
@@ -314,5 +317,22 @@ class RecoveryCommandsTest {
         assertThat(qf.out).contains("MIGRATED: VM web is on h3");
         assertThat(run("host", "return", "h1")).isZero();
         assertThat(qf.out).contains("no VM is away from h1");
+    }
+
+    @Test
+    void aRequestToMigrateStandsUntilItIsWithdrawn() {
+        start();
+        VmId vm = running("web", List.of());
+        awaitOutput("web", "vms");
+        assertThat(run("vm", "migrate", "web", "h2", "--wait", "0s")).isEqualTo(Exit.PENDING);
+        HostId h2 = new HostId("h2");
+        IntStream.range(0, 2)
+                .forEach(any -> cell.change(vm, entry -> entry.failed(h2, VmFailure.Kind.MIGRATION, "no route")));
+        awaitOutput("its migration to h2 failed: no route", "recovery");
+        assertThat(run("status")).as(qf.out).isZero();
+
+        assertThat(run("vm", "migrate", "web", "h1")).as(qf.err).isZero();
+        assertThat(qf.out).contains("STAYS");
+        assertThat(get("/v1/recovery")).contains("\"away\":[]");
     }
 }

@@ -110,6 +110,7 @@ class VmCommandTest {
     void theListShowsWhatTheRecordHas() {
         assertThat(run("vm", "list")).isZero();
         assertThat(qf.out.strip()).isEqualTo("every VM is protected");
+        assertThat(qf.err).contains("qf vms lists all VMs");
 
         JsonObject entry = new JsonObject()
                 .put("vm", vm.toString())

@@ -90,4 +90,13 @@ class TwoWritersTest {
         bench.h2.vms.clear();
         assertThat(after(1).alerts()).isEmpty();
     }
+
+    @Test
+    void closedStoragesAreCriticalToo() {
+        AgentStatus.Alert closed = new AgentStatus.Alert("storages-changed", "closed", 0);
+        bench.h1.alerts.add(closed);
+        assertThat(after(1).verdict()).isEqualTo(Health.DEGRADED);
+        bench.h2.alerts.add(closed);
+        assertThat(after(1).verdict()).isEqualTo(Health.CRITICAL);
+    }
 }

@@ -14,6 +14,7 @@ import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.wire.api.Messages;
@@ -197,5 +198,17 @@ class ReplicaFilesTest {
                 .containsExactly(
                         new Catalog.Policy(VM, 1_700_000_000_000L, new VmPolicy(true, null, List.of(H1, H2), null, 1)));
         assertThat(all.drains()).containsExactly(new Catalog.Drain(H2, 1_700_000_000_001L, true, "root", "new disks"));
+    }
+
+    @Test
+    void theOriginOfAVmSurvivesARestart() throws Exception {
+        run();
+        replica.run(core -> core.shutdown().begin(false, 0));
+        new ReplicaFiles(directory, replica).save(0);
+        List<VmOrigin> origins =
+                loaded(directory).call(core -> core.catalog().entries().origins());
+        assertThat(origins)
+                .flatExtracting(VmOrigin::homes)
+                .containsExactly(new VmOrigin.Home(H1, VmOrigin.Cause.MAINTENANCE));
     }
 }

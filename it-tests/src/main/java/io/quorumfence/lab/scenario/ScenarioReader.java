@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -107,6 +108,11 @@ final class ScenarioReader {
     }
 
     private static Map<String, Object> recovery(Keys scenario) {
+        if (scenario.find("recovery").filter(Yaml::isMap).isPresent()) {
+            Map<String, Object> section = new TreeMap<>();
+            scenario.need("recovery").keys("recovery").all().forEach((key, value) -> section.put(key, value.plain()));
+            return section;
+        }
         String mode = scenario.oneOf("recovery", List.of("off", "manual", "restart"), "off");
         return mode.equals("off") ? Map.of() : Map.of("mode", mode);
     }

@@ -29,7 +29,7 @@ public enum ApiRefusal implements RefusalCode {
     BUSY("busy", "Too many requests are waiting for the agent.", "Retry in a second."),
     UNKNOWN_HOST("unknown-host", "The cell has no such host.", "Check the name with qf hosts."),
     CELL_UNKNOWN("cell-unknown", "No configured cell fits the request.", "Name a cell of coordinator.yaml."),
-    UNKNOWN_VM("unknown-vm", "The coordinator knows no such VM.", "Check the name with qf vm list --all."),
+    UNKNOWN_VM("unknown-vm", "The coordinator knows no such VM.", "Check the name with qf vms."),
     UNKNOWN_REQUEST("unknown-request", "No request has this id.", "Send the request again with the same id."),
     UNKNOWN_PERMIT("unknown-permit", "No open permit has this id.", "Check the id with qf status."),
     REQUEST_ID_CONFLICT(

@@ -33,6 +33,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -115,8 +116,14 @@ public final class CellConditions {
                 alerts,
                 failover(coordinators.limit(outlook.limitedTo(risks.survives())), view),
                 PlannedVms.risks(risks),
-                coordinators.count(outlook).orElse(null));
+                coordinators.count(outlook).orElse(null),
+                mode(recovery));
         return new CellPicture(view, status, health.problems(), hosts, vms, names);
+    }
+
+    private static String mode(Optional<Planner> recovery) {
+        return recovery.map(planner -> planner.settings().mode().name().toLowerCase(Locale.ROOT))
+                .orElse("off");
     }
 
     /** The names in the hosts' lists, and else those in the catalog. */

@@ -1,0 +1,43 @@
+package io.quorumfence.coordinator.cli;
+
+import io.quorumfence.coordinator.render.ApiJson;
+import io.quorumfence.coordinator.view.ClassList;
+import io.quorumfence.coordinator.view.Host;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Hosts;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code qf vms}. */
+@Command(name = "vms", description = "Lists all VMs with their hosts and states.")
+final class VmsCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Option(names = "--cell", paramLabel = "CELL", description = "only this cell")
+    private @Nullable String cell;
+
+    @Override
+    public void run() {
+        print(RecoveryScreens.root(spec), cell);
+    }
+
+    static void print(Qf qf, @Nullable String cell) {
+        Received<ClassList> classes = Received.get(qf, "/v1/vms/classes" + Text.inCell(cell), ClassList.class);
+        List<Hosts.CellHosts> cells = CellPages.cells(qf.client(), cell);
+        VmInventory vms = VmInventory.of(cells, classes.value(), CellPages.conditions(qf.client()));
+        Set<String> fenced = cells.stream()
+                .flatMap(one -> one.hosts().stream())
+                .filter(host -> host.condition() != null && host.condition().state() == HostState.FENCED)
+                .map(Host::host)
+                .collect(Collectors.toSet());
+        Text.print(qf, ApiJson.object(vms), vms.lines(fenced));
+    }
+}
