@@ -40,15 +40,14 @@ final class HostReplacement {
     static void rotateFencingKey(SystemdCell cell) {
         SystemdHost second = cell.host(2);
         Map<String, Long> vms = cell.qemuPids();
-        String login =
-                "ssh -T -oBatchMode=yes -oIdentitiesOnly=yes -i /root/old.key quorumfence-fence@kvm3 </dev/null || true";
+        String login = "ssh -nT -oBatchMode=yes -oIdentitiesOnly=yes -i /root/old.key quorumfence-fence@kvm3 || true";
         assertThat(second.run("cp -p /etc/quorumfence/ssh.key /root/old.key; " + login))
                 .doesNotContain("Permission denied");
         assertThat(second.run("""
                         touch /root/said
                         { for i in $(seq 600); do ! grep -q 'key on kvm1' /root/said || break; sleep 0.2; done
                           printf '\\003'; } |
-                            env --default-signal script -qfc 'qf cell apply --rotate-ssh-key' /root/said
+                            env --default-signal script -qfc 'exec qf cell apply --rotate-ssh-key' /root/said
                         ssh kvm1 'while pgrep -f "[c]ell restart" >/dev/null; do sleep 1; done'"""))
                 .contains("Stopped in step 2 of 5", "SSH fencing works")
                 .doesNotContain("without a prompt");

@@ -37,16 +37,18 @@ class HostReplacementTest {
                 .contains("ssh reaches no member")
                 .doesNotContain("cell init");
         assertThat(third.run("qf doctor || [ $? = 1 ]")).contains("Only this host is checked");
-        assertThat(cell.host(2).run("""
+        String said = cell.host(2).run("""
                         ssh-agent sh -ec 'ssh-add -q; ssh -A kvm3 "qf cell show >cell.yaml &&
-                            sed -i s/^capacity:.*/capacity:\\ 9/ cell.yaml && qf cell apply cell.yaml"'""")).contains("keep revision 2-");
+                            sed -i s/^capacity:.*/capacity:\\ 9/ cell.yaml && qf cell apply cell.yaml"'""");
+        assertThat(said).contains("keep revision 2-");
         third.run("mv /root/away /root/.ssh/id_ed25519");
 
         assertThat(cell.host(1).run("! qf cell apply " + SystemdCell.CELL_FILE))
                 .contains("capacity (changed from kvm3)");
-        assertThat(third.run("""
+        String asked = third.run("""
                         sed -i /^recovery/d /root/cell.yaml
-                        ! echo n | script -qec 'qf cell apply /root/cell.yaml' /dev/null""")).contains("no longer restart by themselves", "[y/N]", "you did not agree");
+                        ! echo n | script -qec 'qf cell apply /root/cell.yaml' /dev/null""");
+        assertThat(asked).contains("no longer restart by themselves", "[y/N]", "you did not agree");
         assertThat(third.run("cd; qf cell show --rebuild >rebuilt; qf cell apply rebuilt --dry-run"))
                 .doesNotContain("Differences");
     }

@@ -1,8 +1,4 @@
 package io.quorumfence.agent.cli;
-import java.util.List;
-import picocli.CommandLine.ParameterException;
-import io.quorumfence.agent.setup.RebuiltCellFile;
-import io.quorumfence.agent.setup.StoredCellFile;
 
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
@@ -18,11 +14,14 @@ import io.quorumfence.agent.setup.ClientSetup;
 import io.quorumfence.agent.setup.HostRejoin;
 import io.quorumfence.agent.setup.LocalAgent;
 import io.quorumfence.agent.setup.LocalChange;
+import io.quorumfence.agent.setup.RebuiltCellFile;
 import io.quorumfence.agent.setup.RemoteShell;
 import io.quorumfence.agent.setup.Steps;
+import io.quorumfence.agent.setup.StoredCellFile;
 import io.quorumfence.config.HookMode;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -46,13 +46,19 @@ public final class CellSetupCommand {
 
     /** Which cell. */
     static final class Target {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "CELL-FILE", description = "hosts and storages; default: the applied file, which qf cell show prints")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "CELL-FILE",
+                description = "hosts and storages; default: the applied file, which qf cell show prints")
         private @Nullable Path file;
     }
 
     /** Whether to change it. */
     static final class Consent {
-        @Option(names = {"-y", "--yes"}, description = "do not ask before a change that reduces protection")
+        @Option(
+                names = {"-y", "--yes"},
+                description = "do not ask before a change that reduces protection")
         private boolean yes;
 
         @Option(names = "--dry-run", description = "check the hosts and list the steps, but change nothing")
@@ -70,8 +76,7 @@ public final class CellSetupCommand {
         CellKeys of(@Nullable Path file, CellFile cell) {
             String name = cell.cell() + "-keys";
             Path usual = file == null ? Path.of(System.getProperty("user.home"), name) : file.resolveSibling(name);
-            return new CellKeys(Objects.requireNonNullElse(directory, usual)
-                    .toAbsolutePath());
+            return new CellKeys(Objects.requireNonNullElse(directory, usual).toAbsolutePath());
         }
     }
 
@@ -82,7 +87,10 @@ public final class CellSetupCommand {
                 "Makes keys and configuration, formats the storages and starts the cell in shadow mode.",
                 "It can be repeated, and never overwrites an existing cell."
             })
-    int init(@Parameters(paramLabel = "CELL-FILE", description = "hosts and storages; see docs/setup.md") Path file, @Mixin Consent consent, @Mixin KeyDirectory keys) {
+    int init(
+            @Parameters(paramLabel = "CELL-FILE", description = "hosts and storages; see docs/setup.md") Path file,
+            @Mixin Consent consent,
+            @Mixin KeyDirectory keys) {
         return Operation.reported(spec, () -> {
             CellFile cell = CellFile.read(file);
             new CellInit(cell, keys.of(file, cell), RemoteShell.overSsh(), steps(consent)).run();
@@ -92,7 +100,9 @@ public final class CellSetupCommand {
 
     /** What qf cell apply may do beyond the cell file. */
     static final class Wishes {
-        @Option(names = "--overwrite", description = "replace edits that were made on the hosts, and undo changes that this file lacks")
+        @Option(
+                names = "--overwrite",
+                description = "replace edits that were made on the hosts, and undo changes that this file lacks")
         private boolean overwrite;
 
         @Option(names = "--renew-certificates", description = "now, instead of 90 days before they expire")
@@ -104,7 +114,9 @@ public final class CellSetupCommand {
         @Option(names = "--rotate-ssh-key", description = "replace the key with which hosts fence each other")
         private boolean rotateSsh;
 
-        @Option(names = "--replace-authority", description = "make a new certificate authority, also if the key directory is lost")
+        @Option(
+                names = "--replace-authority",
+                description = "make a new certificate authority, also if the key directory is lost")
         private boolean replaceAuthority;
 
         @Option(
@@ -133,8 +145,14 @@ public final class CellSetupCommand {
     int apply(@Mixin Target target, @Mixin Consent consent, @Mixin KeyDirectory keys, @Mixin Wishes wishes) {
         return Operation.reported(spec, () -> {
             CellFile cell = read(target.file);
-            ApplyOptions options =
-                    new ApplyOptions(wishes.overwrite, wishes.renew, wishes.rotate, wishes.off, wishes.ignored, wishes.replaceAuthority, wishes.rotateSsh);
+            ApplyOptions options = new ApplyOptions(
+                    wishes.overwrite,
+                    wishes.renew,
+                    wishes.rotate,
+                    wishes.off,
+                    wishes.ignored,
+                    wishes.replaceAuthority,
+                    wishes.rotateSsh);
             return new CellApply(cell, keys.of(target.file, cell), RemoteShell.overSsh(), steps(consent)).run(options)
                     ? 0
                     : 1;
@@ -149,7 +167,8 @@ public final class CellSetupCommand {
                 "It restarts libvirt where that is necessary. VMs keep running."
             })
     int enforce(
-            @Mixin Target target, @Mixin Consent consent,
+            @Mixin Target target,
+            @Mixin Consent consent,
             @Option(
                             names = "--hook",
                             paramLabel = "MODE",
@@ -175,11 +194,16 @@ public final class CellSetupCommand {
             mixinStandardHelpOptions = true,
             description = "Brings a reinstalled host back. Its old system must be off for good.")
     int rejoin(
-            @Parameters(arity = "1..*", paramLabel = "[CELL-FILE] HOST", hideParamSyntax = true,
-                    description = "the host; without a cell file, the applied one counts") List<String> words,
+            @Parameters(
+                            arity = "1..*",
+                            paramLabel = "[CELL-FILE] HOST",
+                            hideParamSyntax = true,
+                            description = "the host; without a cell file, the applied one counts")
+                    List<String> words,
             @Mixin Consent consent,
             @Mixin KeyDirectory keys,
-            @Option(names = "--replace-authority", description = "if the key directory is lost, make a new one first") boolean replaceAuthority) {
+            @Option(names = "--replace-authority", description = "if the key directory is lost, make a new one first")
+                    boolean replaceAuthority) {
         if (words.size() > 2) {
             throw new ParameterException(spec.commandLine(), "rejoin takes one host at a time");
         }
@@ -198,12 +222,14 @@ public final class CellSetupCommand {
             description = "Prints the applied cell file: the newest copy on the hosts that ssh reaches.")
     int show(
             @Option(names = "--local", description = "this host's copy, without ssh") boolean local,
-            @Option(names = "--rebuild", description = "derive a lost file from this host's configuration") boolean rebuild) {
+            @Option(names = "--rebuild", description = "derive a lost file from this host's configuration")
+                    boolean rebuild) {
         return Operation.reported(spec, () -> {
             if (rebuild) {
                 return print(RebuiltCellFile.ofThisHost().stripTrailing());
             }
-            StoredCellFile stored = local ? StoredCellFile.local() : StoredCellFile.local().compared(RemoteShell.overSsh());
+            StoredCellFile stored =
+                    local ? StoredCellFile.local() : StoredCellFile.local().compared(RemoteShell.overSsh());
             stored.warnings().forEach(spec.commandLine().getErr()::println);
             spec.commandLine().getOut().append(stored.text()).flush();
             return 0;

@@ -1,18 +1,18 @@
 package io.quorumfence.agent.setup;
-import io.quorumfence.model.message.AlertCode;
-import java.util.function.UnaryOperator;
-import java.util.TreeSet;
-import java.util.Set;
-import io.quorumfence.agent.doctor.HostReport;
-import io.quorumfence.agent.doctor.Finding;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.doctor.Finding;
+import io.quorumfence.agent.doctor.HostReport;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Plans each member's agent.yaml, and the restart that puts it in force. Pure. */
@@ -102,8 +102,9 @@ record AgentSteps(CellState state, ApplyOptions options) {
             plan.step(
                     "run the doctor on all hosts",
                     tools -> requireHealth(
-                                    new CellDoctor(tools.cell(), tools.shell()).examineHosts(hosts),
-                                    options.ignored(), tools.steps()));
+                            new CellDoctor(tools.cell(), tools.shell()).examineHosts(hosts),
+                            options.ignored(),
+                            tools.steps()));
             plan.note("libvirt restarts on each host where it does not call the hook yet. Migrate no VM meanwhile.");
         }
     }
@@ -150,7 +151,9 @@ record AgentSteps(CellState state, ApplyOptions options) {
                 .filter(view -> view.alerts().contains(AlertCode.HOOK_NOT_IN_FORCE.code()))
                 .isPresent();
         if (after.equals(before) && !lacksHook && whyStale(host, plan).isEmpty()) {
-            plan.step("confirm that " + host.name() + " has joined", tools -> tools.steps().say(tools.agent(host).await()));
+            plan.step(
+                    "confirm that " + host.name() + " has joined",
+                    tools -> tools.steps().say(tools.agent(host).await()));
             return;
         }
         LostProtection.ofAgent(host, Settings.parse(after).orElseThrow(), plan);

@@ -10,7 +10,13 @@ import java.util.Set;
  * @param ignored the doctor's checks whose failures do not stop a switch to mode enforce
  */
 public record ApplyOptions(
-        boolean overwrite, boolean renewCertificates, boolean rotateMacKey, Set<String> off, Set<String> ignored, boolean replaceAuthority, boolean rotateSshKey) {
+        boolean overwrite,
+        boolean renewCertificates,
+        boolean rotateMacKey,
+        Set<String> off,
+        Set<String> ignored,
+        boolean replaceAuthority,
+        boolean rotateSshKey) {
     static final ApplyOptions NONE = new ApplyOptions(false, false, false, Set.of(), Set.of());
 
     public ApplyOptions {
@@ -19,7 +25,8 @@ public record ApplyOptions(
     }
 
     /** Keeps the authority and the SSH fencing key. */
-    public ApplyOptions(boolean overwrite, boolean renewCertificates, boolean rotateMacKey, Set<String> off, Set<String> ignored) {
+    public ApplyOptions(
+            boolean overwrite, boolean renewCertificates, boolean rotateMacKey, Set<String> off, Set<String> ignored) {
         this(overwrite, renewCertificates, rotateMacKey, off, ignored, false, false);
     }
 }

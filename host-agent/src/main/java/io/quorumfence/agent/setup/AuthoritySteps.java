@@ -1,13 +1,13 @@
 package io.quorumfence.agent.setup;
+
+import java.io.IOException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Plans the replacement of the certificate authority, which needs nothing of the old one. Every host trusts both before
@@ -31,7 +31,9 @@ record AuthoritySteps(CellState state) {
                 .flatMap(host -> host.authorities().stream())
                 .filter(key -> !own.contains(key))
                 .toList();
-        return !own.isEmpty() && !others.isEmpty() && KeyState.publicKeys(state.keys().retired()).containsAll(others);
+        return !own.isEmpty()
+                && !others.isEmpty()
+                && KeyState.publicKeys(state.keys().retired()).containsAll(others);
     }
 
     /** For a run without the key directory that has begun it. */
@@ -52,34 +54,50 @@ record AuthoritySteps(CellState state) {
         check(plan);
         boolean anew = !isUnfinished();
         if (anew) {
-            plan.loses(state.file().cell().value(), "clouds, browsers and Prometheus cannot connect until they have"
-                    + " the new ca.pem, and certificates that you made with qf-agent keys stop working");
+            plan.loses(
+                    state.file().cell().value(),
+                    "clouds, browsers and Prometheus cannot connect until they have"
+                            + " the new ca.pem, and certificates that you made with qf-agent keys stop working");
             plan.step("make a new authority in " + state.keys().directory(), tools -> {
                 tools.keys().replaceAuthority(kept(tools));
-                tools.steps().say("  When this command has finished: " + tools.keys().reminder());
+                tools.steps()
+                        .say("  When this command has finished: " + tools.keys().reminder());
             });
         } else {
             plan.differs(state.file().cell().value(), "the replacement of the authority is unfinished");
         }
         plan.note(AgentSteps.RESTART_NOTE);
-        List<PublicKey> own = anew ? List.of() : KeyState.publicKeys(state.keys().authority());
+        List<PublicKey> own =
+                anew ? List.of() : KeyState.publicKeys(state.keys().authority());
         // Files tell a host's stage only once its services have read them.
         pass("load the present certificates", AuthoritySteps::isRestartDue, (host, keys) -> "", plan);
-        pass("trust the new authority", host -> anew || !host.authorities().containsAll(own),
-                (host, keys) -> keys.trusting(host.text(CA)), plan);
-        pass("use new certificates", host -> anew || !hasNewCertificates(host),
-                (host, keys) -> keys.certificates(host.host(), host.isCoordinator()), plan);
-        pass("drop the old authority", host -> !own.containsAll(host.authorities()), (host, keys) -> keys.trusting(""), plan);
+        pass(
+                "trust the new authority",
+                host -> anew || !host.authorities().containsAll(own),
+                (host, keys) -> keys.trusting(host.text(CA)),
+                plan);
+        pass(
+                "use new certificates",
+                host -> anew || !hasNewCertificates(host),
+                (host, keys) -> keys.certificates(host.host(), host.isCoordinator()),
+                plan);
+        pass(
+                "drop the old authority",
+                host -> !own.containsAll(host.authorities()),
+                (host, keys) -> keys.trusting(""),
+                plan);
     }
 
     private void check(Plan plan) {
         Reachability.requireCurrentAgents(state, CHANGE, plan);
         if (!state.keys().macKey().isEmpty() && !state.keys().fits(state.reference())) {
-            plan.refuse(state.keys().directory() + " holds other keys than the cell's; name a new directory with --keys");
+            plan.refuse(
+                    state.keys().directory() + " holds other keys than the cell's; name a new directory with --keys");
         }
         state.staying().stream()
                 .filter(CertificateSteps::hasOwnPaths)
-                .forEach(host -> plan.refuse(host.name() + " has its own paths in security.tls; replace these files yourself"));
+                .forEach(host ->
+                        plan.refuse(host.name() + " has its own paths in security.tls; replace these files yourself"));
         state.leaving().stream()
                 .filter(host -> Reachability.life(state, host) == AgentView.Life.LIVING)
                 .forEach(host -> plan.refuse(CHANGE + " would cut off " + host.name() + ", which is not in the cell"
@@ -91,7 +109,8 @@ record AuthoritySteps(CellState state) {
     }
 
     private boolean hasNewCertificates(HostState host) {
-        X509Certificate authority = KeyState.certificates(state.keys().authority()).get(0);
+        X509Certificate authority =
+                KeyState.certificates(state.keys().authority()).get(0);
         // The coordinator's is written last.
         return KeyState.certificates(host.text(host.isCoordinator() ? "tls/coordinator.pem" : "tls/host.pem")).stream()
                 .anyMatch(own -> own.getIssuerX500Principal().equals(authority.getSubjectX500Principal()));
@@ -114,7 +133,8 @@ record AuthoritySteps(CellState state) {
     private Map<String, String> kept(Plan.Tools tools) {
         // Near the end of a rotation, only some hosts have the old MAC key.
         HostState source = state.staying().stream()
-                .filter(host -> !host.survey().values("mac.key").equals(host.survey().values(CellKeys.NEXT_MAC_KEY)))
+                .filter(host ->
+                        !host.survey().values("mac.key").equals(host.survey().values(CellKeys.NEXT_MAC_KEY)))
                 .findFirst()
                 .orElse(state.reference());
         Map<String, String> files = new LinkedHashMap<>();
@@ -135,8 +155,13 @@ record AuthoritySteps(CellState state) {
                 files.put("admin.token", token);
             }
         }
-        files.put(CellKeys.RETIRED, state.keys().retired()
-                + state.staying().stream().map(host -> host.text(CA).strip() + "\n").distinct().collect(Collectors.joining()));
+        files.put(
+                CellKeys.RETIRED,
+                state.keys().retired()
+                        + state.staying().stream()
+                                .map(host -> host.text(CA).strip() + "\n")
+                                .distinct()
+                                .collect(Collectors.joining()));
         return files;
     }
 }

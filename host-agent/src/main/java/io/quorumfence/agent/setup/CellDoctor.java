@@ -49,8 +49,8 @@ public record CellDoctor(CellFile cell, RemoteShell shell) {
     private HostReport examineHost(CellFile.Host host) {
         String name = host.id().value();
         try {
-            HostReport report =
-                    Json.decodeValue(shell.run(host, "QF_DOCTOR_LOCAL=1 qf-agent doctor --json || [ $? -le 2 ]"), HostReport[].class)[0];
+            HostReport report = Json.decodeValue(
+                    shell.run(host, "QF_DOCTOR_LOCAL=1 qf-agent doctor --json || [ $? -le 2 ]"), HostReport[].class)[0];
             String itsCell = report.settings().get("cell");
             if (itsCell != null
                     && !(report.host().equals(name)

@@ -34,9 +34,6 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
-import org.bouncycastle.crypto.util.OpenSSHPrivateKeyUtil;
-import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -91,16 +88,20 @@ public final class CellKeyFiles {
     private void makeAuthority(String name) throws IOException, GeneralSecurityException, OperatorCreationException {
         KeyPair authority = keyPair();
         replace(cell.resolve("ca.key"), pem(authority.getPrivate()), "rw-------");
-        X509Certificate own = certificate(new X500Principal(name), "", List.of(), authority.getPublic(), authority.getPrivate(), Instant.now());
+        X509Certificate own = certificate(
+                new X500Principal(name), "", List.of(), authority.getPublic(), authority.getPrivate(), Instant.now());
         replace(cell.resolve("ca.pem"), pem(own), "rw-r--r--");
     }
 
     static void createPrivate(Path folder) throws IOException {
-        Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(
+                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     private X500Principal issuer() throws IOException, GeneralSecurityException {
-        return CellCertificate.read(Files.readAllBytes(cell.resolve("ca.pem"))).get(0).getSubjectX500Principal();
+        return CellCertificate.read(Files.readAllBytes(cell.resolve("ca.pem")))
+                .get(0)
+                .getSubjectX500Principal();
     }
 
     void makeMacKey(String name) throws IOException {
@@ -155,8 +156,7 @@ public final class CellKeyFiles {
             Path siblings = Files.createDirectories(fresh.resolve("fence/.ssh"));
             open(
                     siblings.resolve("authorized_keys"),
-                    FencingKey.OPTIONS
-                            + Files.readString(cell.resolve("ssh.key.pub")));
+                    FencingKey.OPTIONS + Files.readString(cell.resolve("ssh.key.pub")));
         }
         // It is laid over /etc/quorumfence, where others than root read what is theirs.
         try (Stream<Path> all = Files.walk(fresh)) {

@@ -1,5 +1,4 @@
 package io.quorumfence.agent.setup;
-import java.util.Map;
 
 import io.quorumfence.cause.Causes;
 import io.quorumfence.wire.Sha256;
@@ -10,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.bouncycastle.operator.OperatorCreationException;
 
@@ -115,9 +115,11 @@ public record CellKeys(Path directory) {
         CellKeyFiles.replace(shared("ssh.key"), key.secret(), "rw-------");
         CellKeyFiles.replace(shared("ssh.key.pub"), key.publicLine(), "rw-r--r--");
         try (Stream<Path> folders = Files.list(directory)) {
-            for (Path folder : folders.filter(one -> Files.exists(one.resolve(SshKeySteps.AUTHORIZED))).toList()) {
+            for (Path folder : folders.filter(one -> Files.exists(one.resolve(SshKeySteps.AUTHORIZED)))
+                    .toList()) {
                 CellKeyFiles.replace(folder.resolve("ssh.key"), key.secret(), "rw-------");
-                CellKeyFiles.replace(folder.resolve(SshKeySteps.AUTHORIZED), FencingKey.OPTIONS + key.publicLine(), "rw-r--r--");
+                CellKeyFiles.replace(
+                        folder.resolve(SshKeySteps.AUTHORIZED), FencingKey.OPTIONS + key.publicLine(), "rw-r--r--");
             }
         }
     }

@@ -84,7 +84,10 @@ record CellState(CellFile file, List<HostState> hosts, List<HostState> leaving, 
     }
 
     private static String whyNoMember(CellFile file, List<HostState> hosts) {
-        List<String> failures = hosts.stream().filter(host -> !host.isReachable()).map(HostState::failure).toList();
+        List<String> failures = hosts.stream()
+                .filter(host -> !host.isReachable())
+                .map(HostState::failure)
+                .toList();
         return failures.isEmpty()
                 ? "no host has an agent.yaml of cell " + file.cell() + ". For a new cell, run qf cell init"
                 : "ssh reaches no member of cell " + file.cell() + "; see docs/setup.md#ssh-from-any-host\n  "

@@ -1,10 +1,11 @@
 package io.quorumfence.agent.setup;
+
 import io.quorumfence.yaml.TextFile;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.regex.Pattern;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A cell file as its operator wrote it, and where it comes from.

@@ -55,9 +55,7 @@ record CertificateSteps(CellState state, ApplyOptions options, Instant now) {
             plan.step(
                     "copy new certificates to " + host.name(),
                     tools -> tools.run(
-                            host,
-                            restartsDue(host)
-                                    + tools.keys().renewal(host.host(), host.isCoordinator())));
+                            host, restartsDue(host) + tools.keys().renewal(host.host(), host.isCoordinator())));
         }
         return renewed;
     }

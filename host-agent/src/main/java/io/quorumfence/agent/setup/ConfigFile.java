@@ -80,7 +80,10 @@ record ConfigFile(RemoteShell shell, CellFile.Host host, String service) {
 
     private void write(String text, String suffix) {
         String check = service.equals("agent") ? "qf-agent" : CHECK_COORDINATOR;
-        shell.run(host, Scripts.replace(path() + ".new", "600", text) + REPLACE.formatted(path(), check, suffix, restartDue(service)));
+        shell.run(
+                host,
+                Scripts.replace(path() + ".new", "600", text)
+                        + REPLACE.formatted(path(), check, suffix, restartDue(service)));
     }
 
     void record(Settings written) {

@@ -1,8 +1,8 @@
 package io.quorumfence.agent.setup;
-import java.security.SecureRandom;
-import java.io.IOException;
-import java.util.Base64;
 
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Base64;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.crypto.util.OpenSSHPrivateKeyUtil;
 import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
@@ -21,7 +21,9 @@ record FencingKey(String secret, String publicKey) {
         Ed25519PrivateKeyParameters key = new Ed25519PrivateKeyParameters(new SecureRandom());
         return new FencingKey(
                 CellKeyFiles.pem(new PemObject("OPENSSH PRIVATE KEY", OpenSSHPrivateKeyUtil.encodePrivateKey(key))),
-                "ssh-ed25519 " + Base64.getEncoder().encodeToString(OpenSSHPublicKeyUtil.encodePublicKey(key.generatePublicKey())));
+                "ssh-ed25519 "
+                        + Base64.getEncoder()
+                                .encodeToString(OpenSSHPublicKeyUtil.encodePublicKey(key.generatePublicKey())));
     }
 
     String publicLine() {

@@ -2,7 +2,6 @@ package io.quorumfence.agent.setup;
 
 import io.netty.util.NetUtil;
 import io.quorumfence.agent.app.AgentConfig;
-import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.config.StorageSpec;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,11 +1,11 @@
 package io.quorumfence.agent.setup;
-import java.security.PublicKey;
 
 import io.quorumfence.wire.CellCertificate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -24,7 +24,8 @@ record KeyState(Path directory, String macKey, String nextMacKey, String authori
                 keys.directory(),
                 digest(keys.shared("mac.key")),
                 digest(keys.shared(CellKeys.NEXT_MAC_KEY)),
-                text(keys.shared("ca.pem")), text(keys.shared(CellKeys.RETIRED)));
+                text(keys.shared("ca.pem")),
+                text(keys.shared(CellKeys.RETIRED)));
     }
 
     private static String text(Path file) throws IOException {
@@ -43,7 +44,8 @@ record KeyState(Path directory, String macKey, String nextMacKey, String authori
     /** Whether the host would also accept a certificate from this directory. */
     boolean signsFor(HostState host) {
         return fits(host)
-                && (host.authorities().isEmpty() || publicKeys(authority).stream().anyMatch(host.authorities()::contains));
+                && (host.authorities().isEmpty()
+                        || publicKeys(authority).stream().anyMatch(host.authorities()::contains));
     }
 
     static List<PublicKey> publicKeys(String pem) {

@@ -52,7 +52,9 @@ record MemberSteps(CellState state, AgentSteps agents, ApplyOptions options) {
         if (host.survey().isConfigured() && host.report().isEmpty()) {
             plan.refuse(host.name() + ": upgrade its package quorumfence-agent");
         }
-        if (state.isNewcomer(host) && host.survey().has("has", "vms") && host.survey().has("has", "incarnation")) {
+        if (state.isNewcomer(host)
+                && host.survey().has("has", "vms")
+                && host.survey().has("has", "incarnation")) {
             plan.refuse(host.name() + " has been in a cell since it booted, so its agent would stop the VMs that run"
                     + " there. Move them away first");
         }

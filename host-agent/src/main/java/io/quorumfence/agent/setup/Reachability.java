@@ -1,7 +1,7 @@
 package io.quorumfence.agent.setup;
-import java.util.List;
 
 import io.quorumfence.agent.setup.AgentView.Life;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Decides which hosts a change can do without. Pure. */

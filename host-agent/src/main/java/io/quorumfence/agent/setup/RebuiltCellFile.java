@@ -1,12 +1,13 @@
 package io.quorumfence.agent.setup;
-import io.quorumfence.yaml.TextFile;
+
 import io.quorumfence.agent.app.StartException;
-import java.nio.file.Path;
-import java.nio.file.Files;
+import io.quorumfence.yaml.TextFile;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 
 /** Derives a cell file from the configuration of one host, for a cell whose file is lost. */
 public final class RebuiltCellFile {
@@ -40,7 +41,11 @@ public final class RebuiltCellFile {
                 .withList("hosts", hosts)
                 .taking("storages", agent)
                 .with("coordinatorPort", coordinator.get("listen.port").orElse(null))
-                .with("agent", without(agent, CellFile.GENERATED).with("hook.mode", null).tree())
+                .with(
+                        "agent",
+                        without(agent, CellFile.GENERATED)
+                                .with("hook.mode", null)
+                                .tree())
                 .with(
                         "coordinator",
                         without(coordinator.under(entry.tree()), List.of("cells", "cell", "agents", "listen.port"))
@@ -51,7 +56,8 @@ public final class RebuiltCellFile {
 
     /** The order of a host's addresses is the order of the planes. */
     private static Settings host(Settings member, List<?> planes) {
-        Map<String, Object> known = Settings.of(member.get("addresses").orElse(null)).tree();
+        Map<String, Object> known =
+                Settings.of(member.get("addresses").orElse(null)).tree();
         Map<String, Object> addresses = new LinkedHashMap<>();
         planes.stream().map(String::valueOf).forEach(plane -> addresses.put(plane, known.getOrDefault(plane, "")));
         return Settings.NONE.taking("host", member).with("addresses", addresses);

@@ -37,7 +37,9 @@ public interface RemoteShell {
                             + "\n} </dev/null\n",
                     Duration.ofMinutes(10));
             if (ssh.code() != 0 || !ssh.out().contains(marker)) {
-                String advice = ssh.code() == 255 && !ssh.out().contains(marker) ? " (`ssh " + host.login() + "` must work without a prompt)" : "";
+                String advice = ssh.code() == 255 && !ssh.out().contains(marker)
+                        ? " (`ssh " + host.login() + "` must work without a prompt)"
+                        : "";
                 throw StartException.unavailable(host.id() + ": " + ssh.complaint() + advice);
             }
             return ssh.out().split(marker, 2)[1];

@@ -1,9 +1,10 @@
 package io.quorumfence.agent.setup;
+
 import io.quorumfence.model.message.Phrases;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Plans the rotation of the SSH fencing key. Every host accepts the new key before any uses it, and every agent uses it
@@ -18,7 +19,8 @@ record SshKeySteps(CellState state, ApplyOptions options) {
     private static final String MEANWHILE = "No VM was stopped, and SSH fencing works. The old key may still work too.";
 
     /** The group is the line's options, to which an operator may have added {@code from=}. */
-    private static final Pattern LINE = Pattern.compile("(?m)^([^#\\n]*qf-fence-helper.*?\\h)(?:ssh|ecdsa)-\\S+\\h.*\\R?");
+    private static final Pattern LINE =
+            Pattern.compile("(?m)^([^#\\n]*qf-fence-helper.*?\\h)(?:ssh|ecdsa)-\\S+\\h.*\\R?");
 
     void plan(Plan plan) {
         boolean begun = state.staying().stream().anyMatch(host -> host.survey().has("file", BEGUN));
@@ -84,8 +86,11 @@ record SshKeySteps(CellState state, ApplyOptions options) {
                 .map(line -> line.group(1) + key.publicLine())
                 .distinct()
                 .collect(Collectors.joining());
-        tools.run(host, keepOld
-                ? "touch " + BEGUN + "\n" + Scripts.replace(path, "644", lines + text)
-                : Scripts.replace(path, "644", lines + LINE.matcher(text).replaceAll("")) + "rm -f " + BEGUN);
+        tools.run(
+                host,
+                keepOld
+                        ? "touch " + BEGUN + "\n" + Scripts.replace(path, "644", lines + text)
+                        : Scripts.replace(
+                                        path, "644", lines + LINE.matcher(text).replaceAll("")) + "rm -f " + BEGUN);
     }
 }

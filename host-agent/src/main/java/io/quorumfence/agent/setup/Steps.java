@@ -1,10 +1,10 @@
 package io.quorumfence.agent.setup;
-import java.util.function.Predicate;
 
 import io.quorumfence.agent.app.StartException;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Announces each change, and then makes it unless this is a dry run.

@@ -81,10 +81,15 @@ record StorageSteps(CellState state) {
                     + " restarted. VMs keep running, but only while their host reaches a majority of the hosts. If"
                     + " this command is interrupted, repeat it at once.");
             plan.step(
-                    "format the new storages, close the old ones and copy the cell", PAUSED, tools -> transfer(moving, tools));
+                    "format the new storages, close the old ones and copy the cell",
+                    PAUSED,
+                    tools -> transfer(moving, tools));
         }
         for (HostState host : moving) {
-            plan.step("restart the agent on " + host.name() + " with the new storages", PAUSED, tools -> move(host, tools));
+            plan.step(
+                    "restart the agent on " + host.name() + " with the new storages",
+                    PAUSED,
+                    tools -> move(host, tools));
         }
     }
 

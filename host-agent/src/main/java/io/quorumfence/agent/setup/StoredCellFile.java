@@ -1,15 +1,16 @@
 package io.quorumfence.agent.setup;
-import io.quorumfence.yaml.TextFile;
-import io.quorumfence.cause.Causes;
-import io.quorumfence.agent.doctor.Parallel;
+
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.agent.doctor.Parallel;
+import io.quorumfence.cause.Causes;
+import io.quorumfence.yaml.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.util.function.Consumer;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Finds the applied cell file for a command that was given none. Blocks. */
 public final class StoredCellFile {
@@ -33,8 +34,10 @@ public final class StoredCellFile {
         try {
             copy = AppliedFile.parse(TextFile.read(path));
         } catch (NoSuchFileException e) {
-            throw new StartException("this machine keeps no cell file. Run qf cell apply CELL-FILE once, which gives"
-                    + " every host a copy. If the file is lost, qf cell show --rebuild on a host prints a new one", e);
+            throw new StartException(
+                    "this machine keeps no cell file. Run qf cell apply CELL-FILE once, which gives"
+                            + " every host a copy. If the file is lost, qf cell show --rebuild on a host derives it",
+                    e);
         } catch (IOException e) {
             throw StartException.unreadable("cannot read " + Causes.ofFile(path, e), e);
         }
@@ -66,13 +69,18 @@ public final class StoredCellFile {
         StoredCellFile newest = new StoredCellFile(
                 AppliedFile.newest(Stream.concat(
                         Stream.of(copy), answers.stream().map(Answer::copy).filter(other -> other.includes(copy)))),
-                answers.stream().map(Answer::failure).filter(text -> !text.isEmpty()).toList());
+                answers.stream()
+                        .map(Answer::failure)
+                        .filter(text -> !text.isEmpty())
+                        .toList());
         return file.hosts().containsAll(newest.file().hosts()) ? newest : newest.compared(shell);
     }
 
     /** One line for each host that could not be asked. */
     public List<String> warnings() {
-        return failures.stream().map(why -> "The cell file was not compared with that of " + why).toList();
+        return failures.stream()
+                .map(why -> "The cell file was not compared with that of " + why)
+                .toList();
     }
 
     /** With its revision in the first line. */
