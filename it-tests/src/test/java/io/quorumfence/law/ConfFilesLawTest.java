@@ -73,6 +73,7 @@ class ConfFilesLawTest {
                             "systemd/quorumfence-drain.service",
                             "systemd/quorumfence-joined.service",
                             "systemd/quorumfence-keeper.service",
+                            "systemd/quorumfence-reboot.service",
                             "systemd/quorumfence-stand-in.service");
         }
     }

@@ -48,9 +48,8 @@ class MigrationScriptTest {
 
     @Test
     void onlyTheProxyRestartsAndNothingStaysAfterwards() {
-        assertThat(
-                        host.check(
-                                "qf-migration enable; qf-migration survey; cat /run/calls; stat -Lc %a:%g /etc/pki/qemu/server-key.pem"))
+        assertThat(host.check("qf-migration enable; qf-migration survey; cat /run/calls;"
+                        + " stat -Lc %a:%g /etc/pki/qemu/server-key.pem"))
                 .contains("migration listening", "enable virtproxyd-tls.socket", "restart virtproxyd", "640:108")
                 .doesNotContain("libvirtd", "restart virtqemud", "foreign");
         assertThat(host.check("qf-migration disable; find /etc/pki ! -type d")).isEmpty();

@@ -62,10 +62,11 @@ class PatchDayTest {
         assertThat(third.run("for key in " + own + " " + qemu + " " + tls + "*.key; do"
                         + " ! runuser -u libvirt-qemu -- test -r $key || echo $key; done"))
                 .isEqualTo(qemu + "\n");
-        assertThat(third.run("""
+        String refusal = third.run("""
                         trap 'sed -i \\$d /etc/libvirt/libvirtd.conf' EXIT
                         echo 'tls_no_verify_certificate = 1' >>/etc/libvirt/libvirtd.conf
-                        ! /usr/libexec/quorumfence/qf-migration enable""")).contains("libvirtd.conf sets tls_no_verify_certificate");
+                        ! /usr/libexec/quorumfence/qf-migration enable""");
+        assertThat(refusal).contains("libvirtd.conf sets tls_no_verify_certificate");
     }
 
     @Test

@@ -171,7 +171,7 @@ final class RebootCommand implements Callable<Integer> {
             throw new CliFault(
                     Exit.REFUSED,
                     "the reboot of " + Phrases.list(survey.remaining())
-                            + " is unfinished; continue it with qf cell reboot, or end it with qf cell reboot --cancel");
+                            + " is unfinished; continue it with qf cell reboot, or end it with --cancel");
         }
         for (String name : stopped) {
             if (!base.stopped().contains(name)

@@ -116,7 +116,7 @@ public final class HostReboot {
         }
         return cell.isDrained(host)
                 ? whileDrained(cell, stage, nowNs)
-                : unless("drain", "Somebody has ended its drain.", nowNs);
+                : unless("drain", "An operator has ended its drain.", nowNs);
     }
 
     private Step whileDrained(RebootSight cell, RebootStage stage, long nowNs) {
