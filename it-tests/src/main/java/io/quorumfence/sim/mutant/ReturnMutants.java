@@ -19,8 +19,6 @@ final class ReturnMutants {
                                 "tracker.leaves(order.vm(), order.destination());",
                                 "")
                         .shownBy("return-loses-destination"),
-                of("handed-over-vm-is-undefined", AGENT, "OwnerActs", "!known.entry().awaitsDestination()", "true")
-                        .shownBy("return-loses-destination"),
                 of("moved-vm-returns", AGENT, "VmTracker", "catalog.noteArrival(next);", "")
                         .shownBy("return-spares-moved-vm"),
                 of(

@@ -14,6 +14,7 @@ import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.List;
 import java.util.Objects;
@@ -134,5 +135,30 @@ class VmMoverTest {
                         .survey(part -> Part.Sight.present(List.of()), source.nowNs)
                         .shutOff())
                 .containsExactly("v1");
+    }
+
+    @Test
+    void aMigratedVmStaysWantedOnItsDestinationAlthoughTheSourceUndefinesIt() {
+        source.joined.put(H2, new HostEntry(H2, new Incarnation(1, BOOT), false));
+        source.definition = new Definition("<domain/>", "<domain/>", false);
+        send();
+        source.definition = new Definition("<domain/>", "", false);
+        source.end(Hypervisor.End.MOVED, false, false);
+
+        assertThat(source.entry().state()).isEqualTo(VmEntry.State.RUNNING);
+        assertThat(source.entry().at().host()).isEqualTo(H2);
+    }
+
+    @Test
+    void aShutdownWaitsForAMigrationUnderWayAndThenTakesNoOther() {
+        HostShutdown shutdown = source.core.shutdown();
+        shutdown.begin(false, source.nowNs);
+        assertThat(mover.order(ORDER).accepted()).isTrue();
+        shutdown.proceed();
+        assertThat(shutdown.waits(source.nowNs)).isTrue();
+
+        mover.ended(ORDER, Optional.of("aborted"), source.nowNs);
+        assertThat(shutdown.waits(source.nowNs)).isFalse();
+        assertThat(mover.order(ORDER).accepted()).isFalse();
     }
 }
