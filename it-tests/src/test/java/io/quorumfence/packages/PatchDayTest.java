@@ -100,7 +100,7 @@ class PatchDayTest {
                         kill -HUP $! || true
                         wait
                         cat /root/said""")).contains("kvm2: done", "INTERRUPTED: kvm3");
-        assertThat(second.run("qf cell reboot")).contains("Continuing", "REBOOTED: kvm3 and kvm1");
+        assertThat(second.run("qf cell reboot")).contains("Continuing", "kvm1: vm1 to kvm2", "REBOOTED: kvm3 and kvm1");
 
         assertThat(boots()).isEqualTo(boots.stream().map(count -> count + 1).toList());
         cell.onEach(host -> assertThat(host.run("cat /root/patched")).isEqualTo("it's patched\n"));
@@ -111,9 +111,15 @@ class PatchDayTest {
     @Order(4)
     void theHostThatRunsTheCommandFinishesByItself() {
         SystemdHost third = cell.host(3);
-        assertThat(third.attempt("qf cell reboot kvm3").out()).contains("This session ends with kvm3");
+        third.define("pinned");
+        third.run("virsh start pinned");
+        third.await("qf vm policy pinned --hosts kvm3 && qf cell reboot kvm3 --dry-run | grep 'allows only'");
+        String terminal = "{ echo y; sleep 300; } | script -qfc 'qf cell reboot kvm3 --stop pinned' /dev/null";
+        assertThat(third.attempt(terminal).out())
+                .contains("pinned WILL BE SHUT DOWN", "[y/N]", "This session ends with kvm3");
         third.await("journalctl -u quorumfence-reboot | grep 'REBOOTED: kvm3'");
         third.await("! systemctl is-enabled quorumfence-reboot");
+        third.run("virsh destroy pinned; virsh undefine pinned");
         assertGuestsAreAtHomeInTheirFirstBoot();
         assertThat(cell.host(1).run("qf cell reboot --dry-run")).contains("is over");
     }
@@ -140,14 +146,14 @@ class PatchDayTest {
         assertThat(cell.qemuPids()).containsOnlyKeys("kvm1/vm1", "kvm2/vm2", "kvm3/vm3");
     }
 
-    /** Whether libvirt on kvm2 accepts the certificate and the key in these files. */
+    /** Whether libvirt on kvm2 accepts the certificate in these files. virsh would not even present a foreign one. */
     private static boolean connects(SystemdHost from, String files) {
-        return from.run("""
-                        cd $(mktemp -d)
-                        cp /etc/pki/quorumfence/trusted.pem cacert.pem
-                        cat %s | tee clientcert.pem >clientkey.pem
-                        virsh -q -c "qemu+tls://192.0.2.12/system?no_sanity=1&pkipath=$PWD" hostname || true
-                        rm -r $PWD""".formatted(files)).startsWith("kvm2");
+        String said = from.run("""
+                set -- %s
+                sleep 4 | openssl s_client -quiet -no_ign_eof -state -connect 192.0.2.12:16514 \\
+                    -cert $1 -key ${2:-$1} | od -An -tx1 | sed 's/^/answer/'""".formatted(files));
+        assertThat(said).contains("write certificate verify");
+        return said.contains("answer 01");
     }
 
     private static List<Integer> boots() {

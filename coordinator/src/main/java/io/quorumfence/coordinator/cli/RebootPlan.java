@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.cli;
 import io.quorumfence.coordinator.core.reboot.RebootRound;
 import io.quorumfence.coordinator.core.reboot.RebootSight;
 import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ record RebootPlan(List<String> lines, List<String> stuck) {
             moves.apply(host).forEach(vm -> planned.put(vm.vm(), vm));
             Map<String, List<String>> byDestination = new TreeMap<>();
             List<String> staying = new ArrayList<>();
-            for (VmCondition vm : cell.on(host)) {
+            for (VmCondition vm : inItsTurn(host, cell)) {
                 Optional<PlannedVm> move = Optional.ofNullable(planned.get(vm.vm()));
                 Optional<String> destination =
                         Optional.ofNullable(vm.destination()).or(() -> move.map(PlannedVm::destination));
@@ -55,5 +56,14 @@ record RebootPlan(List<String> lines, List<String> stuck) {
             lines.addAll(staying);
         }
         return new RebootPlan(lines, stuck);
+    }
+
+    /** Without the VMs of the host whose turn has begun, which return before. */
+    private static List<VmCondition> inItsTurn(String host, RebootSight cell) {
+        List<String> guests = Text.orNone(cell.recovery().away()).stream()
+                .filter(vm -> !vm.home().equals(host) && cell.isDrainedForReboot(vm.home()))
+                .map(Recovery.AwayVm::vm)
+                .toList();
+        return cell.on(host).stream().filter(vm -> !guests.contains(vm.vm())).toList();
     }
 }

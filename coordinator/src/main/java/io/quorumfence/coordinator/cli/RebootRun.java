@@ -166,7 +166,7 @@ final class RebootRun {
             case DUE, FAILED, PREPARED -> " has not rebooted yet";
             case RUNNING -> " goes on running the command";
             case SHUTTING_DOWN -> " is shutting down";
-            case UNKNOWN -> " does not answer ssh " + hosts.login(host);
+            case UNKNOWN -> " is rebooting or unreachable";
             case BOOTED, DONE -> " has rebooted";
         };
         return host

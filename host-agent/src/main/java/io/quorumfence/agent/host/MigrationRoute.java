@@ -53,14 +53,14 @@ public record MigrationRoute(Transport transport, boolean hasCellKeys) {
     public String explained(String failure) {
         String text = failure.toLowerCase(Locale.ROOT);
         String step;
-        if (text.contains("remote libvirt uri")) {
+        if (text.contains("remote libvirt uri") || text.contains("/etc/pki")) {
             step = remedy();
         } else if (text.contains("unsafe migration")) {
             step = "give the disks cache='none'; if libvirt does not recognise their file system as shared,"
                     + " set recovery.migrationUnsafe: true";
         } else if (text.contains("unable to connect to server")) {
             step = "open TCP 49152-49215 between the hosts";
-        } else if (text.contains("certificate") || text.contains("/etc/pki")) {
+        } else if (text.contains("certificate")) {
             step = "run qf cell apply --renew-certificates";
         } else {
             step = "see the VM's log in /var/log/libvirt/qemu on both hosts";

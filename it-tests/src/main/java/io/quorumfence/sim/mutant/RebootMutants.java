@@ -21,8 +21,8 @@ final class RebootMutants {
                 of("reboot-keeps-a-needed-host", "!failure.isEmpty()", "false", "reboot-needs-the-host"),
                 of(
                         "reboot-after-a-failed-command",
-                        "stage == RebootStage.PREPARED",
-                        "stage != RebootStage.DUE",
+                        "stage == RebootStage.PREPARED ||",
+                        "stage != RebootStage.DUE ||",
                         "reboot-command-fails"),
                 of("reboot-returns-to-an-ill-host", "!own.isEmpty()", "false", "reboot-comes-back-ill"),
                 of(

@@ -109,7 +109,7 @@ public final class HostReboot {
                 .forEach(other -> troubles.add("Another qf cell reboot has drained " + other
                         + "; if none runs any more, run qf host resume " + other + "."));
         if (!troubles.isEmpty()) {
-            return await("a healthy cell", String.join(" ", troubles), TROUBLE_NS, nowNs);
+            return awaitHealth(troubles, nowNs);
         }
         if (!done.contains(Action.DRAIN) && (!cell.isDrained(host) || cell.isDrainedForReboot(host))) {
             return new Step(Action.DRAIN, "draining");
@@ -137,7 +137,8 @@ public final class HostReboot {
             return unless("stuck", String.join("\n", stuck), nowNs);
         }
         if (!hasLasted("empty " + stage, left.isEmpty() ? SETTLE_NS : STUCK_NS, nowNs)) {
-            return new Step(Action.WAIT, "");
+            boolean hasRun = stage == RebootStage.PREPARED && done.contains(Action.RUN);
+            return new Step(Action.WAIT, hasRun ? "the command has succeeded" : left.isEmpty() ? "no VM is left" : "");
         }
         mayBeDown = stage == RebootStage.PREPARED || round.command().isEmpty();
         return mayBeDown ? new Step(Action.REBOOT, "rebooting") : new Step(Action.RUN, "running the command");
@@ -169,7 +170,7 @@ public final class HostReboot {
         }
         List<String> troubles = cell.troubles(round);
         if (!troubles.isEmpty()) {
-            return await("a healthy cell", String.join(" ", troubles), TROUBLE_NS, nowNs);
+            return awaitHealth(troubles, nowNs);
         }
         return hasLasted("back", SETTLE_NS, nowNs)
                 ? new Step(Action.FINISH, staysDrained ? "done; it stays drained, as it was" : "done")
@@ -186,6 +187,12 @@ public final class HostReboot {
                         + RebootSight.ignoring(vm.name()))
                 .collect(Collectors.joining("\n"));
         return await("it to accept " + names, why, TROUBLE_NS, nowNs);
+    }
+
+    /** Trouble that passes at once, as at the end of a migration, is no news. */
+    private Step awaitHealth(List<String> troubles, long nowNs) {
+        Step step = await("a healthy cell", String.join(" ", troubles), TROUBLE_NS, nowNs);
+        return nowNs - sinceNs < SETTLE_NS ? new Step(Action.WAIT, "") : step;
     }
 
     private Step await(String what, String detail, long limitNs, long nowNs) {
