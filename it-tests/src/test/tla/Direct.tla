@@ -31,10 +31,9 @@ Init ==
     /\ idle = FALSE /\ ending = FALSE /\ beat \in BOOLEAN /\ barrier = FALSE /\ proven = FALSE /\ there = FALSE
     /\ unused = TRUE /\ marked = FALSE
 
-(* A coordinator may repeat its request to a successor, whose decision follows every end that H itself had proposed.
-   Assumed: that decision does not overtake recovery's report, which stays within the process. *)
+(* A coordinator may repeat its request to a successor, whose decision follows every end that H itself had proposed. *)
 GrantAsked ==
-    /\ permit = "none" \/ (permit = "redeemed" /\ stage = "pending" /\ ~ending /\ ~idle)
+    /\ permit = "none" \/ (permit = "redeemed" /\ stage = "pending" /\ ~ending)
     /\ ~claim /\ ~barrier /\ ~there
     /\ permit' = "redeemed" /\ stage' = "prepared"
     /\ UNCHANGED <<claim, stored, here, idle, ending, beat, barrier, proven, there, unused, marked>>
@@ -43,10 +42,12 @@ RecordStored ==
     /\ permit # "none" /\ stored' = TRUE
     /\ UNCHANGED <<permit, claim, stage, here, idle, ending, beat, barrier, proven, there, unused, marked>>
 
-(* Recovery has checked the VM's files. The core answers from memory. *)
+(* Recovery has checked the VM's files. It takes no order for a permit that it has reported idle. The core answers
+   from memory. *)
 RedeemAsked ==
     /\ stage = "prepared" /\ (Has("StoredBeforeOrdered") => stored) /\ stage' = "ordered"
     /\ Has("StandInMarks") => ~marked
+    /\ Has("IdleIsTaken") => ~idle
     /\ UNCHANGED <<permit, claim, stored, here, idle, ending, beat, barrier, proven, there, unused, marked>>
 
 StartAsked ==

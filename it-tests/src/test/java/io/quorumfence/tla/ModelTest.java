@@ -93,6 +93,7 @@ class ModelTest {
                 arguments("DirectOneVm", Set.of("AdmitsOnce"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("BeatOmitsVm"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("OrderedIsNotIdle"), "NeverTwice"),
+                arguments("DirectOneVm", Set.of("IdleIsTaken"), "NeverTwice"),
                 arguments("DirectOneVm", Set.of("NoRule"), "NeverInOneChange"),
                 arguments("ReportOneVm", Set.of("MarkerSurvives"), "NeverTwice"),
                 arguments("ReportOneVm", Set.of("LastWritesFirst"), "NeverTwice"),

@@ -238,17 +238,21 @@ public final class VmStarter {
             } else if (!scan.active().containsKey(vm)
                     && !jobs.hasOvertaken(vm, scan)
                     && (taken.contains(permit) || answeringNs >= INHERITED_NS)) {
-                out.add(new HostAction.EndPermit(permit));
+                reportIdle(permit, out);
             }
         });
     }
 
-    /** It counts as taken first, so that an order which comes now starts nothing under it. */
     private void endUnordered(long permit, long nowNs, List<HostAction> out) {
         if (!taken.contains(permit) && nowNs - unorderedNs.computeIfAbsent(permit, id -> nowNs) > UNORDERED_NS) {
-            take(permit);
-            out.add(new HostAction.EndPermit(permit));
+            reportIdle(permit, out);
         }
+    }
+
+    /** The permit counts as taken first, so that an order which overtakes the report starts nothing under it. */
+    private void reportIdle(long permit, List<HostAction> out) {
+        take(permit);
+        out.add(new HostAction.EndPermit(permit));
     }
 
     private boolean isCurrent(Job job) {
