@@ -114,6 +114,7 @@ public final class Obstacles {
                         .filter(host -> host.powered && proof(host).isEmpty() && !isDueToBeFenced(host, vm))
                         .flatMap(host -> absence(host).filter(limit -> host == last || mayHave(host, vm)).stream())
                         .findFirst())
+                .or(() -> when(isDueToBeFenced(last, vm) && hasLongLease(last), Limit.LAST_HOST))
                 .or(() -> when(
                         cell.ceph.isStorageTooSlow()
                                 && members().anyMatch(host -> !cell.ceph.lists(host) && isProvenOver(host)),
@@ -191,7 +192,16 @@ public final class Obstacles {
 
     /** Whether the proof of a dead host waits for a time that will pass. */
     public boolean isAnyProofDeferred() {
-        return unproven().anyMatch(dead -> deferral(dead).isPresent());
+        return unproven().anyMatch(dead -> deferral(dead).isPresent())
+                || cell.agentsLeftDown.stream()
+                        .anyMatch(host -> host.powered && host.vms.isIdle() && hasLongLease(host));
+    }
+
+    /** Whether the lease that the host took while it was alone may still run. */
+    private boolean hasLongLease(SimHost host) {
+        return cell.oracle.stops.wasAlone(host)
+                && cell.time.nowNs() - cell.disturbedNs()
+                        < host.config.deadlines().alone().toNanos();
     }
 
     /** Peers count a dead host's hold or long lease from when they read it: at the end of the last fault or earlier. */
@@ -207,9 +217,7 @@ public final class Obstacles {
                         || awake.stream()
                                 .flatMap(this::published)
                                 .anyMatch(terms -> terms.isOnHold() && !terms.isAlone()));
-        boolean lone = cell.oracle.stops.wasAlone(dead)
-                && calmNs < dead.config.deadlines().alone().toNanos();
-        return when(lone, Limit.LAST_HOST)
+        return when(hasLongLease(dead), Limit.LAST_HOST)
                 .or(() -> when(held, Limit.ON_HOLD))
                 .or(() -> when(awake.stream().anyMatch(host -> host.freezer.awaits(dead)), Limit.FROZEN));
     }

@@ -58,6 +58,7 @@ public final class Planner {
 
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
         catalog.merge(report.feed().changes());
+        report.feed().changes().vms().forEach(this::mergeBehindEnd);
         reports.put(
                 host,
                 new Heard(
@@ -69,6 +70,26 @@ public final class Planner {
                 .filter(drain -> drain.host().equals(host))
                 .forEach(drain -> ownDrains.put(host, drain));
         unheardSinceNs.remove(host);
+    }
+
+    /**
+     * The end of a run may have reached only this coordinator before its host died. The agents then note holds and
+     * failed starts in an entry that the catalog ranks below that end, and the same start would be ordered for ever.
+     */
+    private void mergeBehindEnd(VmEntry noted) {
+        catalog.vm(noted.vm())
+                .filter(known -> known.run() == noted.run() && known.at().equals(noted.at()))
+                .filter(known -> known.state() != VmEntry.State.STOPPED && known.edit() < noted.edit())
+                .ifPresent(known -> catalog.merge(new VmEntry(
+                        noted.vm(),
+                        noted.run(),
+                        noted.edit(),
+                        noted.at(),
+                        known.state(),
+                        noted.profile(),
+                        noted.crashes(),
+                        noted.failures(),
+                        noted.machine())));
     }
 
     /** The destination has taken the start order for this permit. */

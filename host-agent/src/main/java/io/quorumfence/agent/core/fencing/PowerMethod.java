@@ -184,7 +184,7 @@ final class PowerMethod {
     private Finding intend(Rivals rivals, long nowNs) {
         if (!s.policy.canArm()) {
             intent.stopWanting();
-            return unbound(rivals);
+            return statuses.isOff() ? blind() : unbound(rivals);
         }
         if (!mayGoOn()) {
             return blind();
@@ -224,9 +224,7 @@ final class PowerMethod {
         detail = statuses.isOff()
                 ? "power fencing: the fence device reports off, but never reported on while the host was running"
                 : UNWITNESSED;
-        return !devices.hasWitnessed(work) && !s.hasSsh(work.suspect)
-                ? new Finding.Unusable(UNWITNESSED)
-                : Finding.NOTHING_NEW;
+        return statuses.isOff() || !s.hasSsh(work.suspect) ? new Finding.Unusable(detail) : Finding.NOTHING_NEW;
     }
 
     /** This host's self-fencing is off, so it sends no off, and must not keep the claim from a peer that would. */
