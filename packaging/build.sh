@@ -24,18 +24,18 @@ date=$(date -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)
 java_of() { # MODULE MAIN ARGUMENT...: runs a program of the build, for what it says of itself
   local module=$1 main=$2
   shift 2
-  java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+  java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dqf.agent="$home/host-agent/target" \
     -cp "$home/$module/target/$module.jar:$home/$module/target/lib/*" "$main" "$@"
 }
 
-# What a program tells with --help, as a manual page.
-manual() { # NAME SECTION WHAT MODULE MAIN
+# A program's help, as a manual page.
+manual() { # NAME SECTION WHAT MODULE MAIN ARGUMENT...
   local page=$root/usr/share/man/man$2/$1.$2
   mkdir -p "$(dirname "$page")"
   {
     printf '.TH %s %s "%s" "Quorumfence %s"\n.SH NAME\n%s \\- %s\n.SH SYNOPSIS\n.nf\n' \
       "$(tr a-z A-Z <<<"$1")" "$2" "$(date -d "@$SOURCE_DATE_EPOCH" +%F)" "$version" "$1" "$3"
-    java_of "$4" "$5" --help | sed -e 's/\\/\\e/g' -e 's/-/\\-/g' -e "s/^[.']/\\\\\&&/"
+    java_of "${@:4}" | sed -e 's/\\/\\e/g' -e 's/-/\\-/g' -e "s/^[.']/\\\\\&&/" -e 's/^## \(.*\)/.SS "\1"\n.nf/'
     printf '.fi\n.SH SEE ALSO\n/usr/share/doc/%s/docs/install.md\n' "$package"
   } | gzip -9n >"$page.gz"
 }
@@ -122,7 +122,7 @@ agent() {
   cp "$here"/bin/qf-{down,drain,java,joined,migration} "$root/usr/libexec/quorumfence"
   cp "$here/bin/qf-agent" "$root/usr/bin"
   cp "$home/conf/agent.yaml" "$home/conf/prometheus/alerts.yaml" "$root/usr/share/doc/$package/examples"
-  manual qf-agent 8 "the host agent of Quorumfence, by hand" host-agent io.quorumfence.agent.app.AgentMain
+  manual qf-agent 8 "the host agent of Quorumfence, by hand" host-agent io.quorumfence.agent.app.AgentMain --help
   completion qf-agent host-agent io.quorumfence.agent.app.AgentMain
   finish
 }
@@ -135,7 +135,7 @@ coordinator() {
   install -D "$here/bin/qf-java" "$root/usr/libexec/quorumfence/qf-coordinator-java"
   cp "$here/bin/qf" "$root/usr/bin"
   cp "$home/conf/coordinator.yaml" "$home/conf/grafana/quorumfence.json" "$root/usr/share/doc/$package/examples"
-  manual qf 1 "asks a Quorumfence coordinator" coordinator io.quorumfence.coordinator.cli.Qf
+  manual qf 1 "shows and manages Quorumfence cells" coordinator io.quorumfence.coordinator.cli.Qf help --all
   completion qf coordinator io.quorumfence.coordinator.cli.Qf
   finish
 }

@@ -52,14 +52,15 @@ class LauncherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"record", "replay"})
-    void whatNeedsTheStoragesOrTheCoreGoesToTheAgentsProgram(String word) {
+    void theCommandLineIsToldWhereTheAgentsCommandsAre(String word) {
         Run run = checkout.qf(word, "show");
 
         assertThat(run.exitCode()).isZero();
         assertThat(checkout.callsOf("java"))
                 .singleElement()
                 .asString()
-                .endsWith("[io.quorumfence.agent.app.AgentMain][" + word + "][show]");
+                .containsPattern("-Dqf.agent=[^]]*/host-agent/target]")
+                .endsWith("[io.quorumfence.coordinator.cli.Qf][" + word + "][show]");
     }
 
     @Test

@@ -31,8 +31,7 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "cell",
-        description = "Puts a cell on hold, changes its members, and arms or disarms its hosts.",
-        footer = "With the agent's package also: init, enforce, rejoin.",
+        description = "Sets a cell up, changes it, reboots its hosts or puts it on hold.",
         subcommands = {
             RebootCommand.class,
             HoldCommand.class,

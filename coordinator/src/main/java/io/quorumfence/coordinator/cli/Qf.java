@@ -2,12 +2,11 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.cause.Causes;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.AutoComplete;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,42 +19,18 @@ import picocli.CommandLine.Spec;
         name = "qf",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
-        description = "Shows and manages Quorumfence cells through a coordinator.",
+        description = "Shows and manages Quorumfence cells.",
         exitCodeOnInvalidInput = Exit.USAGE,
         exitCodeOnExecutionException = Exit.SOFTWARE,
         footer = {
             "",
-            "With the agent's package also: doctor, cell init|apply|enforce|rejoin|connect, record, replay, config,",
-            "vm dumpxml|edit|define.",
-            "",
-            "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;",
-            "64 the command line or the request is wrong; 69 no coordinator answers; 70 internal error;",
-            "77 no valid credentials, or their role does not allow it."
+            "Exit codes: 0 done, healthy or ALLOW; 1 degraded; 2 critical; 3 REFUSE; 4 PENDING;"
+                    + " 64 the command line or the request is wrong; 69 no coordinator answers, or a step failed;"
+                    + " 70 internal error; 77 no valid credentials, or their role does not allow it;"
+                    + " 78 a configuration is refused."
         })
 public final class Qf implements Runnable {
     private static final String COORDINATOR = "QF_COORDINATOR";
-    private static final List<Class<?>> COMMANDS = List.of(
-            StatusCommand.class,
-            WatchCommand.class,
-            ExplainCommand.class,
-            HostsCommand.class,
-            VmsCommand.class,
-            HostCommand.class,
-            CellCommand.class,
-            VmCommand.class,
-            PlanCommand.class,
-            RecoveryStatusCommand.class,
-            HookCommand.class,
-            CloudStackCommand.class,
-            PowerCommand.class,
-            StartRequestCommand.class,
-            FenceRequestCommand.class,
-            CancelCommand.class,
-            RedeemCommand.class,
-            PermitCommand.class,
-            DecisionsCommand.class,
-            TokenCommand.class,
-            AutoComplete.GenerateCompletion.class);
 
     @Option(
             names = "--coordinator",
@@ -98,21 +73,20 @@ public final class Qf implements Runnable {
         // Configuring Logback only to silence it would take a third of the run.
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.setProperty("slf4j.internal.verbosity", "WARN");
-        System.exit(command(Credentials.withHome(System.getenv()), args).execute(args));
+        LoggerFactory.getILoggerFactory();
+        System.clearProperty("slf4j.provider"); // the agent's commands keep their warnings
+        try {
+            System.exit(command(Credentials.withHome(System.getenv()), args).execute(args));
+        } catch (CliFault fault) {
+            System.err.println("qf: " + fault.getMessage());
+            System.exit(fault.exit());
+        }
     }
 
     /** The command line, for the main and for tests that give it their own streams. */
     static CommandLine command(Map<String, String> environment, String... args) {
-        CommandLine line = new CommandLine(new Qf(environment));
-        // Inspecting every command takes picocli longer than most commands take to run.
-        List<Class<?>> named = COMMANDS.stream()
-                .filter(type -> type != AutoComplete.GenerateCompletion.class)
-                .filter(type -> args.length > 0
-                        && type.getAnnotation(Command.class).name().equals(args[0]))
-                .limit(1)
-                .toList();
-        (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
-        return line.setCaseInsensitiveEnumValuesAllowed(true)
+        return CommandTree.of(new Qf(environment), args)
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(Qf::wrongUsage)
                 .setExecutionExceptionHandler(Qf::failed);
     }

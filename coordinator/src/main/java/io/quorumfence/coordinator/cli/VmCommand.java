@@ -16,7 +16,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "vm",
         description = "VMs: where they run, their classes and their restart policies.",
-        footer = "As root on a host also: dumpxml, edit and define, for the definition of a VM that is down.",
         subcommands = {
             VmCommand.ListClasses.class,
             VmCommand.SetClass.class,

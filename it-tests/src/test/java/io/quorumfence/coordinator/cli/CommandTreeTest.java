@@ -1,0 +1,105 @@
+package io.quorumfence.coordinator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorumfence.lab.ground.Checkout;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code qf} with the commands of both packages. */
+class CommandTreeTest {
+    private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+    @TempDir
+    Path agent;
+
+    @BeforeEach
+    void installAgent() throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes()
+                .put(
+                        Attributes.Name.CLASS_PATH,
+                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                                .map(entry -> Path.of(entry).toUri().toString())
+                                .collect(Collectors.joining(" ")));
+        new JarOutputStream(Files.newOutputStream(agent.resolve("host-agent.jar")), manifest).close();
+        Files.createDirectory(agent.resolve("lib"));
+        System.setProperty("qf.agent", agent.toString());
+    }
+
+    @AfterEach
+    void removeAgent() {
+        System.clearProperty("qf.agent");
+        Thread.currentThread().setContextClassLoader(loader);
+    }
+
+    @Test
+    void helpAndCompletionCoverBothPackages() {
+        assertThat(qf(0, "help")).containsSubsequence("Daily", "status", "vms", "doctor", "record", "start-request");
+        assertThat(qf(0, "cell", "--help"))
+                .contains("  apply", "  hold", "  reboot")
+                .doesNotContain("await");
+        assertThat(qf(0, "cell", "apply", "-h")).contains("Usage: qf cell apply", "--dry-run");
+        assertThat(qf(0, "generate-completion")).contains("qf_doctor", "qf_cell_init", "qf_cell_hold");
+        assertThat(qf(64, "help", "cell", "nothing")).contains("no command 'nothing'");
+    }
+
+    @Test
+    void theGlobalOutputOptionReachesTheAgentsCommands() {
+        String config = Checkout.find().home().resolve("conf/agent.yaml").toString();
+
+        assertThat(qf(0, "-o", "json", "config", "explain", "--config", config)).startsWith("{");
+        assertThat(qf(64, "cell", "init", "cell.yaml", "-o", "json")).contains("no JSON output");
+    }
+
+    @Test
+    void aCommandOfASharedGroupRuns() {
+        assertThat(qf(78, "cell", "init", agent.resolve("absent.yaml").toString()))
+                .contains("absent.yaml");
+    }
+
+    @Test
+    void eachCommandOfAMissingPackageNamesIt() {
+        List<String> all = commands();
+        removeAgent();
+        List<String> own = commands();
+
+        assertThat(all.stream().filter(command -> !own.contains(command)))
+                .contains("doctor", "power check", "storage check")
+                .allSatisfy(command -> assertThatThrownBy(() -> Qf.command(Map.of(), command.split(" ")))
+                        .hasMessageContaining("needs the package quorumfence-agent"));
+    }
+
+    private static List<String> commands() {
+        return qf(0, "help", "--all")
+                .lines()
+                .filter(line -> line.startsWith("## qf "))
+                .map(line -> line.substring(6))
+                .toList();
+    }
+
+    private static String qf(int exitCode, String... words) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        int code = Qf.command(Map.of(), words).setOut(out).setErr(out).execute(words);
+        assertThat(code).as("%s", text).isEqualTo(exitCode);
+        return text.toString();
+    }
+}
