@@ -114,12 +114,7 @@ final class ReturnAttacks {
         };
         lost.powerOff("scripted");
         cell.run(5_000);
-        // A destination whose last heartbeat names a run that no survivor has fetched must boot before the VM starts.
-        cell.within(
-                2 * MOVE_MS,
-                () -> allRun()
-                        || (victim == Victim.DESTINATION && recovery.outlook(VM).startsWith("held catalog-behind")),
-                "a VM is lost with " + lost.id + ", " + ms + " ms into the return");
+        cell.within(2 * MOVE_MS, this::allRun, "a VM is lost with " + lost.id + ", " + ms + " ms into the return");
         lost.powerOn();
         cell.run(10_000);
         coordinator.edit(MoveEdits.returnTo(coordinator.planner().catalog(), lost.id));

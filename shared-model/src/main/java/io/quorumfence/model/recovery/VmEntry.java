@@ -85,7 +85,7 @@ public record VmEntry(
         return new VmEntry(vm, run + 1, 0, now, State.RUNNING, described, crashes, List.of());
     }
 
-    /** What the source of a migration knows of the next run. The destination's own stamp is always higher. */
+    /** What the source of a migration knows of the next run. The destination's own entry replaces it. */
     public VmEntry handedOver(HostId destination, UUID bootId) {
         return new VmEntry(
                 vm,

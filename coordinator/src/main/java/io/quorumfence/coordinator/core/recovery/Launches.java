@@ -101,14 +101,14 @@ final class Launches {
     }
 
     /**
-     * The last edit that bears on what is started. A later one only counts a reset, an end or a failure, and may have
-     * reached this coordinator alone before its host died.
+     * The last edit that bears on what is started. A later one only notes an arrival, a reset, an end or a failure, and
+     * may have reached this coordinator alone before its host died.
      */
     private static long neededEdit(Pass pass, VmEntry entry) {
         return pass.catalog
                 .latestChange(entry.vm())
-                .filter(change -> change.run() == entry.run() && entry.machine() != null)
-                .map(change -> change.edit())
+                .filter(change -> change.run() <= entry.run() && entry.machine() != null)
+                .map(change -> Math.min(change.edit(), entry.edit()))
                 .orElse(entry.edit());
     }
 }

@@ -138,6 +138,44 @@ public final class HostCatalog {
         publish(entry.numbered(stamp(entry.vm()), 0), definition);
     }
 
+    /**
+     * Publishes a VM that has migrated here. If recovery moved it and it is unchanged, it continues the run that its
+     * source hands over. No change is announced then, so peers that miss the entry restart the VM from the source's.
+     */
+    void publishArrival(Bundle.Vm known, VmEntry arrived, Definition definition) {
+        VmEntry before = known.entry();
+        VmOrigin origin = catalog.origin(before);
+        boolean isHandedOver = before.awaitsDestination()
+                ? before.at().host().equals(self)
+                        && before.at().bootId().equals(arrived.at().bootId())
+                : !before.at().host().equals(self)
+                        && origin.from().equals(before.at())
+                        && origin.to().equals(self);
+        if (isHandedOver
+                && before.state() == VmEntry.State.RUNNING
+                && catalog.hold(before).isEmpty()
+                && isUnchanged(known, arrived, definition)) {
+            merge(arrived.numbered(before.run() + (before.awaitsDestination() ? 0 : 1), before.edit() + 1), definition);
+        } else {
+            publishRun(arrived, definition);
+        }
+    }
+
+    private static boolean isUnchanged(Bundle.Vm known, VmEntry arrived, Definition definition) {
+        Machine before = known.entry().machine();
+        Machine now = arrived.machine();
+        Definition sent = known.definition();
+        return before != null
+                && now != null
+                && sent != null
+                && now.hold() == null
+                && before.stored().equals(now.stored())
+                && before.parts().equals(now.parts())
+                && sent.extrasOrNone()
+                        .firmware()
+                        .equals(definition.extrasOrNone().firmware());
+    }
+
     /** Publishes the entry within its run, so a host with an old catalog cannot undo a later run. */
     void publishEdit(VmEntry entry, @Nullable Definition definition) {
         publish(entry.numbered(entry.run(), stamp(entry.vm())), definition);

@@ -63,8 +63,7 @@ final class VmTracker {
             if (!active.settled()) {
                 arriving(scan, vm, active, out);
             } else if (found != null) {
-                Location at = new Location(self, bootId, active.id());
-                running(vm, at, found, extras(vm, found, scan, jobs, out), nowNs);
+                running(vm, active, found, extras(vm, found, scan, jobs, out), nowNs);
             }
         });
         Map<VmId, State> states = new TreeMap<>();
@@ -154,7 +153,9 @@ final class VmTracker {
         return sent.get().withFirmware(here.firmware());
     }
 
-    private void running(VmId vm, Location at, Scan.Described found, Definition.Extras extras, long nowNs) {
+    private void running(
+            VmId vm, Hypervisor.Active active, Scan.Described found, Definition.Extras extras, long nowNs) {
+        Location at = new Location(self, bootId, active.id());
         Bundle.Vm known = catalog.find(vm).orElse(null);
         Definition definition = found.description().definition().with(extras);
         Machine machine = Descriptions.machine(
@@ -170,7 +171,11 @@ final class VmTracker {
             VmEntry next = known == null
                     ? VmEntry.first(vm, at, profile)
                     : known.entry().started(at, profile);
-            catalog.publishRun(next.described(profile, machine), definition);
+            if (known != null && active.migrated()) {
+                catalog.publishArrival(known, next.described(profile, machine), definition);
+            } else {
+                catalog.publishRun(next.described(profile, machine), definition);
+            }
             catalog.noteArrival(next);
             stays(vm);
             return;
