@@ -1,6 +1,5 @@
 package io.quorumfence.coordinator.cli;
 
-
 import io.quorumfence.coordinator.view.CellStatus;
 import io.quorumfence.coordinator.view.Host;
 import io.quorumfence.coordinator.view.HostCondition;

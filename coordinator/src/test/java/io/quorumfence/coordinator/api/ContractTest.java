@@ -17,6 +17,7 @@ import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.HostReports;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Policy;
 import io.quorumfence.coordinator.view.Problem;
 import io.quorumfence.coordinator.view.Receipts;
@@ -59,6 +60,8 @@ class ContractTest {
             Map.entry("planLoss", Recovery.LossPlan.class),
             Map.entry("drainHost", Receipts.DrainState.class),
             Map.entry("resumeHost", Receipts.DrainState.class),
+            Map.entry("returnVms", Receipts.DrainState.class),
+            Map.entry("migrateVm", PlannedVm.class),
             Map.entry("showVmPolicy", Receipts.VmWithPolicy.class),
             Map.entry("setVmPolicy", Receipts.VmWithPolicy.class),
             Map.entry("retryVm", Receipts.VmWithPolicy.class),
@@ -89,6 +92,8 @@ class ContractTest {
             Map.entry("releaseHost", Requests.Release.class),
             Map.entry("drainHost", Requests.DrainChange.class),
             Map.entry("resumeHost", Requests.DrainChange.class),
+            Map.entry("returnVms", RecoveryApi.ReturnBody.class),
+            Map.entry("migrateVm", Requests.Migration.class),
             Map.entry("setVmPolicy", PolicyChange.class),
             Map.entry("retryVm", Requests.Retry.class),
             Map.entry("forgetVm", RecoveryApi.ForgetBody.class),
