@@ -8,6 +8,10 @@ steps:
   - virsh: {on: h1, vm: v2, say: "define {xml}"}
   - qf: {say: "host drain h1", mentions: [DRAINED]}
   - qf: {say: "host resume h1", mentions: [RETURNED to h1, v1, v2]}
+  - wait: 3s
+  - shell: # an unchanged VM arrives without a new stamp, which is a multiple of 4096
+      on: h1
+      run: cat /var/lib/quorumfence/vm-catalog/*/vm-*.json | jq -sc '[.[].vms[].entry.run % 4096]' | tee /dev/stderr | grep -qxF '[2,2]'
   - shut-down: h1
   # A guest that migrates goes on writing under the name of the host on which it booted.
   - hold: {writing: {vm: v1, on: h1}, for: 4s}

@@ -142,14 +142,15 @@ public final class SimGuests {
             return Answer.of(Reply.BUSY);
         }
         Guest guest = guest(vm);
+        boolean isBooting = cell.time.nowNs() - guest.bootedNs < BOOT_NS;
         return switch (guest.condition) {
-            case WORKS -> Answer.of(cell.time.nowNs() - guest.bootedNs < BOOT_NS ? Reply.ABSENT : Reply.ANSWERS);
+            case WORKS -> Answer.of(isBooting ? Reply.ABSENT : Reply.ANSWERS);
             case PANICKED -> Answer.of(Reply.PANICKED);
             case HUNG, DISK_STALLED, FROZEN_AND_SILENT -> new Answer(Reply.SILENT, guest.sinceNs);
             case MUTE -> new Answer(Reply.SILENT, cell.time.nowNs());
             case AGENT_STOPPED -> Answer.of(Reply.ABSENT);
             case PAUSED, DUMPING -> Answer.of(Reply.BUSY);
-            case FROZEN -> Answer.of(Reply.FROZEN);
+            case FROZEN -> Answer.of(isBooting ? Reply.ABSENT : Reply.FROZEN);
         };
     }
 

@@ -51,6 +51,7 @@ public final class SimStandIn {
     private boolean speaking;
     private boolean shared;
     private long emptyNs;
+    private long wokenNs;
     private ListUnusedPermits unused = StandInCore.NO_LIST;
 
     private int killedProcess;
@@ -126,6 +127,7 @@ public final class SimStandIn {
     void wake() {
         if (!ticking && host.powered && tripwireIntact) {
             ticking = true;
+            wokenNs = host.cell.time.nowNs();
             host.after(host.cell.upTo(TICK_NS), this::tick);
         }
     }
@@ -236,7 +238,8 @@ public final class SimStandIn {
     boolean isDue() {
         long graceNs = 2 * host.config.deadlines().beat().toNanos() + 2 * TICK_NS;
         boolean needed = host.agent.lockHolder() == 0 || (shared && host.agent.stalledNs() > graceNs);
-        return needed && host.responds() && duty.exists();
+        boolean hasLooked = host.cell.time.nowNs() - wokenNs >= TICK_NS;
+        return needed && hasLooked && host.responds() && duty.exists();
     }
 
     /** The record that it has to go by; empty while it need not speak. */
