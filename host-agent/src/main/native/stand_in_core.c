@@ -123,12 +123,6 @@ static void give_up_permit(const struct brief *brief, const struct stand_in_view
     orders->answer_bytes = (int64_t)datagram_answer(brief, peer, asked, answer);
 }
 
-static void search_if_due(struct stand_in *s, const struct stand_in_view *view, struct stand_in_orders *orders) {
-    bool away = view->now_ns - view->moved_ns >= s->brief.lease_ns;
-    orders->search = away && view->now_ns - s->searched_ns >= SEARCH_BEATS * s->brief.beat_ns;
-    s->searched_ns = orders->search ? view->now_ns : s->searched_ns;
-}
-
 /* A search says nothing once an agent has run again, or while the next one hangs. */
 static bool has_no_vms(const struct brief *brief, const struct stand_in_view *view) {
     return view->empty_ns > view->moved_ns && view->now_ns - view->empty_ns < 2 * SEARCH_BEATS * brief->beat_ns;
@@ -139,13 +133,25 @@ static const struct stand_in_round *newest_round(const struct stand_in *s) {
 }
 
 /* Once a beat. Four times while no majority answers: peers whose agents restart listen only part of the time. */
+static int64_t next_round_ns(const struct stand_in *s) {
+    const struct stand_in_round *last = newest_round(s);
+    int64_t pause_ns = last->count < s->brief.needed ? s->brief.beat_ns / 4 : s->brief.beat_ns;
+    return last->sent_ns + pause_ns;
+}
+
+/* Peers fence a host that reports no VMs, and libvirt may still finish a start. So it searches before each report. */
+static void search_if_due(struct stand_in *s, const struct stand_in_view *view, struct stand_in_orders *orders) {
+    bool away = view->now_ns - view->moved_ns >= s->brief.lease_ns;
+    bool confirms = s->rounds_sent > 0 && has_no_vms(&s->brief, view) && s->searched_ns <= newest_round(s)->sent_ns &&
+                    view->now_ns + 2 * TICK_NS >= next_round_ns(s);
+    orders->search = away && (confirms || view->now_ns - s->searched_ns >= SEARCH_BEATS * s->brief.beat_ns);
+    s->searched_ns = orders->search ? view->now_ns : s->searched_ns;
+}
+
 static void send_if_due(struct stand_in *s, const struct stand_in_view *view, struct stand_in_orders *orders) {
-    if (s->rounds_sent > 0) {
-        const struct stand_in_round *last = newest_round(s);
-        int64_t pause_ns = last->count < s->brief.needed ? s->brief.beat_ns / 4 : s->brief.beat_ns;
-        if (view->now_ns + TICK_NS / 2 < last->sent_ns + pause_ns || view->now_ns == last->sent_ns)
-            return;
-    }
+    if (s->rounds_sent > 0 &&
+        (view->now_ns + TICK_NS / 2 < next_round_ns(s) || view->now_ns == newest_round(s)->sent_ns))
+        return;
     struct stand_in_round *round = &s->rounds[s->rounds_sent++ % STAND_IN_ROUNDS];
     int64_t end_ns = view->announced_ns > view->lease_end_ns ? view->announced_ns : view->lease_end_ns;
     int64_t left_ns = end_ns > view->now_ns ? end_ns - view->now_ns : 0;

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -85,10 +84,10 @@ final class VmEnds {
         if (waiting.isEmpty()) {
             return;
         }
-        Set<Long> recorded = agent.replica.permits().stream().map(Permit::id).collect(Collectors.toSet());
+        Map<Long, VmId> recorded = agent.replica.permits().stream().collect(Collectors.toMap(Permit::id, Permit::vm));
         for (LocalPermit local : waiting) {
-            if (!recorded.contains(local.id)
-                    || (listed.complete() && local.firstList.getAsLong() <= listed.question())) {
+            VmId vm = recorded.get(local.id);
+            if (vm == null || (tellsOf(vm, listed) && local.firstList.getAsLong() <= listed.question())) {
                 local.firstList = OptionalLong.empty();
             }
         }
@@ -99,6 +98,13 @@ final class VmEnds {
                     .max()
                     .ifPresent(question -> out.command(new LocalCommand.ListVms(question)));
         }
+    }
+
+    /** The process table alone shows that a VM runs, also while libvirt hangs. */
+    private static boolean tellsOf(VmId vm, VmsListed listed) {
+        return listed.complete()
+                || (listed.scanned()
+                        && listed.vms().stream().anyMatch(seen -> seen.vm().equals(vm) && seen.pid() > 0));
     }
 
     void listed(VmsListed listed, Predicate<Permit> redeemedAgain, long nowNs, Out out) {
