@@ -266,6 +266,31 @@ public enum AlertCode implements Message {
         return Stream.of(values()).filter(alert -> alert.is(code)).findFirst();
     }
 
+    /** How soon an operator should look at it. */
+    public Severity severity() {
+        return switch (this) {
+            case FAILOVER_SUSPENDED, HOST_REMOVED, JOURNAL_TORN -> Severity.INFO;
+            case GUEST_HUNG,
+                    GUEST_PANICKED,
+                    HOST_SUSPECTED,
+                    LEASE_LOST,
+                    LEASE_NEARLY_USED,
+                    RECOVERY_BLOCKED,
+                    RECOVERY_HELD,
+                    STORAGE_MAJORITY_LOST,
+                    STORM_GUARD,
+                    TOO_FEW_HOSTS,
+                    TWO_WRITERS,
+                    VM_CLAIMED_ELSEWHERE,
+                    VM_DISK_FAILED,
+                    VM_DISK_FULL,
+                    VM_DISK_HANGS,
+                    VMS_FROZEN,
+                    VMS_WITHOUT_STORAGE -> Severity.CRITICAL;
+            default -> Severity.WARNING;
+        };
+    }
+
     @Override
     public String code() {
         return code;
