@@ -23,6 +23,7 @@ final class CatalogAttacks {
                 attack("recovery-behind", "only a dead host's beats tell of a block copy", CatalogAttacks::behind),
                 attack("recovery-behind-unnamed", "a beat has no room for all changes", CatalogAttacks::unnamed),
                 attack("recovery-behind-coordinator", "only the coordinator has a change", CatalogAttacks::coordinator),
+                attack("recovery-behind-edit", "a host dies with an edit of a VM that is down", CatalogAttacks::edit),
                 attack("recovery-behind-destination", "the destination lacks a change", CatalogAttacks::destination),
                 attack("recovery-after-unheard-crash", "a cut-off host dies after its VM", CatalogAttacks::crash),
                 attack("recovery-orders-by-record", "an isolated host counts more runs", CatalogAttacks::moreRuns),
@@ -65,6 +66,23 @@ final class CatalogAttacks {
         cell.run(2_000);
         cell.loseFirstHost();
         cell.mustShow("held catalog-behind");
+    }
+
+    private static void edit(RecoveryStage cell) {
+        cell.coordinator.kill();
+        cell.loseFirstHost();
+        cell.stage.part(2, 3, 1);
+        cell.owners.edit(cell.h(2), VM);
+        Optional<VmSpec> edited = cell.domains(2).stored(VM);
+        cell.run(4_000);
+        cell.stage.powerOff(2);
+        cell.stage.part(2, 3, -1);
+        cell.h(1).powerOn();
+        cell.recovery.startCoordinator();
+        cell.mustHaveStarted(1, 60_000); // only the VM of h2
+        cell.mustShow("held catalog-behind");
+        cell.h(2).powerOn();
+        cell.mustRunAs(edited, RETURN_MS);
     }
 
     private static void destination(RecoveryStage cell) {

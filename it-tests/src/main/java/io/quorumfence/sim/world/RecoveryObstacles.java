@@ -27,7 +27,8 @@ final class RecoveryObstacles {
     /** @param shown what {@code qf recovery} says of the VM */
     Optional<Limit> find(String shown) {
         if (shown.startsWith("held catalog-behind")) {
-            return when(recent.stream().anyMatch(this::isStranded), Limit.CATALOG_BEHIND);
+            Stream<VmChange> edits = recent.stream().limit(1).flatMap(recovery.history::optionalEditsSince);
+            return when(Stream.concat(recent.stream(), edits).anyMatch(this::isStranded), Limit.CATALOG_BEHIND);
         }
         if (shown.startsWith("blocked no-definition") || shown.equals(SimRecovery.NOT_LISTED)) {
             return when(isStartUnpublished(shown), Limit.CATALOG_BEHIND);

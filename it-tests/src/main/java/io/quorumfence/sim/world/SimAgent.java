@@ -123,10 +123,17 @@ public final class SimAgent {
     }
 
     public void start() {
-        startWaits = state == null && stuck != 0;
-        if (!host.up || state != null || startWaits) {
+        if (host.frozen) {
+            host.after(0, this::start); // a frozen kernel starts no process
             return;
         }
+        startWaits = state == null && stuck != 0;
+        if (host.up && state == null && !startWaits) {
+            startProcess();
+        }
+    }
+
+    private void startProcess() {
         host.standIn.agentStarts();
         SimTmpfs left = host.tmpfs;
         left.find(host.bootId, host.keeper.counter());

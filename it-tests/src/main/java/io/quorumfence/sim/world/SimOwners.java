@@ -120,6 +120,9 @@ public final class SimOwners {
         } else {
             editedInAdvance.add(vm);
             host.note("EDIT in advance: " + spec);
+            if (isInactive(vm)) {
+                history.addOptionalEdit(host, spec, () -> spec.equals(domains.stored.get(vm)));
+            }
         }
     }
 
@@ -206,7 +209,11 @@ public final class SimOwners {
     }
 
     private boolean isDown(VmId vm) {
-        return !editedInAdvance.contains(vm) && cell.hosts().stream().noneMatch(host -> host.vms.isActive(vm));
+        return !editedInAdvance.contains(vm) && isInactive(vm);
+    }
+
+    private boolean isInactive(VmId vm) {
+        return cell.hosts().stream().noneMatch(host -> host.vms.isActive(vm));
     }
 
     private static boolean isUsable(SimHost host) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What really happened to each VM, in true order. From the state of hosts, links and storages alone it derives which
@@ -19,6 +20,7 @@ final class VmHistory {
 
     private final SimCell cell;
     private final Map<VmId, List<VmChange>> changes = new TreeMap<>();
+    private final List<VmChange> optionalEdits = new ArrayList<>();
 
     /** For two hosts, since when their agents work and reach each other. For one, since when it scans. */
     private final long[][] wellSinceNs;
@@ -40,6 +42,17 @@ final class VmHistory {
         VmChange change = new VmChange(kind, host, spec, isVisible);
         changes.computeIfAbsent(spec.vm(), vm -> new ArrayList<>()).add(change);
         host.note(kind + ": " + spec);
+    }
+
+    /** Records an edit of a VM that is down, which recovery may take as the next definition but need not. */
+    void addOptionalEdit(SimHost host, VmSpec spec, BooleanSupplier isVisible) {
+        optionalEdits.add(new VmChange(VmChange.Kind.EDIT, host, spec, isVisible));
+    }
+
+    /** The optional edits of the same VM since that change. */
+    Stream<VmChange> optionalEditsSince(VmChange change) {
+        return optionalEdits.stream()
+                .filter(edit -> edit.spec.vm().equals(change.spec.vm()) && edit.atNs >= change.atNs);
     }
 
     List<VmChange> of(VmId vm) {
@@ -71,10 +84,11 @@ final class VmHistory {
     }
 
     void forget(SimHost host) {
-        changes.values().stream().flatMap(List::stream).forEach(change -> {
-            change.fedNs[host.index] = VmChange.NEVER;
-            change.isMarked[host.index] = false;
-        });
+        Stream.concat(changes.values().stream().flatMap(List::stream), optionalEdits.stream())
+                .forEach(change -> {
+                    change.fedNs[host.index] = VmChange.NEVER;
+                    change.isMarked[host.index] = false;
+                });
     }
 
     /** @param scans whether a host's agent is past its start and gets answers from libvirt */
@@ -94,6 +108,7 @@ final class VmHistory {
             }
         }
         changes.values().forEach(this::spread);
+        optionalEdits.forEach(edit -> spread(List.of(edit)));
     }
 
     private boolean isLinked(SimHost host, SimHost peer) {

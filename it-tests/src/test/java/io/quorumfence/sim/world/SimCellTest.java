@@ -110,6 +110,19 @@ public class SimCellTest {
     }
 
     @Test
+    void startsAnAgentOnAFrozenHostOnlyAfterTheFreeze() {
+        startCell(2, 1);
+        SimHost host = cell.host(H2);
+        host.agent.kill(0);
+        host.freeze(1_000 * SimCell.MILLI, false);
+        host.agent.start();
+        cell.run(900);
+        assertThat(host.agent.state()).isNull();
+        cell.run(10_000);
+        assertThat(host.holdsLease()).isTrue();
+    }
+
+    @Test
     void provesAPowerLossInATwoHostCell() {
         startCell(2, 1);
         cell.host(H1).powerOff("test");
