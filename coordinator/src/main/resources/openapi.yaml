@@ -757,6 +757,18 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Events"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/peer:
+    get:
+      operationId: identifyPeer
+      x-role: public
+      security: []
+      summary: The hash of the token with which this coordinator reads from the others
+      responses:
+        "200":
+          description: It changes with each start
+          content:
+            application/json:
+              schema: {type: object, required: [tokenHash], properties: {tokenHash: {type: string}}}
   /v1/shadow:
     get:
       operationId: showWithheldActions

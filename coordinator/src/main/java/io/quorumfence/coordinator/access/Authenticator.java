@@ -32,6 +32,7 @@ public final class Authenticator {
     private static final long RELOAD_MS = 1_000;
 
     private final AccessConfig config;
+    private final PeerTokens peers = new PeerTokens();
     private volatile Map<String, Token> tokensByHash = Map.of();
     private volatile List<String> errors = List.of();
 
@@ -49,6 +50,10 @@ public final class Authenticator {
                     timer -> vertx.executeBlocking(Executors.callable(this::reload), false)
                             .onComplete(done -> watch(vertx)));
         }
+    }
+
+    public PeerTokens peers() {
+        return peers;
     }
 
     /** What was wrong with the token file when it was last read. */
@@ -86,7 +91,7 @@ public final class Authenticator {
         if (header != null) {
             return secret(header)
                     .map(Token::hashOf)
-                    .map(tokensByHash::get)
+                    .flatMap(hash -> Optional.ofNullable(tokensByHash.get(hash)).or(() -> peers.withHash(hash)))
                     .map(token -> user(token.name(), token.role()));
         }
         return commonName(request.sslSession())

@@ -3,10 +3,12 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.Authenticator;
 import io.quorumfence.coordinator.access.BrowserOrigin;
+import io.quorumfence.coordinator.access.PeerTokens;
 import io.quorumfence.coordinator.access.RateLimit;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.RouteRoles;
 import io.quorumfence.coordinator.store.AuditLog;
+import io.quorumfence.coordinator.view.Peer;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.model.message.ApiRefusal;
 import io.vertx.core.Future;
@@ -63,8 +65,15 @@ public final class AccessControl {
         router.route().order(-1).handler(this::authorize);
         router.errorHandler(401, this::refuseUnknown);
         router.get("/v1/whoami").handler(this::whoami);
+        router.get("/v1/peer")
+                .handler(request ->
+                        Reply.json(200, new Peer.Identity(peers().ownHash())).send(request));
         router.get("/v1/audit").handler(audit::list);
         return router;
+    }
+
+    public PeerTokens peers() {
+        return authenticator.peers();
     }
 
     /** What the operator should correct about access. Any thread. */

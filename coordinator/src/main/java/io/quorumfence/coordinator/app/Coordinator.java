@@ -23,6 +23,7 @@ import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.StartRequest;
 import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.live.ConditionMetrics;
+import io.quorumfence.coordinator.peers.Peers;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.DecisionLog;
@@ -72,6 +73,7 @@ public final class Coordinator implements AutoCloseable {
     private final ApiDocument document = ApiDocument.load();
     private final PageFiles page = new PageFiles();
     private final AccessControl access;
+    private final Peers peers;
     private volatile int port;
 
     private Coordinator(CoordinatorConfig config, SqliteHistory history) {
@@ -90,6 +92,7 @@ public final class Coordinator implements AutoCloseable {
                 .description("Until the coordinator's certificate or its CA expires, after which no agent answers")
                 .register(registry);
         access = new AccessControl(config.access(), config.listen().isLoopback(), document, history);
+        peers = new Peers(vertx, TlsCheck.peerAuthorities(config), access.peers());
         Gauge.builder("quorumfence_access_warnings", () -> access.warnings().size())
                 .description("Missing TLS or authentication beyond loopback, and errors in the token file")
                 .register(registry);
@@ -167,7 +170,7 @@ public final class Coordinator implements AutoCloseable {
             gate.listen(new DecisionLog());
             gate.listen(new GateMetrics(registry, history, gate::state));
             Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, config, registry);
-            CoordinatorWatch others = new CoordinatorWatch(vertx, config.cells());
+            CoordinatorWatch others = new CoordinatorWatch(vertx, config.cells(), peers);
             Map<CellId, CloudStackChecks> clouds = CloudStackLoops.startAll(vertx, gate, config, history, registry);
             CellPictures pictures = new CellPictures(
                     gate,

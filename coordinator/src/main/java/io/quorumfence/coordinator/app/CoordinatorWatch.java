@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.app;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.config.CoordinatorList;
 import io.quorumfence.coordinator.core.CoordinatorCensus;
+import io.quorumfence.coordinator.peers.Peers;
 import io.quorumfence.model.CellId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -31,13 +32,15 @@ final class CoordinatorWatch {
 
     private final Vertx vertx;
     private final Map<CellId, List<AgentAddress>> cells;
+    private final Peers peers;
     private final WebClient client;
     private volatile List<Answer> answers = List.of();
 
     /** @param cells those of which it hears an agent */
     private record Answer(URI address, List<String> cells) {}
 
-    CoordinatorWatch(Vertx vertx, Map<CellId, List<AgentAddress>> cells) {
+    CoordinatorWatch(Vertx vertx, Map<CellId, List<AgentAddress>> cells, Peers peers) {
+        this.peers = peers;
         this.vertx = vertx;
         this.cells = cells;
         // The page is public and the request carries nothing, so any certificate will do, an operator's own too.
@@ -52,8 +55,11 @@ final class CoordinatorWatch {
 
     void watch(Path list) {
         vertx.executeBlocking(() -> read(list), false)
-                .compose(addresses ->
-                        Future.all(addresses.stream().map(this::ask).toList()))
+                .compose(addresses -> {
+                    Future<?> identified = peers.update(addresses);
+                    return Future.all(addresses.stream().map(this::ask).toList())
+                            .eventually(() -> identified);
+                })
                 .onComplete(round -> {
                     answers = round.succeeded() ? List.copyOf(round.result().<Answer>list()) : List.of();
                     vertx.setTimer(PAUSE_MS, timer -> watch(list));

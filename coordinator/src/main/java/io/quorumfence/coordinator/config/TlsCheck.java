@@ -63,6 +63,17 @@ public final class TlsCheck {
         return Collections.min(ends);
     }
 
+    /** What may vouch for another coordinator's API: the cell's authority, and the chain of this one's API. */
+    public static List<X509Certificate> peerAuthorities(CoordinatorConfig config) {
+        List<X509Certificate> all =
+                new ArrayList<>(read("security.tls.ca", config.tls().ca()));
+        AccessConfig.ServerTls server = config.access().tls();
+        if (server != null) {
+            all.addAll(read("access.tls.certificate", server.certificate()));
+        }
+        return all;
+    }
+
     static List<X509Certificate> read(String key, Path path) {
         try {
             return CellCertificate.read(Files.readAllBytes(path));

@@ -16,6 +16,7 @@ import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.Peer;
 import io.quorumfence.coordinator.view.Problem;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
@@ -63,6 +64,7 @@ public final class ApiJson {
                         Decisions.class,
                         Event.class,
                         Audit.class,
+                        Peer.class,
                         Live.class,
                         Liveness.class,
                         Recovery.class,

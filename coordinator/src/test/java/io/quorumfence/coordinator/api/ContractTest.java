@@ -17,6 +17,7 @@ import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.HostReports;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.Peer;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Policy;
 import io.quorumfence.coordinator.view.Problem;
@@ -77,6 +78,7 @@ class ContractTest {
             Map.entry("endPermit 202", Receipts.PermitEnding.class),
             Map.entry("redeemPermit", Receipts.PermitChanged.class),
             Map.entry("whoami", Receipts.Caller.class),
+            Map.entry("identifyPeer", Peer.Identity.class),
             Map.entry("listCalls", Audit.class),
             Map.entry("listEvents", Event.Events.class),
             Map.entry("checkCloudStack", CloudStackReport.class),
