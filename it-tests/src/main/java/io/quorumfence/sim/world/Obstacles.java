@@ -154,9 +154,18 @@ public final class Obstacles {
                 .or(() -> when(isHeldByDeadHost(host), Limit.POWER_INTENT_OPEN))
                 .or(() -> when(isLatchedWithVm(host), Limit.VM_ON_LATCHED_HOST))
                 .or(() -> when(record.isNewcomer(host.id) && isRemovedHostBeingPoweredOff(), Limit.POWER_INTENT_OPEN))
-                .or(() -> record.isNewcomer(host.id)
-                        ? unproven().flatMap(dead -> ofDead(dead).stream()).findFirst()
-                        : Optional.empty());
+                .or(() -> record.isNewcomer(host.id) ? ofUnawareMember() : Optional.empty());
+    }
+
+    /** A new host joins only when each member that may be alive has read of it. */
+    private Optional<Limit> ofUnawareMember() {
+        return Stream.concat(
+                        unproven().map(this::ofDead),
+                        members()
+                                .filter(host -> host.powered && proof(host).isEmpty())
+                                .map(this::absence))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     /** Why a host with power can neither vote nor answer for its VMs. */
@@ -206,7 +215,7 @@ public final class Obstacles {
 
     /** Peers count a dead host's hold or long lease from when they read it: at the end of the last fault or earlier. */
     private Optional<Limit> deferral(SimHost dead) {
-        long calmNs = cell.time.nowNs() - cell.disturbedNs();
+        long calmNs = cell.time.nowNs() - Math.max(cell.disturbedNs(), cell.power.unansweredUntilNs(dead));
         List<SimHost> awake =
                 members().filter(host -> host.agent.isResponsive()).toList();
         if (awake.isEmpty()) {

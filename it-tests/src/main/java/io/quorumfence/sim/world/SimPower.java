@@ -282,6 +282,15 @@ public final class SimPower {
                 && trusted.contains(List.of(judge.id, judge.agent.process(), dead.id));
     }
 
+    /** A lost answer is a fault until its call times out. This one delayed the proof of a possible witness. */
+    long unansweredUntilNs(SimHost except) {
+        return unansweredUntilNs.entrySet().stream()
+                .filter(call -> !call.getKey().equals(except.id) && !cell.host(call.getKey()).powered)
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
+    }
+
     private PowerAnswer saidOf(HostId host) {
         SimHost target = cell.host(wired.getOrDefault(host, host));
         return isSilent(target) ? PowerAnswer.UNKNOWN : target.powered ? PowerAnswer.ON : PowerAnswer.OFF;

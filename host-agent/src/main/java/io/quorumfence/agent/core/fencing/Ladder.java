@@ -186,9 +186,8 @@ final class Ladder {
         if (work.powerOnly) {
             return false;
         }
-        return (!s.config.ladder().waitsForLease() && known.storm.mayHurt(work, nowNs))
-                || isConfirmedDead()
-                || isLeaseOver(nowNs);
+        boolean isEarly = !s.config.ladder().waitsForLease() && !known.leases.isLong(work.suspect, work.life);
+        return (isEarly && known.storm.mayHurt(work, nowNs)) || isConfirmedDead() || isLeaseOver(nowNs);
     }
 
     boolean isConfirmedDead() {

@@ -20,6 +20,8 @@ final class OffStatuses {
     /** The last clear answer was off. */
     private boolean lastSaidOff;
 
+    private boolean wasAnswered;
+
     OffStatuses(long flightNs) {
         this.flightNs = flightNs;
     }
@@ -30,6 +32,7 @@ final class OffStatuses {
         firstNs = from.firstNs;
         second = from.second;
         lastSaidOff = from.lastSaidOff;
+        wasAnswered = from.wasAnswered;
     }
 
     void asked(long nowNs) {
@@ -42,6 +45,7 @@ final class OffStatuses {
 
     /** The answer to the newest question. It may be of any moment since that was asked. */
     void answered(PowerAnswer answer, String evidence, long nowNs) {
+        wasAnswered = true;
         if (answer != PowerAnswer.OFF) {
             lastSaidOff &= answer != PowerAnswer.ON;
             breakRow();
@@ -86,6 +90,10 @@ final class OffStatuses {
     /** Whether any status was asked or has said off. */
     boolean hasBegun() {
         return askedNs > Timing.NEVER || lastSaidOff;
+    }
+
+    boolean wasAnswered() {
+        return wasAnswered;
     }
 
     /** Present once two statuses have said off. */

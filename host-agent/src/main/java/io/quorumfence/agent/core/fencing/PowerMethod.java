@@ -119,7 +119,7 @@ final class PowerMethod {
     private boolean isLookDue(long nowNs) {
         long pauseNs = 2 * AGAIN_NS + (calls.isLooking() ? timeoutNs() : 0);
         return work.hasReached(FenceWork.Stage.PROMISING)
-                && devices.isBelieved(work.suspect)
+                && !devices.isWrong(work.suspect)
                 && !statuses.wasOff()
                 && !calls.isRunning()
                 && nowNs - Math.max(work.sinceNs, statuses.askedNs()) >= pauseNs;
@@ -224,7 +224,13 @@ final class PowerMethod {
         detail = statuses.isOff()
                 ? "power fencing: the fence device reports off, but never reported on while the host was running"
                 : UNWITNESSED;
-        return statuses.isOff() || !s.hasSsh(work.suspect) ? new Finding.Unusable(detail) : Finding.NOTHING_NEW;
+        boolean mayStillProve = s.hasSsh(work.suspect) || awaitsTrustedStatus();
+        return statuses.isOff() || !mayStillProve ? new Finding.Unusable(detail) : Finding.NOTHING_NEW;
+    }
+
+    /** No peer has seen an incarnation that died before its first beat, but a trusted device can report it off. */
+    private boolean awaitsTrustedStatus() {
+        return devices.isBelieved(work.suspect) && !statuses.wasAnswered();
     }
 
     /** This host's self-fencing is off, so it sends no off, and must not keep the claim from a peer that would. */

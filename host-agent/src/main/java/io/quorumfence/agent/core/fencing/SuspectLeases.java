@@ -37,6 +37,14 @@ final class SuspectLeases {
         return s.lease.isOnHold(nowNs) || (onHold && !isOver(host, life, List.of(), nowNs));
     }
 
+    /** Whether the suspect last published the lease of a lone host, which is meant to outlast its silence. */
+    boolean isLong(HostId host, Incarnation life) {
+        return s.detector
+                .terms(host, life)
+                .filter(shown -> shown.terms().isAlone())
+                .isPresent();
+    }
+
     /** By the longest lease that any host was told, from the last sign that any of them saw. */
     boolean isOver(HostId host, Incarnation life, Collection<HeldPromise> promises, long nowNs) {
         Optional<ShownTerms> shown = s.detector.terms(host, life);

@@ -8,6 +8,7 @@ import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.core.network.PeerView;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Terms;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.event.JournalEvent;
@@ -33,6 +34,9 @@ final class Hold {
     /** Until then a new incarnation takes over the hold of its peers. */
     private long followsUntilNs = Timing.NEVER;
 
+    /** The request whose hold this host took over, if a lone host's longer lease hid the hold's real end in it. */
+    private @Nullable AckRequest overstated;
+
     Hold copy() {
         Hold twin = new Hold();
         twin.publishedEndNs = publishedEndNs;
@@ -41,6 +45,7 @@ final class Hold {
         twin.marked = marked;
         twin.markAgainNs = markAgainNs;
         twin.followsUntilNs = followsUntilNs;
+        twin.overstated = overstated;
         return twin;
     }
 
@@ -71,6 +76,7 @@ final class Hold {
     void joined(LeaseState s, long nowNs) {
         publishedEndNs = Timing.NEVER;
         endNs = Timing.NEVER;
+        overstated = null;
         followsUntilNs = nowNs + s.selfNs();
     }
 
@@ -102,6 +108,7 @@ final class Hold {
     }
 
     private void publish(LeaseState s, long wantedNs) {
+        overstated = null;
         publishedEndNs = wantedNs;
         endNs = Math.min(endNs, wantedNs);
         ArmingRules.tell(s);
@@ -111,6 +118,9 @@ final class Hold {
     void progress(LeaseState s, long nowNs, Out out) {
         if (nowNs < followsUntilNs && s.leaseLives(nowNs)) {
             followPeers(s, nowNs, out);
+        }
+        if (overstated != null && s.renews(nowNs)) {
+            correct(s, overstated, nowNs, out);
         }
         if (leftNs(nowNs) <= 0) {
             if (marked) {
@@ -139,9 +149,30 @@ final class Hold {
                     && nowNs - peer.ackSentNs() < s.timing.beatNs()) {
                 followsUntilNs = Timing.NEVER;
                 publish(s, peer.ackSentNs() + heard.terms().selfNs());
+                overstated =
+                        heard.terms().selfNs() == (s.config.deadlines().alone().toNanos() | 1) ? heard : null;
                 out.event(new JournalEvent.HoldChanged(s.self(), leftNs(nowNs) / Timing.MILLI, "Host " + peer.host()));
                 return;
             }
+        }
+    }
+
+    /** The peer shows the real end when it is no longer alone, or when its hold is over. */
+    private void correct(LeaseState s, AckRequest taken, long nowNs, Out out) {
+        PeerView peer = s.peers.get(taken.from());
+        AckRequest heard = peer == null ? null : peer.lastAcked();
+        if (peer == null
+                || heard == null
+                || heard.standIn()
+                || !heard.incarnation().equals(taken.incarnation())) {
+            return;
+        }
+        Terms terms = heard.terms();
+        long realEndNs = terms.isOnHold() && !terms.isAlone() ? peer.ackSentNs() + terms.selfNs() : nowNs;
+        if (realEndNs < publishedEndNs) {
+            publish(s, realEndNs);
+            long leftMs = Math.max(0, leftNs(nowNs)) / Timing.MILLI;
+            out.event(new JournalEvent.HoldChanged(s.self(), leftMs, "Host " + peer.host()));
         }
     }
 
