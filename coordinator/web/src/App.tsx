@@ -92,9 +92,9 @@ function View(props: { cell: Cell; viewer: Viewer }) {
         case "hosts":
             return <HostsView {...props} host={query.get("host")} />;
         case "vms":
-            return vm ? <VmStory cell={cell} vm={vm} /> : <Vms cell={cell} host={query.get("host")} />;
+            return vm ? <VmStory {...props} vm={vm} /> : <Vms cell={cell} host={query.get("host")} />;
         case "incidents":
-            return <Incidents cell={cell} selected={query.get("id")} />;
+            return <Incidents {...props} host={query.get("host")} atMs={Number(query.get("at"))} />;
         case "history":
             return <History cell={cell} host={query.get("host")} untilMs={query.get("until")} />;
         case "shadow":

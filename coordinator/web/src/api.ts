@@ -46,6 +46,17 @@ export async function read<T>(path: string): Promise<T> {
     return (await (await request(path, { signal: AbortSignal.timeout(READ_LIMIT_MS) })).json()) as T;
 }
 
+/** Returns what went wrong, or nothing. */
+export async function change(path: string, body: object): Promise<string | undefined> {
+    try {
+        await request(path, { method: "POST", body: JSON.stringify(body) });
+    } catch (error) {
+        return error instanceof ApiError
+            ? error.message
+            : "No answer. The change may have been made: check the history.";
+    }
+}
+
 export function describe(error: unknown): string {
     return error instanceof ApiError ? error.message : "the coordinator does not answer";
 }

@@ -38,6 +38,7 @@ export interface LiveState {
     recovers: boolean;
     revision: number;
     monotonicMs: number;
+    otherCoordinators: string[];
 }
 
 export interface LiveHost {
@@ -173,6 +174,22 @@ export interface Step {
     kind: string;
     failure: boolean;
     text: string;
+}
+
+export interface IncidentList {
+    incidents: IncidentSummary[];
+}
+
+export interface IncidentSummary {
+    id: string;
+    host: string;
+    atMs: number;
+    sinceMs: number;
+    backMs: number | null;
+    untilMs: number | null;
+    planned: boolean;
+    down: number;
+    outcome: string;
 }
 
 export interface Events {

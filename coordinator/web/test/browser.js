@@ -30,6 +30,16 @@ export async function inBrowser(test, url = process.env.QF_COORDINATOR) {
     open: (name) => page.getByRole("link", { name, exact: true }).first().press("Enter"),
     headline: (name) => page.getByRole("heading", { name, level: 1, exact: true }).waitFor(),
     screenshot: (name) => page.screenshot({ path: `target/screenshots/${name}.png`, fullPage: true }),
+    /** Fails if anything but a visibility matrix needs sideways scrolling at 390 pixels. */
+    async onPhone(name) {
+      const before = page.viewportSize();
+      await page.setViewportSize({ width: 390, height: 844 });
+      await page.waitForFunction(
+        `[...document.querySelectorAll("html, .scroll, dialog")].every((box) => box.scrollWidth <= box.clientWidth)`,
+      );
+      await tools.screenshot(`phone-${name}`);
+      await page.setViewportSize(before);
+    },
     async step(name) {
       console.log(`step: ${name}`);
       assert.equal((await replies.next()).value, "done");

@@ -25,7 +25,7 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
   }
 
   await open("Incidents");
-  await page.locator(".panel").getByText("1 VM moved.").waitFor();
+  await panel("Incidents").getByText("1 VM was running again after").waitFor();
   // Either peer may be the first to suspect h1.
   await page
     .getByText(/h[23] about h1: last heartbeat on a storage/)

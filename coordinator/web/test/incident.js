@@ -4,7 +4,7 @@ import { inBrowser } from "./browser.js";
 
 const { LIBVIRT_REASON } = process.env;
 
-await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
+async function followTheFailure({ page, panel, open, headline, step, screenshot, onPhone }) {
   const affected = (name) =>
     panel("Affected VMs")
       .getByRole("row")
@@ -15,8 +15,10 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
   await panel("Verdict").getByText("do not start its VMs by hand").waitFor();
   assert.match(await affected("web1").innerText(), /waiting\s+mail, web1, web2, web3\s+h1/);
   await screenshot("incident-1-waiting");
+  await onPhone("waiting");
   await page.getByRole("button", { name: "Confirm dead h1" }).click();
   await page.getByRole("dialog").getByText("db, mail, web1, web2, web3").waitFor();
+  await onPhone("confirm-dead");
   await page.keyboard.press("Escape");
 
   await step("fencing");
@@ -27,6 +29,8 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
   assert.equal(await affected("web1").count(), 0);
   assert.match(await page.title(), /^2 VMs down/);
   await screenshot("incident-2-down");
+  await onPhone("down");
+  assert.equal(await affected("db").getByRole("button").count(), 0);
 
   await open("mail");
   const story = await panel("What happened").innerText();
@@ -34,13 +38,38 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
   assert.ok((await panel("VM mail").locator("p").nth(1).innerText()).startsWith(LIBVIRT_REASON));
   assert.equal(await page.locator("main .good").count(), 0);
   await screenshot("incident-3-vm");
+  await onPhone("vm");
 
   await open("VMs");
   assert.deepEqual(await panel("VMs").getByRole("rowheader").allInnerTexts(), ["db", "mail", "web1", "web2", "web3"]);
   await screenshot("incident-4-vms");
+  await onPhone("vms");
+}
 
+async function lookBackAndRetry({ page, panel, open, screenshot, onPhone }) {
   await open("Incidents");
-  await page.locator(".panel").getByText("3 VMs moved, 2 are down.").waitFor();
+  await panel("Incidents")
+    .getByText(/^3 VMs were running again after .*\. 2 VMs have not come back\.$/)
+    .waitFor();
+  await panel(/^h1 failed at/)
+    .getByText("h1 is fenced")
+    .waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /[0-9a-f]{8}-[0-9a-f]{4}-|Exception/);
   await screenshot("incident-5-timeline");
+  await onPhone("incident");
+
+  await page.getByRole("button", { name: "Retry mail" }).click();
+  await page.getByText("Accepted.").waitFor();
+  await open("History");
+  await panel("Operator actions").getByText("/retry").waitFor();
+  await onPhone("history");
+  await open("Timeline");
+  await panel(/^h1 failed at/).waitFor();
+  await open("Hosts");
+  await onPhone("hosts");
+}
+
+await inBrowser(async (tools) => {
+  await followTheFailure(tools);
+  await lookBackAndRetry(tools);
 });

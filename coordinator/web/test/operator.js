@@ -3,7 +3,7 @@ import { inBrowser } from "./browser.js";
 
 const { READ_TOKEN, OPERATE_TOKEN, MARKUP } = process.env;
 
-await inBrowser(async ({ page, panel, open, step, screenshot }) => {
+await inBrowser(async ({ page, panel, open, step, screenshot, onPhone }) => {
   async function signIn(token) {
     await page.locator("input:focus").waitFor();
     await page.keyboard.insertText(token);
@@ -20,6 +20,7 @@ await inBrowser(async ({ page, panel, open, step, screenshot }) => {
   const alert = await panel("Alerts").getByRole("row", { name: "storage-lost" }).innerText();
   assert.ok(alert.includes(`h2: ${MARKUP}`) && alert.includes("Next: "), alert);
   await screenshot("alerts");
+  await onPhone("alerts");
   await open("Hosts");
   await page.getByText("h1 is not seen by h2, h3").first().waitFor();
   assert.equal(await panel("Hosts").getByRole("button").count(), 0);

@@ -738,7 +738,7 @@ paths:
     get:
       operationId: listEvents
       x-role: read
-      summary: What this coordinator saw and decided, newest first
+      summary: What the coordinators saw and decided, each event once, newest first
       parameters:
         - {$ref: "#/components/parameters/Limit"}
         - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
@@ -748,7 +748,7 @@ paths:
           in: query
           schema:
             enum: [host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved, vm-down, vm-up,
-                   start-failed, migration-failed, pending, allow, refuse, cancelled, cloudstack]
+                   start-failed, migration-failed, pending, allow, refuse, cancelled, cloudstack, unreachable, reachable]
         - {name: sinceMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
         - {name: untilMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
       responses:
@@ -756,6 +756,32 @@ paths:
           description: The events
           content: {application/json: {schema: {$ref: "#/components/schemas/Events"}}}
         "400": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/incidents:
+    get:
+      operationId: listIncidents
+      x-role: read
+      summary: The failures and shutdowns of one cell's hosts with their outcomes, newest first
+      parameters:
+        - {$ref: "#/components/parameters/Limit"}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: The incidents
+          content: {application/json: {schema: {$ref: "#/components/schemas/IncidentList"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+  /v1/peer/reports:
+    get:
+      operationId: listReports
+      x-role: read
+      summary: Each coordinator's own report of each event, for other coordinators to copy
+      parameters:
+        - {name: after, in: query, description: The previous answer's next, schema: {type: string}}
+      responses:
+        "200":
+          description: Up to 200 reports, from the beginning if after is missing or unknown
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reports"}}}
         "503": {$ref: "#/components/responses/Problem"}
   /v1/peer:
     get:
@@ -1578,6 +1604,49 @@ components:
       required: [events]
       properties:
         events: {type: array, items: {$ref: "#/components/schemas/Event"}}
+    IncidentList:
+      type: object
+      required: [incidents]
+      properties:
+        incidents:
+          type: array
+          items:
+            type: object
+            required: [id, host, atMs, sinceMs, planned, restarted, down, outcome]
+            properties:
+              id: {type: string, description: "Of its host-down event. It changes if an earlier report arrives"}
+              host: {type: string}
+              atMs: {type: integer, description: When the host was last seen}
+              sinceMs: {type: integer, description: The time of its first event}
+              backMs: {type: [integer, "null"], description: When the host was back}
+              untilMs: {type: [integer, "null"], description: "The time of its last event, once the host is back"}
+              planned: {type: boolean, description: The host was shut down in order}
+              restarted: {type: integer, description: VMs that ran again}
+              down: {type: integer, description: VMs that have not been seen running since}
+              outcome: {type: string}
+    Reports:
+      type: object
+      required: [reports, next]
+      properties:
+        next: {type: string}
+        reports:
+          type: array
+          items:
+            type: object
+            required: [atMs, origin, source, number, kind, host, text, evidence]
+            properties:
+              atMs: {type: integer}
+              origin: {type: string, description: The random name of the history that recorded it}
+              source: {type: string, description: "e: a change; r, d, f: a verdict for recovery, a start or a fence"}
+              number: {type: integer}
+              cell: {type: [string, "null"]}
+              kind: {type: string}
+              host: {type: string}
+              vm: {type: [string, "null"]}
+              text: {type: string}
+              evidence: {type: string, description: A JSON array}
+              code: {type: [string, "null"]}
+              destination: {type: [string, "null"]}
     Audit:
       description: "Newest first."
       type: object
@@ -1944,7 +2013,7 @@ components:
           type: string
           description: >
             Host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved, vm-down, vm-up,     start-
-            failed, migration-failed, pending, allow, refuse, cancelled or cloudstack
+            failed, migration-failed, pending, allow, refuse, cancelled, cloudstack, unreachable or reachable
         host: {type: string, description: "For an event of a VM, its last host"}
         vm: {type: [string, "null"]}
         text: {type: string}

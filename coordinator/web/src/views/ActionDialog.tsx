@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { ApiError, request, withQuery } from "../api";
+import { change, withQuery } from "../api";
 import type { Cell, Viewer } from "../model";
 import { VmNames } from "../parts";
 import type { Host } from "./Hosts";
@@ -24,27 +24,26 @@ interface Props {
     onClose: () => void;
 }
 
-/** Returns what went wrong, or nothing. */
-async function send({ cell, host, action }: Props, form: HTMLFormElement): Promise<string | undefined> {
+export interface Outcome {
+    busy?: boolean;
+    done?: boolean;
+    error?: string;
+}
+
+function send({ cell, host, action }: Props, form: HTMLFormElement): Promise<string | undefined> {
     const target = action === "confirm-dead" && {
         counter: host.incarnation?.counter,
         bootId: host.incarnation?.bootId,
     };
-    const body = JSON.stringify({ ...Object.fromEntries(new FormData(form)), ...target });
-    try {
-        await request(withQuery(`v1/hosts/${host.host}/${action}`, { cell: cell.cell }), { method: "POST", body });
-    } catch (error) {
-        return error instanceof ApiError
-            ? error.message
-            : "No answer. The change may have been made: check the history.";
-    }
+    const body = { ...Object.fromEntries(new FormData(form)), ...target };
+    return change(withQuery(`v1/hosts/${host.host}/${action}`, { cell: cell.cell }), body);
 }
 
 export function ActionDialog(props: Props) {
     const { cell, host, action, viewer, onClose } = props;
     const dialog = useRef<HTMLDialogElement>(null);
     const [typed, setTyped] = useState("");
-    const [outcome, setOutcome] = useState<{ busy?: boolean; done?: boolean; error?: string }>({});
+    const [outcome, setOutcome] = useState<Outcome>({});
     useLayoutEffect(() => dialog.current?.showModal(), []);
     const { label, effect } = ACTIONS[action];
     const dangerous = action === "confirm-dead";
@@ -104,7 +103,7 @@ function AtStake({ cell, host }: { cell: Cell; host: string }) {
     ) : null;
 }
 
-function Result({ done, error }: { done?: boolean; error?: string }) {
+export function Result({ done, error }: Outcome) {
     return (
         <div role="alert">
             {error && <p class="notice bad">{error}</p>}

@@ -1,15 +1,16 @@
 import { count, groupBy } from "../format";
-import type { Cell } from "../model";
+import type { Cell, Viewer } from "../model";
 import { Next, Panel, Table, VmNames } from "../parts";
 import { link } from "../route";
 import type { VmCondition } from "../server";
 import { byUrgency, VmBadge } from "../states";
+import { Retry } from "./Retry";
 
 const ROWS_SHOWN = 10;
 const AWAY = new Set(["down", "restarting", "waiting"]);
 
 /** The VMs that do not run or have a problem. Those with the same reason share a row. */
-export function Attention({ cell, host }: { cell: Cell; host?: string }) {
+export function Attention({ cell, viewer, host }: { cell: Cell; viewer: Viewer; host?: string }) {
     const noted = new Set(cell.status.vms.map((vm) => vm.vm));
     const vms = cell.vms
         .filter((vm) => (!host || vm.host === host) && (AWAY.has(vm.state) || noted.has(vm.vm)))
@@ -28,10 +29,15 @@ export function Attention({ cell, host }: { cell: Cell; host?: string }) {
                         <th scope="row">
                             <VmNames vms={group} />
                         </th>
-                        <td class="name">{group[0].host}</td>
+                        <td class="name" data-label="last on">
+                            {group[0].host}
+                        </td>
                         <td class="text">
                             <p>{group[0].reason || routine(group[0])}</p>
                             <Next step={group[0].nextStep} />
+                            {group.map((vm) => (
+                                <Retry key={vm.vm} cell={cell} viewer={viewer} vm={vm} />
+                            ))}
                         </td>
                     </tr>
                 ))}

@@ -128,10 +128,10 @@ function HostColumns({ host }: { host: Host }) {
                 <HostBadge state={host.state} /> {host.drained && <Badge tone="plain">drained</Badge>}{" "}
                 {host.alerts.length > 0 && <Badge tone="warn">{count(host.alerts.length, "alert")}</Badge>}
             </td>
-            <td>
+            <td data-label="VMs">
                 <a href={link("vms", { host: host.host })}>{host.vms}</a>
             </td>
-            <td class="lease">
+            <td class="lease" data-label="Lease">
                 {host.leaseMs ? (
                     <>
                         <meter
@@ -147,7 +147,9 @@ function HostColumns({ host }: { host: Host }) {
                     "–"
                 )}
             </td>
-            <td>{host.answers && !host.suspendedForMs ? SELF_FENCING[host.selfFencing] : "–"}</td>
+            <td data-label="Self-fencing">
+                {host.answers && !host.suspendedForMs ? SELF_FENCING[host.selfFencing] : "–"}
+            </td>
         </>
     );
 }

@@ -1,65 +1,75 @@
-import { useEvents } from "../api";
-import { count, time } from "../format";
-import type { Cell } from "../model";
-import { Listing, Panel } from "../parts";
+import { useEvents, usePolled } from "../api";
+import { time } from "../format";
+import type { Cell, Viewer } from "../model";
+import { Badge, Listing, Panel } from "../parts";
 import { link } from "../route";
-import type { CellEvent } from "../server";
+import type { IncidentList, IncidentSummary } from "../server";
 import { Attention } from "./Attention";
 import { Timeline } from "./Timeline";
 
-const EVENTS_MAX = 1_000;
-/** A host that reboots quickly is back before its VMs have restarted elsewhere. */
-const AFTERMATH_MS = 10 * 60_000;
+const ROWS_MAX = 1_000;
+const ROUTINE = new Set(["pending", "unreachable", "reachable"]);
 
-export function Incidents({ cell, selected }: { cell: Cell; selected: string | null }) {
-    const starts = useEvents(cell, { kind: "host-down", limit: EVENTS_MAX });
-    const all = starts.data ?? [];
-    const start = selected ? all.find((event) => event.id === selected) : all[0];
-    const next = start && all.filter((event) => event.host === start.host && event.atMs > start.atMs).at(-1);
+interface Props {
+    cell: Cell;
+    viewer: Viewer;
+}
+
+/** A link names a host and a moment, because an incident's first event changes when an earlier report arrives. */
+export function Incidents({ host, atMs, ...props }: Props & { host: string | null; atMs: number }) {
+    const { data, error } = usePolled<IncidentList>(props.cell, "v1/incidents", { limit: ROWS_MAX });
+    const selected = data?.incidents.find(
+        (one) => !host || (one.host === host && one.sinceMs <= atMs && atMs <= (one.backMs ?? Infinity)),
+    );
     return (
         <div class="columns sidebar">
             <Panel title="Incidents">
-                <Listing of={starts} empty="No incident is recorded.">
+                <Listing of={{ data: data?.incidents, error }} empty="No incident is recorded.">
                     {(rows) => (
                         <nav aria-label="Incidents">
-                            {rows.map((event) => (
+                            {rows.map((one) => (
                                 <a
-                                    key={event.id}
-                                    href={link("incidents", { id: event.id })}
-                                    aria-current={event === start && "page"}
+                                    key={one.id}
+                                    href={link("incidents", { host: one.host, at: one.sinceMs })}
+                                    aria-current={one === selected && "page"}
                                 >
-                                    {event.host} at {time(event.atMs)}
+                                    <strong>{title(one)}</strong>{" "}
+                                    {!one.backMs && <Badge tone={one.down ? "bad" : "warn"}>not back</Badge>}
+                                    <p>{one.outcome}</p>
                                 </a>
                             ))}
                         </nav>
                     )}
                 </Listing>
             </Panel>
-            {start && <Incident cell={cell} start={start} untilMs={next && next.atMs - 1} />}
+            {selected && <Incident {...props} incident={selected} />}
+            {data && host && !selected && (
+                <p class="note">
+                    No fencing and no restart followed when {host} went missing at {time(atMs)}.
+                </p>
+            )}
         </div>
     );
 }
 
-function Incident({ cell, start, untilMs }: { cell: Cell; start: CellEvent; untilMs?: number }) {
-    const range = { host: start.host, sinceMs: start.atMs, untilMs };
-    const back = useEvents(cell, { ...range, kind: "host-up" }).data?.at(-1);
-    const endMs = back ? Math.min(back.atMs + AFTERMATH_MS, untilMs ?? Infinity) : untilMs;
-    const { data, error } = useEvents(cell, { ...range, untilMs: endMs, limit: EVENTS_MAX });
-    const events = data?.filter((event) => event.kind !== "pending").reverse();
-    const current = untilMs ? undefined : cell.status.incidents.find((incident) => incident.host === start.host);
-    const vms = (kind: string) => new Set(data?.filter((event) => event.kind === kind).map((event) => event.vm)).size;
-    const isCut = data?.length === EVENTS_MAX;
-    const past = `${count(vms("vm-moved"), "VM")} moved${vms("vm-down") ? `, and ${vms("vm-down")} stayed down at first` : ""}.`;
+function title({ host, planned, atMs }: IncidentSummary): string {
+    return `${host} ${planned ? "was shut down" : "failed"} at ${time(atMs)}`;
+}
+
+function Incident({ incident, ...props }: Props & { incident: IncidentSummary }) {
+    const { host, atMs, sinceMs, backMs, untilMs, outcome } = incident;
+    const { data, error } = useEvents(props.cell, { host, sinceMs, untilMs, limit: ROWS_MAX });
+    const events = data?.filter((event) => !ROUTINE.has(event.kind)).reverse();
     const note = [
-        current ? current.headline : !isCut && past,
-        !current && back && `The host was back at ${time(back.atMs)}.`,
-        isCut && "Only the newest events are shown; the history has all.",
+        outcome,
+        backMs && `The host was back at ${time(backMs)}.`,
+        data?.length === ROWS_MAX && "Only the newest events are shown; the history has all.",
     ];
     return (
         <div class="stack">
-            {!untilMs && (current || !back) && <Attention cell={cell} host={start.host} />}
-            <Panel title={`${start.host} at ${time(start.atMs)}`} note={data && note.filter(Boolean).join(" ")}>
-                <Timeline cell={cell} events={{ data: events, error }} startMs={start.atMs} />
+            {(!backMs || incident.down > 0) && <Attention {...props} host={host} />}
+            <Panel title={title(incident)} note={note.filter(Boolean).join(" ")}>
+                <Timeline cell={props.cell} events={{ data: events, error }} startMs={atMs} />
             </Panel>
         </div>
     );

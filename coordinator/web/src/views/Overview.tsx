@@ -22,7 +22,7 @@ export function Overview(props: Props) {
     const { cell } = props;
     return (
         <>
-            <Attention cell={cell} />
+            <Attention {...props} />
             <Alerts alerts={cell.status.alerts} />
             <Risks risks={cell.status.risks} />
             <div class="columns">
@@ -43,7 +43,7 @@ export function HostsView({ host, ...props }: Props & { host: string | null }) {
             <Hosts {...props} only={host} />
             {host && (
                 <>
-                    <Attention cell={cell} host={host} />
+                    <Attention {...props} host={host} />
                     <Alerts alerts={cell.status.alerts.filter((alert) => alert.host === host)} />
                     <LatestEvents cell={cell} host={host} />
                 </>

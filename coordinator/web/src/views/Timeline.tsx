@@ -11,6 +11,8 @@ export const KINDS: Record<string, [label: string, tone: Tone]> = {
     claim: ["fencing", "warn"],
     fenced: ["fenced", "plain"],
     "host-up": ["back", "good"],
+    unreachable: ["no answer", "plain"],
+    reachable: ["answers", "plain"],
     alert: ["alert", "warn"],
     "alert-cleared": ["cleared", "good"],
     pending: ["waiting", "plain"],
@@ -63,7 +65,9 @@ function Entry({ cell, event, startMs }: { cell: Cell; event: CellEvent; startMs
                 )}
                 {event.vm && name ? event.text.replaceAll(event.vm, () => name) : event.text}{" "}
                 {event.kind === "refuse" && <code>{event.code}</code>}
-                {event.kind === "host-down" && !startMs && <a href={link("incidents", { id: event.id })}>Timeline</a>}
+                {event.kind === "host-down" && !startMs && (
+                    <a href={link("incidents", { host: event.host, at: event.atMs })}>Timeline</a>
+                )}
                 {event.wouldChange && <p>What would change the answer: {event.wouldChange}.</p>}
                 {event.evidence.length > 0 && (
                     <details class="note" open={Boolean(startMs) && !event.vm}>

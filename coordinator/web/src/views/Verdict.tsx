@@ -34,7 +34,7 @@ export function Verdict({ live }: { live: Live }) {
     );
 }
 
-function NotConnected({ live: { status, error, updatedMs } }: { live: Live }) {
+function NotConnected({ live: { status, error, updatedMs, cell } }: { live: Live }) {
     const isLost = status === "lost";
     const headline = isLost ? "Connection lost" : "Connecting…";
     useTitle(headline);
@@ -44,11 +44,24 @@ function NotConnected({ live: { status, error, updatedMs } }: { live: Live }) {
             {isLost && (
                 <p>
                     The state of the cell is unknown: {error}.
-                    {updatedMs && ` The data below is from ${time(updatedMs)}.`} Reconnecting… If this coordinator is on
-                    a failed host, open the page of another.
+                    {updatedMs && ` The data below is from ${time(updatedMs)}.`} Reconnecting…
                 </p>
             )}
+            {isLost && <OtherCoordinators urls={cell?.otherCoordinators ?? []} />}
         </section>
+    );
+}
+
+function OtherCoordinators({ urls }: { urls: string[] }) {
+    return (
+        <p class="tools">
+            If this coordinator is on a failed host, open the page of another{urls.length ? ":" : "."}
+            {urls.map((url) => (
+                <a key={url} href={`${url}/${location.search}${location.hash}`}>
+                    {url.replace(/^https?:\/\//, "")}
+                </a>
+            ))}
+        </p>
     );
 }
 

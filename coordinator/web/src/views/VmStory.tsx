@@ -1,13 +1,14 @@
 import { useEvents, useRead, withQuery } from "../api";
 import { time } from "../format";
-import type { Cell } from "../model";
+import type { Cell, Viewer } from "../model";
 import { Badge, HostLink, Listing, Next, Panel, Table } from "../parts";
 import type { FailedStart, VmStory as Story } from "../server";
 import { HostBadge, VmBadge } from "../states";
 import { Alerts } from "./Alerts";
+import { Retry } from "./Retry";
 import { KindBadge, Timeline } from "./Timeline";
 
-export function VmStory({ cell, vm }: { cell: Cell; vm: string }) {
+export function VmStory({ cell, viewer, vm }: { cell: Cell; viewer: Viewer; vm: string }) {
     // Not every change of a condition is an event, so the story follows the stream's clock.
     const { data, error } = useRead<Story>(
         withQuery(`v1/vms/${encodeURIComponent(vm)}`, { cell: cell.cell }),
@@ -18,7 +19,7 @@ export function VmStory({ cell, vm }: { cell: Cell; vm: string }) {
             {([story]) =>
                 story && (
                     <>
-                        <Condition story={story} />
+                        <Condition cell={cell} viewer={viewer} story={story} />
                         <FailedStarts
                             starts={story.failedStarts.filter(({ reason }) => !story.condition.reason.includes(reason))}
                         />
@@ -32,7 +33,8 @@ export function VmStory({ cell, vm }: { cell: Cell; vm: string }) {
     );
 }
 
-function Condition({ story: { condition, headline, host, vmClass } }: { story: Story }) {
+function Condition({ story, ...props }: { cell: Cell; viewer: Viewer; story: Story }) {
+    const { condition, headline, host, vmClass } = story;
     return (
         <Panel title={`VM ${condition.name}`}>
             <p class="text">
@@ -40,6 +42,7 @@ function Condition({ story: { condition, headline, host, vmClass } }: { story: S
             </p>
             {condition.reason && <p class="text">{condition.reason}</p>}
             <Next step={condition.nextStep} />
+            <Retry {...props} vm={condition} />
             <p class="note">
                 Host <HostLink host={condition.host} /> {host && <HostBadge state={host.state} />} · class {vmClass} ·{" "}
                 <code>{condition.vm}</code>
@@ -74,10 +77,7 @@ function FailedStarts({ starts }: { starts: FailedStart[] }) {
 function Steps({ story: { steps, historyTrouble } }: { story: Story }) {
     return (
         <Panel title="What happened">
-            <Listing
-                of={{ data: steps, error: historyTrouble }}
-                empty="This coordinator has seen nothing happen to it."
-            >
+            <Listing of={{ data: steps, error: historyTrouble }} empty="Nothing is recorded.">
                 {(rows) => (
                     <ol class="timeline">
                         {rows.map(({ atMs, kind, failure, text }, i) => (

@@ -65,7 +65,7 @@ function VmTable({ cell, rows }: { cell: Cell; rows: VmCondition[] }) {
                     <th scope="row">
                         <VmNames vms={[row]} />
                     </th>
-                    <td class="name">
+                    <td class="name" data-label="on">
                         <HostLink host={row.host} />
                         {row.destination && ` → ${row.destination}`}
                     </td>

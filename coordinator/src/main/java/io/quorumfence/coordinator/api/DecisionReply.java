@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellState;
 import io.quorumfence.coordinator.core.Reason;
+import io.quorumfence.coordinator.core.RecoveryRaces;
 import io.quorumfence.coordinator.core.Stage.Closed;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.StartQueue;
@@ -106,8 +107,10 @@ final class DecisionReply {
                 place == 0 ? null : place,
                 refused == null
                         ? null
-                        : refused.nextStep(
-                                question.lastHost(), question.destination(), VmRefs.of(names, question.vm())),
+                        : RecoveryRaces.isLost(request.id(), refused.code())
+                                ? RecoveryRaces.NEXT_STEP
+                                : refused.nextStep(
+                                        question.lastHost(), question.destination(), VmRefs.of(names, question.vm())),
                 isProblem ? Problem.typeOf(verdict.code()) : null,
                 isProblem ? title : null,
                 isProblem ? 409 : null,

@@ -25,11 +25,13 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Looks at each cell once a second, records what changed, and updates the open pages. Belongs to the gate's loop. */
 public final class LiveFeed implements GateListener {
@@ -40,6 +42,7 @@ public final class LiveFeed implements GateListener {
     private final GateLoop gate;
     private final EventLog log;
     private final AccessControl access;
+    private final Supplier<List<URI>> others;
     private final CellPictures pictures;
     private final Map<CellId, Watched> cells = new LinkedHashMap<>();
     /** Rises with every event and decision, which tells a page to read the history again. */
@@ -53,6 +56,18 @@ public final class LiveFeed implements GateListener {
     }
 
     public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access, CellPictures pictures) {
+        this(vertx, gate, log, access, pictures, List::of);
+    }
+
+    /** @param others the coordinators that a page offers when it loses this one */
+    public LiveFeed(
+            Vertx vertx,
+            GateLoop gate,
+            EventLog log,
+            AccessControl access,
+            CellPictures pictures,
+            Supplier<List<URI>> others) {
+        this.others = others;
         this.pictures = pictures;
         this.vertx = vertx;
         this.gate = gate;
@@ -76,6 +91,11 @@ public final class LiveFeed implements GateListener {
 
     @Override
     public void decided(GateEvent event) {
+        revision++;
+    }
+
+    /** Has the open pages read the history again. */
+    public void historyChanged() {
         revision++;
     }
 
@@ -156,7 +176,8 @@ public final class LiveFeed implements GateListener {
                 pictures.planner(view.state().cell()).isPresent(),
                 waiting,
                 revision,
-                TimeUnit.NANOSECONDS.toMillis(view.nowNs())));
+                TimeUnit.NANOSECONDS.toMillis(view.nowNs()),
+                others.get().stream().map(URI::toString).toList()));
     }
 
     private void open(RoutingContext request) {

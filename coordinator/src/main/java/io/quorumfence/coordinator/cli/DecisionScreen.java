@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.coordinator.core.RecoveryRaces;
 import io.quorumfence.coordinator.view.Decisions;
 import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.Observation;
@@ -98,7 +99,8 @@ final class DecisionScreen {
     static List<String> history(Decisions listed) {
         List<String> lines = new ArrayList<>();
         for (Decisions.Decision row : listed.decisions()) {
-            lines.add(row.at() + "  " + row.verdict() + " " + row.reason() + "  VM " + Text.vm(row.vm(), row.vmName())
+            String verdict = RecoveryRaces.isLost(row.id(), row.reason()) ? "NOT-NEEDED" : row.verdict();
+            lines.add(row.at() + "  " + verdict + " " + row.reason() + "  VM " + Text.vm(row.vm(), row.vmName())
                     + "  " + row.lastHost() + " -> " + row.destination() + "  " + Text.span(row.tookMs()) + "  request "
                     + row.id());
             lines.add("    " + Text.naming(row.detail(), row.vm(), row.vmName()));

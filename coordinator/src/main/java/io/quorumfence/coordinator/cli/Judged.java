@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.core.Reason;
+import io.quorumfence.coordinator.core.RecoveryRaces;
 import io.quorumfence.coordinator.core.Remedies;
 import io.quorumfence.coordinator.view.Decisions;
 import io.quorumfence.coordinator.view.FenceVerdict;
@@ -111,7 +112,7 @@ record Judged(
     String sentence() {
         String outcome = switch (verdict) {
             case "ALLOW" -> "was allowed";
-            case "REFUSE" -> "was refused";
+            case "REFUSE" -> RecoveryRaces.isLost(id, reason) ? "was not needed" : "was refused";
             case "PENDING" -> "had to wait";
             default -> "was cancelled";
         };
@@ -123,7 +124,9 @@ record Judged(
     List<String> grounds() {
         return Stream.concat(
                         evidence.stream().map(seen -> "Evidence from " + Phrases.ended(DecisionScreen.evidence(seen))),
-                        Stream.of(nextStep).filter(step -> !step.isEmpty()).map(step -> "Next: " + step))
+                        Stream.of(RecoveryRaces.isLost(id, reason) ? RecoveryRaces.NEXT_STEP : nextStep)
+                                .filter(step -> !step.isEmpty())
+                                .map(step -> "Next: " + step))
                 .toList();
     }
 }

@@ -15,6 +15,7 @@ import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.store.EventLog.Event;
 import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -35,16 +36,19 @@ public final class CellChanges {
     private static final int WITNESSES_MAX = 5;
 
     private final Set<HostId> down = new HashSet<>();
+    private final Set<HostId> up = new HashSet<>();
+    private final Set<HostId> unreachable = new HashSet<>();
     private final Set<HostId> suspected = new HashSet<>();
     private Map<List<Object>, Alert> alerts = Map.of();
     private @Nullable RecordView newest;
     private Map<VmId, Sighting> places = Map.of();
 
-    /** What changed since the last call. The first call reports standing problems, but no claims of the past. */
+    /** What changed since the last call. The first call reports hosts and standing problems, but no past claims. */
     public List<Event> next(CellView view) {
         List<Event> events = new ArrayList<>();
         view.state().agents().forEach((host, track) -> {
             if (track.latest() != null && view.assessment(host).belongs()) {
+                agent(view.assessment(host), track, events);
                 host(view.assessment(host), view, events);
             }
         });
@@ -60,16 +64,18 @@ public final class CellChanges {
                 && !record.claims().equals(newest.claims());
     }
 
-    /** Whether the host's latest incident is still open. */
+    /** Whether the host has failed or stopped answering, and is not back. */
     public boolean isDown(HostId host) {
-        return down.contains(host);
+        return down.contains(host) || unreachable.contains(host);
     }
 
     private void host(HostAssessment host, CellView view, List<Event> events) {
         HostId id = host.host();
-        boolean isDown = isDown(host, view);
+        boolean isDown = host.state().hasFailed() || host.state() == HostState.CUT_OFF;
         if (isDown && down.add(id)) {
-            events.add(new Event("host-down", id, HostSentences.text(host, view)));
+            up.remove(id);
+            List<Evidence> proof = host.proof().map(CellChanges::proof).stream().toList();
+            events.add(new Event("host-down", id, null, HostSentences.text(host, view), proof));
         }
         if (host.suspectedBy().isEmpty()) {
             suspected.remove(id);
@@ -82,23 +88,24 @@ public final class CellChanges {
             String text = "No heartbeat from " + id + " on any storage or network.";
             events.add(new Event("suspected", id, null, text, evidence));
         }
-        if (!isDown && host.answers() && host.isFit() && down.remove(id)) {
+        if (!isDown && host.answers() && host.isFit() && up.add(id)) {
+            down.remove(id);
             events.add(new Event("host-up", id, id + " is back."));
         }
     }
 
-    /** An agent that has not started yet is no incident. */
-    private static boolean isDown(HostAssessment host, CellView view) {
-        return switch (host.state()) {
-            case UNREACHABLE ->
-                view.state()
-                                .agents()
-                                .getOrDefault(host.host(), AgentTrack.UNTRIED)
-                                .lastAnswer()
-                        != null;
-            case CUT_OFF -> true;
-            default -> host.state().hasFailed();
-        };
+    /** Only this coordinator may miss the agent, so that is no incident. An agent that has not started is no news. */
+    private void agent(HostAssessment host, AgentTrack track, List<Event> events) {
+        HostId id = host.host();
+        if (host.state() == HostState.UNREACHABLE && track.lastAnswer() != null && unreachable.add(id)) {
+            events.add(new Event("unreachable", id, "The agent of " + id + " does not answer a coordinator."));
+        } else if (host.answers() && unreachable.remove(id)) {
+            events.add(new Event("reachable", id, "The agent of " + id + " answers again."));
+        }
+    }
+
+    private static Evidence proof(ClaimView claim) {
+        return new Evidence(Objects.toString(claim.claimer(), "a peer"), claim.suspect(), claim.evidence(), null, null);
     }
 
     private static Stream<Evidence> silence(Sight sight) {
@@ -170,7 +177,7 @@ public final class CellChanges {
                     host,
                     null,
                     host + " is fenced: " + HostSentences.fencingMethod(String.valueOf(claim.rung())) + ".",
-                    List.of(new Evidence(claimer, host, claim.evidence(), null, null)));
+                    List.of(proof(claim)));
         }
         String news = switch (claim.stage()) {
             case CLAIMED -> claimer + " has begun to fence " + host;

@@ -23,6 +23,7 @@ import java.util.Set;
 /** Describes as events how the VMs of one cell go down, fail to start and come back. */
 public final class VmChanges {
     private final Map<VmId, String> down = new HashMap<>();
+    private final Map<VmId, String> restartingFrom = new HashMap<>();
     private final Set<VmId> troubled = new HashSet<>();
     private Map<VmId, List<VmFailure>> failures = Map.of();
 
@@ -38,13 +39,19 @@ public final class VmChanges {
                     events.add(event("vm-down", id, new HostId(vm.host()), "It stays down. Reason: " + vm.reason()));
                 }
             } else if (vm.state() == VmState.RESTARTING) {
+                restartingFrom.put(id, vm.host());
                 down.remove(id);
-            } else if (vm.state() == VmState.RUNNING && !failures.containsKey(id) && troubled.remove(id)) {
+            } else if (vm.state() == VmState.RUNNING && !failures.containsKey(id)) {
                 down.remove(id);
-                events.add(event("vm-up", id, new HostId(vm.host()), "It runs again, on " + vm.host() + "."));
+                // A restart on another host is told as a move.
+                boolean isInPlace = vm.host().equals(restartingFrom.remove(id));
+                if (troubled.remove(id) || isInPlace) {
+                    events.add(event("vm-up", id, new HostId(vm.host()), "It runs again, on " + vm.host() + "."));
+                }
             }
         });
         down.keySet().retainAll(picture.vms().keySet());
+        restartingFrom.keySet().retainAll(picture.vms().keySet());
         troubled.retainAll(picture.vms().keySet());
         return events;
     }

@@ -14,6 +14,7 @@ import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.IncidentSummary;
 import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.coordinator.view.Liveness;
 import io.quorumfence.coordinator.view.Peer;
@@ -64,6 +65,7 @@ public final class ApiJson {
                         Decisions.class,
                         Event.class,
                         Audit.class,
+                        IncidentSummary.class,
                         Peer.class,
                         Live.class,
                         Liveness.class,

@@ -2,11 +2,14 @@ package io.quorumfence.coordinator.store;
 
 import io.quorumfence.coordinator.core.FenceRequest;
 import io.quorumfence.coordinator.core.GateEvent;
+import io.quorumfence.coordinator.view.Health;
+import io.quorumfence.coordinator.view.Peer;
 import io.quorumfence.model.CellId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * The history in an SQLite file (WAL, synchronous=FULL) on a thread of its own. A disk that hangs holds that thread and
  * nothing else; what waits meanwhile is bounded, and what does not fit is counted as lost.
  */
-public final class SqliteHistory implements History, AuditLog, EventLog {
+public final class SqliteHistory implements History, AuditLog, EventLog, SharedHistory {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteHistory.class);
     private static final int QUEUE_MAX = 10_000;
     private static final int BATCH_MAX = 256;
@@ -45,7 +48,7 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
     private sealed interface Job {
         record Write(Row row) implements Job {}
 
-        record Read(Query query, Promise<List<JsonObject>> promise) implements Job {}
+        record Read<T>(Query<T> query, Promise<T> promise) implements Job {}
 
         record Stop() implements Job {}
     }
@@ -54,8 +57,8 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
         void write(Connection db) throws SQLException;
     }
 
-    private interface Query {
-        List<JsonObject> read(Connection db) throws SQLException;
+    private interface Query<T> {
+        T read(Connection db) throws SQLException;
     }
 
     private final Path path;
@@ -123,6 +126,7 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
             FenceTable.create(db);
             AuditTable.create(db);
             EventTable.create(db);
+            ReportTable.create(db);
             return new SqliteHistory(path, db, HistoryTables.sticky(db, stickyMax));
         } catch (IOException e) {
             throw new HistoryFault("history " + path + ": its directory cannot be made: " + e.getMessage());
@@ -177,7 +181,27 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
 
     @Override
     public Future<List<JsonObject>> events(EventLog.Filter filter, int limit) {
-        return read(db -> EventTable.latest(db, filter, limit));
+        return read(db -> ShownEvents.latest(db, filter, limit));
+    }
+
+    @Override
+    public Future<List<JsonObject>> milestones(CellId cell, int limit) {
+        return read(db -> ShownEvents.milestones(db, cell.value(), limit));
+    }
+
+    @Override
+    public Future<Peer.Reports> reportsAfter(String cursor) {
+        return read(db -> ReportTable.after(db, cursor));
+    }
+
+    @Override
+    public Future<String> cursor(URI peer) {
+        return read(db -> ReportTable.mark(db, peer.toString()));
+    }
+
+    @Override
+    public void copy(URI peer, Peer.Reports page) {
+        write(db -> ReportTable.add(db, page.reports(), peer.toString(), page.next()));
     }
 
     private void write(Row row) {
@@ -196,9 +220,9 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
         return read(db -> OperatorTable.latest(db, limit));
     }
 
-    private Future<List<JsonObject>> read(Query query) {
-        Promise<List<JsonObject>> promise = Promise.promise();
-        if (!queue.offer(new Job.Read(query, promise))) {
+    private <T> Future<T> read(Query<T> query) {
+        Promise<T> promise = Promise.promise();
+        if (!queue.offer(new Job.Read<>(query, promise))) {
             promise.fail("the history's queue is full");
         }
         return promise.future().timeout(QUERY_LIMIT_S, TimeUnit.SECONDS);
@@ -221,6 +245,8 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
     }
 
     private void work() {
+        // Reports what an earlier release has written.
+        write(List.of());
         List<Job> batch = new ArrayList<>();
         while (true) {
             batch.clear();
@@ -237,10 +263,7 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
             if (!writes.isEmpty()) {
                 write(writes);
             }
-            batch.stream()
-                    .filter(Job.Read.class::isInstance)
-                    .map(Job.Read.class::cast)
-                    .forEach(this::answer);
+            batch.stream().filter(Job.Read.class::isInstance).forEach(job -> answer((Job.Read<?>) job));
             if (batch.stream().anyMatch(Job.Stop.class::isInstance)) {
                 closeQuietly();
                 return;
@@ -258,12 +281,17 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
             for (Job.Write write : writes) {
                 write.row().write(db);
             }
+            if (OwnReports.catchUp(db)) {
+                // An empty write brings the next slice, after whatever waits.
+                write(next -> {});
+            }
             written += writes.size();
             if (written >= FORGET_EVERY) {
                 written = 0;
                 HistoryTables.forget(db);
                 AuditTable.forget(db);
                 EventTable.forget(db);
+                ReportTable.forget(db);
             }
             db.commit();
             db.setAutoCommit(true);
@@ -271,7 +299,7 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
                 LOG.info("history {}: writes again", path);
             }
             trouble = "";
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             lost.addAndGet(writes.size());
             if (trouble.isEmpty()) {
                 LOG.error("history {}: cannot be written ({}); decisions go on without it", path, oneLine(e));
@@ -290,10 +318,10 @@ public final class SqliteHistory implements History, AuditLog, EventLog {
         }
     }
 
-    private void answer(Job.Read read) {
+    private <T> void answer(Job.Read<T> read) {
         try {
             read.promise().tryComplete(read.query().read(db));
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             read.promise().tryFail(oneLine(e));
         }
     }

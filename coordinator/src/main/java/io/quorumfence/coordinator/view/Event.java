@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One row of {@code GET /v1/events}.
  *
  * @param kind host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved, vm-down, vm-up,
- *     start-failed, migration-failed, pending, allow, refuse, cancelled or cloudstack
+ *     start-failed, migration-failed, pending, allow, refuse, cancelled, cloudstack, unreachable or reachable
  * @param host for an event of a VM, its last host
  * @param code of a verdict
  * @param destination of a start request

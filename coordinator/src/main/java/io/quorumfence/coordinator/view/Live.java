@@ -16,6 +16,7 @@ public final class Live {
      * @param recovers whether recovery is configured, so that hosts can be drained
      * @param waiting open start requests
      * @param revision rises with every event and decision
+     * @param otherCoordinators their URLs
      */
     public record State(
             String cell,
@@ -32,7 +33,44 @@ public final class Live {
             boolean recovers,
             long waiting,
             long revision,
-            long monotonicMs) {}
+            long monotonicMs,
+            List<String> otherCoordinators) {
+        /** Without other coordinators. */
+        public State(
+                String cell,
+                List<String> cells,
+                CellStatus status,
+                Health verdict,
+                List<String> problems,
+                List<String> warnings,
+                Failover failover,
+                RiskSummary risks,
+                List<HostLease> hosts,
+                List<Matrix> visibility,
+                List<String> unprotected,
+                boolean recovers,
+                long waiting,
+                long revision,
+                long monotonicMs) {
+            this(
+                    cell,
+                    cells,
+                    status,
+                    verdict,
+                    problems,
+                    warnings,
+                    failover,
+                    risks,
+                    hosts,
+                    visibility,
+                    unprotected,
+                    recovers,
+                    waiting,
+                    revision,
+                    monotonicMs,
+                    List.of());
+        }
+    }
 
     /** What a host's agent says of itself. Its terms and lease are null while it does not answer. */
     public record HostLease(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param host the condition of the VM's host; null if that host has left the cell
  * @param vmClass protected, best-effort, ignore or leaving
  * @param failedStarts since it last ran or was retried, the latest last. {@code steps} also has older ones
- * @param steps what this coordinator saw happen to the VM and to its hosts, oldest first; the latest 50
+ * @param steps what the coordinators saw happen to the VM and to its hosts, oldest first; the latest 50
  * @param historyTrouble why {@code steps} could not be read; empty if they could
  */
 public record VmStory(

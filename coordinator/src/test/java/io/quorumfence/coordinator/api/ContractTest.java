@@ -16,6 +16,7 @@ import io.quorumfence.coordinator.view.FenceVerdict;
 import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.HostReports;
 import io.quorumfence.coordinator.view.Hosts;
+import io.quorumfence.coordinator.view.IncidentSummary;
 import io.quorumfence.coordinator.view.Liveness;
 import io.quorumfence.coordinator.view.Peer;
 import io.quorumfence.coordinator.view.PlannedVm;
@@ -79,6 +80,8 @@ class ContractTest {
             Map.entry("redeemPermit", Receipts.PermitChanged.class),
             Map.entry("whoami", Receipts.Caller.class),
             Map.entry("identifyPeer", Peer.Identity.class),
+            Map.entry("listReports", Peer.Reports.class),
+            Map.entry("listIncidents", IncidentSummary.IncidentList.class),
             Map.entry("listCalls", Audit.class),
             Map.entry("listEvents", Event.Events.class),
             Map.entry("checkCloudStack", CloudStackReport.class),

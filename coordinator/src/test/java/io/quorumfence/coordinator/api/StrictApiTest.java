@@ -191,6 +191,7 @@ class StrictApiTest {
             AccessControl access = new AccessControl(AccessConfig.OPEN, true, document, history);
             new LiveFeed(rig.vertx, gate, history, access).mount(router);
             new StatusApi(gate, new CellPictures(gate, Map.of()), history).mount(router);
+            new SharedHistoryApi(gate, history).mount(router);
             new CloudStackApi(Map.of()).mount(router);
             new PageFiles().mount(router);
             return GateApi.routes(access.protect(rig.vertx, router));

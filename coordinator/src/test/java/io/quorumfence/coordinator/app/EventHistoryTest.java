@@ -20,7 +20,7 @@ class EventHistoryTest {
         return new JsonObject(rig.get("/v1/events?" + query).body())
                 .getJsonArray("events").stream()
                         .map(event -> ((JsonObject) event).getString("kind"))
-                        .filter(kind -> !kind.equals("pending"))
+                        .filter(kind -> !kind.equals("pending") && !kind.endsWith("reachable"))
                         .toList();
     }
 

@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.fake.FakeIncident;
 import io.quorumfence.coordinator.fake.FakeRecovery;
 import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.SecuredCoordinator;
+import io.quorumfence.coordinator.fake.Waits;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.testkit.BrowserScript;
@@ -54,6 +55,31 @@ class LivePageTest {
                             incident::fencing,
                             "starts",
                             incident::starts));
+            assertThat(incident.recovery.edits)
+                    .isNotEmpty()
+                    .allSatisfy(sent -> assertThat(sent.body().getJsonArray("retries"))
+                            .containsExactly(incident.vm("mail").toString()));
+        }
+    }
+
+    @Test
+    void linksToAnotherCoordinatorWhenItsOwnStops() throws Exception {
+        try (Rig rig = new Rig(directory);
+                ListedCoordinators all = new ListedCoordinators(directory)) {
+            all.start("a", rig.config("a.db"));
+            all.start("b", rig.config("b.db"));
+            rig.ask(
+                    all.url("b"),
+                    JsonObject.of("vm", new UUID(1, 1).toString(), "lastHost", "h1", "destination", "h2"));
+            Waits.until(
+                    "a knows b",
+                    () -> rig.send(all.url("a"), "GET", "/v1/events", "", "")
+                            .body()
+                            .contains("h2"));
+            BrowserScript.run(
+                    "other-coordinator.js",
+                    Map.of("QF_COORDINATOR", all.url("a"), "OTHER", all.url("b")),
+                    Map.of("stop", () -> all.stop("a")));
         }
     }
 

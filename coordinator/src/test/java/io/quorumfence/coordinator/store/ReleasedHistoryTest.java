@@ -20,6 +20,11 @@ class ReleasedHistoryTest {
             assertThat(Waits.on(history.latest(10)))
                     .extracting(row -> row.getString("id") + " " + row.getString("verdict"))
                     .containsSubsequence("after-power-loss ALLOW", "while-cut REFUSE", "while-it-lives REFUSE");
+            assertThat(Waits.on(history.events(new EventLog.Filter(null, null, null, null, 0, Long.MAX_VALUE), 100)))
+                    .extracting(row -> row.getString("text"))
+                    .containsAll(Waits.on(history.latest(100)).stream()
+                            .map(row -> row.getString("detail"))
+                            .toList());
             assertThat(history.sticky())
                     .singleElement()
                     .extracting(

@@ -32,15 +32,26 @@ class PageTypesTest {
     private static final Pattern WORD = Pattern.compile("\"(.+?)\"");
 
     private static final Map<String, Class<?>> ANSWERS = Map.of(
-            "Caller", Receipts.Caller.class,
-            "LiveState", Live.State.class,
-            "LiveVm", Live.Vm.class,
-            "LatencySample", Live.LatencySample.class,
-            "VmStory", VmStory.class,
-            "Events", Event.Events.class,
-            "Audit", Audit.class,
-            "HookPage", HostReports.HookPage.class,
-            "ShadowPage", HostReports.ShadowPage.class);
+            "Caller",
+            Receipts.Caller.class,
+            "LiveState",
+            Live.State.class,
+            "LiveVm",
+            Live.Vm.class,
+            "LatencySample",
+            Live.LatencySample.class,
+            "VmStory",
+            VmStory.class,
+            "Events",
+            Event.Events.class,
+            "Audit",
+            Audit.class,
+            "IncidentList",
+            IncidentSummary.IncidentList.class,
+            "HookPage",
+            HostReports.HookPage.class,
+            "ShadowPage",
+            HostReports.ShadowPage.class);
 
     private static final Map<String, Set<Class<?>>> SCALARS = Map.of(
             "string", Set.of(String.class),

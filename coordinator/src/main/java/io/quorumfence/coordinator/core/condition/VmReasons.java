@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.core.condition;
 
 import io.quorumfence.coordinator.core.Awaited;
+import io.quorumfence.coordinator.core.RecoveryRaces;
 import io.quorumfence.coordinator.core.Remedies;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
@@ -82,7 +83,7 @@ final class VmReasons {
         if (outlook.phase() == VmOutlook.Phase.RUNNING) {
             return NONE;
         }
-        if (!ROUTINE.contains(outlook.code())) {
+        if (!ROUTINE.contains(outlook.code()) && !RecoveryRaces.isLost(outlook.code())) {
             return of(vm, outlook);
         }
         return entry(outlook)

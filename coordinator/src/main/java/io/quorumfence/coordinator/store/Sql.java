@@ -1,0 +1,43 @@
+package io.quorumfence.coordinator.store;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one statement with its values. Blocks. */
+final class Sql {
+    private Sql() {}
+
+    interface RowReader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    static <T> List<T> select(Connection db, String sql, RowReader<T> reader, @Nullable Object... values)
+            throws SQLException {
+        try (PreparedStatement query = db.prepareStatement(sql);
+                ResultSet row = bound(query, values).executeQuery()) {
+            List<T> rows = new ArrayList<>();
+            while (row.next()) {
+                rows.add(reader.read(row));
+            }
+            return rows;
+        }
+    }
+
+    static void change(Connection db, String sql, @Nullable Object... values) throws SQLException {
+        try (PreparedStatement statement = db.prepareStatement(sql)) {
+            bound(statement, values).executeUpdate();
+        }
+    }
+
+    static PreparedStatement bound(PreparedStatement statement, @Nullable Object... values) throws SQLException {
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, values[i]);
+        }
+        return statement;
+    }
+}

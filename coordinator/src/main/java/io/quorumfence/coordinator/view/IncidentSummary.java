@@ -1,0 +1,32 @@
+package io.quorumfence.coordinator.view;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A host's failure or shutdown in the history, with its outcome.
+ *
+ * @param id of its host-down event
+ * @param atMs when the host was last seen, or else {@code sinceMs}
+ * @param sinceMs the time of its first event
+ * @param backMs when the host was back; null until then
+ * @param untilMs the time of its last event; null while the host is away
+ * @param planned the host was shut down in order
+ * @param restarted how many of its VMs ran again
+ * @param down how many have not been seen running since
+ */
+public record IncidentSummary(
+        String id,
+        String host,
+        long atMs,
+        long sinceMs,
+        @Nullable Long backMs,
+        @Nullable Long untilMs,
+        boolean planned,
+        int restarted,
+        int down,
+        String outcome) {
+
+    /** {@code GET /v1/incidents}, newest first. */
+    public record IncidentList(List<IncidentSummary> incidents) {}
+}
