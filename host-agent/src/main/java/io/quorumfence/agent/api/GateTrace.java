@@ -1,10 +1,12 @@
 package io.quorumfence.agent.api;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.RecoveryCalls;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * One line for each call of the gate, with the coordinator's own prefix: {@code request=ID} finds a decision in the
@@ -18,7 +20,13 @@ final class GateTrace {
 
     /** @param vm of the path, where it stands there */
     static void log(HostId self, GateRoute route, Optional<String> vm, JsonObject asked, Answer answer) {
-        line(self, route, vm, asked, answer).ifPresent(LOG::info);
+        line(self, route, vm, asked, answer)
+                .ifPresent(line -> LOG.atLevel(level(line)).log("{}", line));
+    }
+
+    /** Every coordinator asks for each restart, and the agent's sentences already tell the result. */
+    static Level level(String line) {
+        return line.contains(" request=" + RecoveryCalls.REQUEST_PREFIX) ? Level.DEBUG : Level.INFO;
     }
 
     static Optional<String> line(HostId self, GateRoute route, Optional<String> vm, JsonObject asked, Answer answer) {

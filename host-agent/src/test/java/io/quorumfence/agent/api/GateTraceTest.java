@@ -6,6 +6,7 @@ import io.quorumfence.model.HostId;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.slf4j.event.Level;
 
 /** The prefix is the coordinator's: its test has the other half of this one (DecisionLogTest). */
 class GateTraceTest {
@@ -20,6 +21,15 @@ class GateTraceTest {
 
     private static String line(GateRoute route, JsonObject asked, Answer answer) {
         return GateTrace.line(H2, route, Optional.of(VM), asked, answer).orElseThrow();
+    }
+
+    @Test
+    void onlyTheRequestsOfOtherCallersAreLoggedByDefault() {
+        Answer refused = new Answer(409, "application/problem+json", JsonObject.of("code", "permit-exists"));
+        assertThat(GateTrace.level(line(GateRoute.GRANT, JsonObject.of("requestId", "qf-recovery:a:1"), refused)))
+                .isEqualTo(Level.DEBUG);
+        assertThat(GateTrace.level(line(GateRoute.GRANT, JsonObject.of("requestId", "r-1"), refused)))
+                .isEqualTo(Level.INFO);
     }
 
     @Test
