@@ -122,7 +122,8 @@ public final class CellAlerts {
 
     private void addRaised(AgentStatus status) {
         for (AgentStatus.Alert alert : status.alerts()) {
-            if (repeatsState(alert.code())) {
+            // A torn entry follows most power losses, and needs no action.
+            if (repeatsState(alert.code()) || AlertCode.JOURNAL_TORN.is(alert.code())) {
                 continue;
             }
             if (AlertCode.FAILOVER_SUSPENDED.is(alert.code())) {
@@ -136,7 +137,7 @@ public final class CellAlerts {
             // An older agent names no subject.
             HostId host = alert.host() == null && !isRelayed(alert.code()) ? status.host() : alert.host();
             // Peers word the same finding about a host differently. A host's own alerts differ by their texts.
-            String ownText = status.host().equals(host) ? alert.text() : "";
+            String ownText = status.host().equals(host) && !AlertCode.NETWORK_LOST.is(alert.code()) ? alert.text() : "";
             found.merge(
                     new Key(alert.code(), host, alert.vms(), ownText),
                     alert(
@@ -158,16 +159,6 @@ public final class CellAlerts {
 
     /** What the reports show before the host's agent raises it, or although it cannot. */
     private void addObserved(HostAssessment host) {
-        if (!has(AlertCode.STORAGE_MAJORITY_LOST, host) && !has(AlertCode.STORAGE_LOST, host)) {
-            host.own().stream()
-                    .flatMap(status -> status.storages().stream())
-                    .filter(lane -> !lane.state().equals("ok"))
-                    .forEach(lane -> add(
-                            AlertCode.STORAGE_LOST,
-                            host,
-                            "Quorum storage " + lane.id() + " is " + lane.state() + " on " + host.host()
-                                    + (lane.detail().isEmpty() ? "" : ": " + lane.detail())));
-        }
         if (host.selfFencing() == SelfFencing.UNAVAILABLE
                 && !host.state().hasFailed()
                 && !has(AlertCode.NO_TIME_PROOF, host)) {

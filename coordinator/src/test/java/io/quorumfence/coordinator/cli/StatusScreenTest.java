@@ -103,7 +103,10 @@ class StatusScreenTest {
                             host.equals(HOSTS.get(5)) ? imageLockMs : null),
                     record,
                     new AgentStatus.Cluster(64, "joined"),
-                    List.of());
+                    storageState.equals("ok")
+                            ? List.of()
+                            : List.of(new AgentStatus.Alert(
+                                    "storage-lost", host + " gets no answer from storage s3.", 0, host, List.of())));
             AgentReport.Answered answer = new AgentReport.Answered(status, 0, 0);
             agents.put(host, new AgentTrack(answer, answer));
         }
@@ -135,7 +138,7 @@ class StatusScreenTest {
         assertThat(status("failed"))
                 .hasSizeLessThan(12)
                 .contains(
-                        "  Quorum storage s3 is failed on kvm1. [storage-lost]",
+                        "  kvm1 gets no answer from storage s3. [storage-lost]",
                         "  and 61 more; qf status --all lists them");
     }
 }

@@ -3,7 +3,10 @@ package io.quorumfence.coordinator.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.core.CellHealth.Level;
+import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
+import io.quorumfence.model.HostId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The one word that a person reads first. */
@@ -43,6 +46,26 @@ class CellHealthTest {
         assertThat(nextSteps()).contains("working watchdog");
         bench.h3.ownTerms = new HostTerms("shadow", 6_000, 1_000, 2_000, "device", false, 2_000);
         assertThat(nextSteps()).contains("qf cell enforce").doesNotContain("working watchdog");
+    }
+
+    @Test
+    void aLostNetworkIsOneProblemWhoeverReportsIt() {
+        bench.hosts.forEach((id, host) -> host.alerts.add(
+                new AgentStatus.Alert("network-lost", "as seen by " + id, 0, new HostId("h3"), List.of())));
+        assertThat(health().level()).isEqualTo(Level.DEGRADED);
+        assertThat(health().problems()).hasSize(1);
+    }
+
+    /** Only the agent knows of warnAfter and of a storage's maintenance. */
+    @Test
+    void aStorageIsAProblemOnceItsAgentSaysSo() {
+        bench.h1.storages = List.of(
+                new AgentStatus.StorageLane("s1", "ok", 100L, 2L, ""),
+                new AgentStatus.StorageLane("s2", "ok", 100L, 2L, ""),
+                new AgentStatus.StorageLane("s3", "busy", 1_500L, 2L, ""));
+        assertThat(health().level()).isEqualTo(Level.HEALTHY);
+        bench.h1.alerts.add(new AgentStatus.Alert("storage-lost", "no answer from s3", 0, new HostId("h1"), List.of()));
+        assertThat(health().level()).isEqualTo(Level.DEGRADED);
     }
 
     private String nextSteps() {

@@ -53,6 +53,7 @@ public final class AgentCore implements Core<AgentState> {
         keepOwnHost(s, nowNs, out);
         serveCell(s, nowNs, out);
         if (s.alerting.isDue(nowNs)) {
+            s.alerting.watchNetworks(s.context, s.peers, s.lease.holdStatus(nowNs) != null, nowNs);
             s.alerting.update(Alerts.collect(s, nowNs), nowNs, out);
         }
         RecordDesk.settle(s, nowNs, out);

@@ -12,6 +12,7 @@ import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.quorum.Quorum;
+import io.quorumfence.wire.api.StatusMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,13 @@ public final class Alerts {
     public static List<Alert> standing(AgentState s, long nowNs) {
         return collect(s, nowNs).stream()
                 .map(alert -> new Alert(alert.code(), alert.text()))
+                .toList();
+    }
+
+    /** The same, as the status shows them. */
+    public static List<StatusMessage.Alert> withSubjects(AgentState s, long nowNs) {
+        return collect(s, nowNs).stream()
+                .map(alert -> StatusMessage.Alert.of(alert.code(), alert.text(), alert.subject()))
                 .toList();
     }
 
@@ -71,16 +79,48 @@ public final class Alerts {
         }
         s.alerting.addDeliveryAndCertificateAlerts(AlertSubject.of(s.context.self()), alerts);
         cached(s, alerts);
-        s.fencing.addPowerAlerts(alerts);
+        redundancy(s, alerts);
         s.alerting.addHostKeyAlerts(alerts);
         for (HostId host : new TreeSet<>(s.detector.suspects())) {
-            alerts.add(new StandingAlert(
-                    AlertCode.HOST_SUSPECTED, host, "No heartbeat from " + host + " on any storage or network."));
+            if (!mayBeShuttingDown(s, host, nowNs)) {
+                alerts.add(new StandingAlert(
+                        AlertCode.HOST_SUSPECTED, host, "No heartbeat from " + host + " on any storage or network."));
+            }
         }
         s.detector.addAlerts(nowNs, alerts);
         s.briefing.addAlerts(nowNs, alerts);
         s.fencing.addStormAlerts(alerts);
         return alerts;
+    }
+
+    /** A host without power takes its links and its BMC with it, which is part of its failure or shutdown. */
+    private static void redundancy(AgentState s, List<StandingAlert> alerts) {
+        List<StandingAlert> found = new ArrayList<>();
+        s.fencing.addPowerAlerts(found);
+        s.alerting.addNetworkAlerts(s.context.self(), found);
+        found.removeIf(
+                alert -> alert.subject().host().filter(host -> isDown(s, host)).isPresent());
+        alerts.addAll(found);
+    }
+
+    private static boolean isDown(AgentState s, HostId host) {
+        return s.detector.isSuspected(host)
+                || s.replica
+                        .known()
+                        .flatMap(record -> record.host(host).filter(entry -> entry.gone() || record.isOver(entry)))
+                        .isPresent();
+    }
+
+    /** A host that shuts down latches without VMs. Its peers may suspect it before they read in the record why. */
+    private static boolean mayBeShuttingDown(AgentState s, HostId host, long nowNs) {
+        Long sinceNs = s.detector.suspectedSinceNs(host);
+        return sinceNs != null
+                && nowNs - sinceNs < s.context.timing().selfNs()
+                && s.lanes
+                        .newestBeat(host)
+                        .filter(beat -> beat.phase() == HostPhase.LATCHED
+                                && beat.vms().vms().isEmpty())
+                        .isPresent();
     }
 
     private static void leaseAndWatchdog(AgentState s, long nowNs, List<StandingAlert> alerts) {

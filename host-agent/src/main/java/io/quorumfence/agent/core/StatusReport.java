@@ -84,9 +84,7 @@ public final class StatusReport {
                 s.inventory.vms().stream().map(this::vm).toList(),
                 s.inventory.published().complete(),
                 s.replica.known().map(RecordMessage::of).orElse(null),
-                alerts.apply(Alerts.collect(s, nowNs).stream()
-                        .map(alert -> StatusMessage.Alert.of(alert.code(), alert.text(), alert.subject()))
-                        .toList()),
+                alerts.apply(Alerts.withSubjects(s, nowNs)),
                 cluster);
     }
 

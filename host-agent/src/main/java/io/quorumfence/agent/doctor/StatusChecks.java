@@ -53,7 +53,7 @@ final class StatusChecks {
                     AlertCode.NO_TIME_PROOF.is(code) && config.cell().reaction().shadow();
             if (AlertCode.VM_DISK_CACHED.is(code)) {
                 cache = Finding.fail("disk-cache", text, "set cache='none' on their disks and restart these VMs");
-            } else if (!expected && !AlertCode.CERTIFICATE.is(code)) {
+            } else if (!expected && !AlertCode.CERTIFICATE.is(code) && !AlertCode.JOURNAL_TORN.is(code)) {
                 findings.add(Finding.warn("alert", text, remedy(code)));
             }
         }

@@ -14,7 +14,9 @@ import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.config.Secrets;
 import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.core.AgentState;
+import io.quorumfence.agent.core.Alerts;
 import io.quorumfence.agent.core.StatusReport;
+import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.alert.AlertRegistry;
 import io.quorumfence.agent.effect.local.HookPlace;
 import io.quorumfence.agent.effect.local.HookServer;
@@ -58,6 +60,7 @@ import io.quorumfence.model.observation.Observation;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
 import io.quorumfence.wire.api.Messages;
+import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -131,7 +134,8 @@ public final class AgentProcess {
         TlsFiles tls = tls(config.security());
         PeerCalls calls = new PeerCalls(PeerSettings.of(cell, config.ports().http(), tls), inbox);
         LocalEffects local = effects(keeper, tmpfs, memory, inbox);
-        Callers callers = callers(boot.bootId(), tls, keys, inbox, local);
+        AlertLedger ledger = new AlertLedger(this::standingAlerts, local::execute, clock::nowNs);
+        Callers callers = callers(boot.bootId(), tls, keys, inbox, local, ledger);
         lanes.exchangeMarks(callers.recovery()::marks, callers.recovery()::heard);
         JournalLog journal = new JournalLog(
                 config, boot.bootId(), new ReasonLines(new Syslog(Path.of("/dev/log")), names), withheld, names);
@@ -148,7 +152,7 @@ public final class AgentProcess {
                 new Effectors(
                         lanes::execute,
                         latencies.before(command -> toPeers(command, datagrams, calls)),
-                        command -> toHost(command, port, keeper, start.config(), local),
+                        command -> toHost(command, port, keeper, start.config(), local, ledger),
                         callers.guard().before(replies::deliver)),
                 () -> crash(journal),
                 port::notes);
@@ -172,7 +176,16 @@ public final class AgentProcess {
         if (cell.reaction().standIn()) {
             port.watch(natives.resolve("qf-stand-in"), inbox);
         }
-        tellStart(local);
+        alerts.register(journal::alerts);
+        ledger.start();
+        tellStart();
+    }
+
+    /** The core's are those of its last step: after a pause, the clock alone would make every storage look silent. */
+    private List<StatusMessage.Alert> standingAlerts() {
+        long stepNs = requireLoop().movedNs();
+        return alerts.with(
+                stepNs == 0 ? List.of() : Alerts.withSubjects(requireLoop().state(), stepNs));
     }
 
     private StandInCodec standInCodec(MacKeys keys) {
@@ -180,7 +193,12 @@ public final class AgentProcess {
     }
 
     private static void toHost(
-            LocalCommand command, StandInPort standIn, KeeperPort keeper, CellConfig held, LocalEffects local) {
+            LocalCommand command,
+            StandInPort standIn,
+            KeeperPort keeper,
+            CellConfig held,
+            LocalEffects local,
+            AlertLedger ledger) {
         if (command instanceof LocalCommand.BriefStandIn brief) {
             standIn.brief(brief);
         } else if (command instanceof LocalCommand.SetExpiry expiry) {
@@ -189,6 +207,8 @@ public final class AgentProcess {
             standIn.announce(lease);
         } else if (command instanceof LocalCommand.ListUnusedPermits unused) {
             standIn.listUnused(unused);
+        } else if (command instanceof DeliverAlert) {
+            ledger.wake();
         } else {
             local.execute(command);
         }
@@ -204,11 +224,17 @@ public final class AgentProcess {
         }
     }
 
-    private Callers callers(UUID bootId, TlsFiles tls, MacKeys keys, Consumer<Observation> core, LocalEffects local) {
+    private Callers callers(
+            UUID bootId,
+            TlsFiles tls,
+            MacKeys keys,
+            Consumer<Observation> core,
+            LocalEffects local,
+            AlertLedger ledger) {
         BlocklistGuard guard =
-                new BlocklistGuard(config, () -> requireLoop().state(), core, clock::nowNs, local::execute);
+                new BlocklistGuard(config, () -> requireLoop().state(), core, clock::nowNs, changed -> ledger.wake());
         Consumer<Observation> inbox = guard::request;
-        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, inbox, replies, this::requireLoop, local);
+        RecoveryAgent recovery = RecoveryWiring.of(config, bootId, tls, keys, inbox, replies, this::requireLoop);
         HookServer hook = new HookServer(
                 config.run(),
                 config.hookFile(),
@@ -219,13 +245,13 @@ public final class AgentProcess {
                 () -> AgentFacts.hookExtraNs(requireLoop().state()),
                 replies,
                 clock::nowNs);
-        DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery, local);
+        DiskWiring disks = new DiskWiring(config, tls, core, this::requireLoop, recovery);
         alerts.registerRaised(() -> configAlert);
         alerts.registerRaised(guard::alert);
         alerts.register(recovery::alerts);
         alerts.register(disks.agent()::alerts);
         recovery.tellNames(names::learn);
-        ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local)));
+        ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local, ledger)));
         return new Callers(
                 new AgentApi(apiSettings(tls), sources, recovery.watching(inbox), this::latencyMs, replies),
                 hook,
@@ -282,8 +308,7 @@ public final class AgentProcess {
                 Objects.requireNonNull(storages, "opened at the start").capacity());
     }
 
-    private void tellStart(LocalEffects local) {
-        configAlert.ifPresent(local::execute);
+    private void tellStart() {
         LOG.info(
                 "The agent of {} in cell {} has started: action {}, watchdog {}, {}, {}.",
                 cell.host(),
@@ -373,15 +398,18 @@ public final class AgentProcess {
         }
     }
 
-    private ApiSources apiSources(HookServer hook, LocalEffects local) {
+    private ApiSources apiSources(HookServer hook, LocalEffects local, AlertLedger ledger) {
         HookPlace place = hookPlace();
         ImageLocks locks = new ImageLocks();
         locks.start();
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
-                () -> new JsonObject(Messages.toMap(
-                        StatusReport.message(requireLoop().state(), local.clusterStatus(), alerts::with, clock.nowNs())
-                                .withImageLock(locks.keptMs()))),
+                () -> new JsonObject(Messages.toMap(StatusReport.message(
+                                requireLoop().state(),
+                                local.clusterStatus(),
+                                ofCore -> ledger.withAges(alerts.with(ofCore)),
+                                clock.nowNs())
+                        .withImageLock(locks.keptMs()))),
                 meters::scrape,
                 Map.of(
                         "/v1/hook",

@@ -26,8 +26,7 @@ final class DiskWiring {
             TlsFiles tls,
             Consumer<Observation> inbox,
             Supplier<AgentLoop> loop,
-            RecoveryAgent recovery,
-            LocalEffects local) {
+            RecoveryAgent recovery) {
         RawClock clock = new RawClock();
         hasLibvirt = config.vms().driver() == AgentConfig.Driver.LIBVIRT;
         agent = new DiskAgent(
@@ -43,8 +42,7 @@ final class DiskWiring {
                                 recovery.commitLimitMiB()),
                         recovery.hostDisks()),
                 PeerSettings.of(config.cell(), config.ports().http(), tls),
-                inbox,
-                local::execute);
+                inbox);
     }
 
     DiskAgent agent() {

@@ -15,7 +15,9 @@ final class OrderlyEnd {
 
     private static final long PUBLISH_MS = 5_000;
 
-    /** With {@link #PUBLISH_MS}, less than qf-down is waited for. */
+    private static final long LAST_BEAT_MS = 3_000;
+
+    /** With the two above, less than qf-down is waited for. */
     private static final long GO_DOWN_MS = 10_000;
 
     private OrderlyEnd() {}
@@ -35,6 +37,8 @@ final class OrderlyEnd {
             for (long ms = 0; ms < GO_DOWN_MS && !AgentFacts.isDown(agent.state()); ms += LOOK_MS) {
                 Thread.sleep(LOOK_MS);
             }
+            // The next beat tells the peers of the new record. Without it they would first suspect this host.
+            Thread.sleep(Math.min(LAST_BEAT_MS, config.cell().deadlines().beat().toMillis() * 3 / 2));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -35,8 +35,7 @@ final class RecoveryWiring {
             MacKeys keys,
             Consumer<Observation> inbox,
             ReplyRouter replies,
-            Supplier<AgentLoop> loop,
-            LocalEffects local) {
+            Supplier<AgentLoop> loop) {
         CellConfig cell = config.cell();
         AgentConfig.Vms vms = config.vms();
         Path catalog = StoredCatalog.directory(config);
@@ -57,7 +56,6 @@ final class RecoveryWiring {
                                         StoredCatalog.firmwareKeys(keys))),
                 new CorePermits(
                         cell.host(), inbox, () -> AgentFacts.known(loop.get().state()), replies),
-                local::execute,
                 () -> view(cell, loop.get().state()));
     }
 

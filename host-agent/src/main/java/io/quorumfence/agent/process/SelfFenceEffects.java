@@ -8,6 +8,7 @@ import io.quorumfence.agent.effect.alert.StandingAlerts;
 import io.quorumfence.agent.effect.local.HostActions;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.VmNames;
 import io.quorumfence.model.observation.Observation;
 import java.time.Duration;
@@ -65,7 +66,9 @@ final class SelfFenceEffects {
             actions.act(c);
         } else if (command instanceof LocalCommand.DeliverAlert c) {
             standing.note(c);
-            alerts.ifPresent(delivery -> delivery.deliver(c));
+            // A failed delivery must not ask for another one.
+            alerts.filter(delivery -> !AlertCode.ALERT_UNDELIVERED.is(c.code()))
+                    .ifPresent(delivery -> delivery.deliver(c));
         } else {
             return false;
         }

@@ -44,7 +44,7 @@ public final class HealthWatch {
     private final Executor threads;
     private final Optional<GuestAccess> access;
 
-    private final RelayedAlerts alerts;
+    private final RecentAlerts alerts;
 
     /** The devices of each need that is a libvirt network, as libvirt last told them. */
     private volatile Map<String, List<String>> networks = Map.of();
@@ -55,7 +55,7 @@ public final class HealthWatch {
     private boolean hasDeadLink;
     private long linkLooks;
 
-    HealthWatch(Replica replica, Executor threads, Optional<GuestAccess> access, RelayedAlerts alerts) {
+    HealthWatch(Replica replica, Executor threads, Optional<GuestAccess> access, RecentAlerts alerts) {
         this.replica = replica;
         this.threads = threads;
         this.access = access;
@@ -65,7 +65,7 @@ public final class HealthWatch {
 
     /** Watches for a core that nothing else uses, until the threads are interrupted. For the benchmark. */
     public static void startAlone(RecoveryCore core, Executor threads, GuestAccess access, HealthSpec spec) {
-        new HealthWatch(new Replica(core), threads, Optional.of(access), new RelayedAlerts(alert -> {})).start(spec);
+        new HealthWatch(new Replica(core), threads, Optional.of(access), new RecentAlerts()).start(spec);
     }
 
     void start(HealthSpec spec) {
@@ -78,7 +78,7 @@ public final class HealthWatch {
         repeat(
                 "alerts",
                 GUESTS_MS,
-                () -> alerts.polled(replica.call(core -> core.alerts(System.nanoTime())), System.nanoTime()));
+                () -> alerts.reported(replica.call(core -> core.alerts(System.nanoTime())), System.nanoTime()));
         access.ifPresent(guests -> {
             repeat("guests", GUESTS_MS, () -> lookAtGuests(guests, spec));
             repeat("libvirt networks", DEVICES_MS, () -> lookAtNetworks(guests));

@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
+import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.local.HookDisks;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.Threads;
@@ -70,7 +71,7 @@ public final class RecoveryAgent {
     private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
     private final CompletableFuture<Boolean> known = new CompletableFuture<>();
     private final CompletableFuture<Boolean> synced = new CompletableFuture<>();
-    private final RelayedAlerts alerts;
+    private final RecentAlerts alerts = new RecentAlerts();
     private final Supplier<Scan.Cell> cell;
     private final StartRunner starter;
     private final StartGuard guard;
@@ -79,7 +80,7 @@ public final class RecoveryAgent {
     private final HostSurvey survey;
     private final VmMigrator migrator;
     private final HostWatch watch;
-    private final RelayedAlerts ownAlerts;
+    private final RecentAlerts ownAlerts = new RecentAlerts();
     private final HealthWatch health;
 
     /**
@@ -100,9 +101,15 @@ public final class RecoveryAgent {
         this(spec, permits, deliverAlert, () -> new Scan.Cell(permits.record(), Set.of(), false));
     }
 
-    /** @param cell must not block */
+    /** With a ledger of its own, which reports to {@code deliverAlert}. */
     public RecoveryAgent(
             Spec spec, CorePermits permits, Consumer<LocalCommand> deliverAlert, Supplier<Scan.Cell> cell) {
+        this(spec, permits, cell);
+        new AlertLedger(this::alerts, deliverAlert, System::nanoTime).start();
+    }
+
+    /** @param cell must not block */
+    public RecoveryAgent(Spec spec, CorePermits permits, Supplier<Scan.Cell> cell) {
         this.spec = spec;
         this.permits = permits;
         this.cell = cell;
@@ -119,8 +126,6 @@ public final class RecoveryAgent {
                 permits,
                 cell,
                 threads);
-        alerts = new RelayedAlerts(deliverAlert);
-        ownAlerts = new RelayedAlerts(deliverAlert);
         health = new HealthWatch(replica, threads, host.hypervisor().guests(), ownAlerts);
         starter = new StartRunner(host);
         guard = new StartGuard(host, known, synced);
@@ -267,7 +272,7 @@ public final class RecoveryAgent {
 
     private CompletableFuture<Record> poll(RecoveryCalls.Poll poll) {
         enable();
-        alerts.polled(ofCell(poll.alerts()), System.nanoTime());
+        alerts.reported(ofCell(poll.alerts()), System.nanoTime());
         return loaded.thenCompose(done -> replica.changed(poll.cursor(), POLL_WAIT_MS))
                 .thenApplyAsync(
                         news -> new RecoveryCalls.Report(
@@ -275,9 +280,9 @@ public final class RecoveryAgent {
                         calls);
     }
 
-    /** Kept with the agent's own alerts, which expire without a further call. */
+    /** Kept apart from the polled alerts, which may have the same code. */
     private Receipt raise(RecoveryCalls.Alerts raised) {
-        ownAlerts.polled(ofCell(raised.alerts()), System.nanoTime());
+        ownAlerts.reported(ofCell(raised.alerts()), System.nanoTime());
         return Receipt.ACCEPTED;
     }
 

@@ -2,7 +2,6 @@ package io.quorumfence.agent.telemetry;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.journal.Journal;
-import io.quorumfence.agent.journal.JournalAlarm;
 import io.quorumfence.agent.journal.JournalSpec;
 import io.quorumfence.agent.journal.JournalStart;
 import io.quorumfence.agent.journal.SpareJournal;
@@ -10,17 +9,15 @@ import io.quorumfence.agent.shell.EventLog;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.wire.api.StatusMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The journal as the shell sees it; stamps each entry with the wall clock, for people. */
 public final class JournalLog implements EventLog {
-    private static final Logger LOG = LoggerFactory.getLogger(JournalLog.class);
-
+    private final JournalAlerts alerts;
     private final Journal journal;
     private final SpareJournal spare;
     private final ReasonLines lines;
@@ -42,21 +39,17 @@ public final class JournalLog implements EventLog {
                 "cell", config.cell().cell().value(),
                 "host", config.cell().host().value(),
                 "boot", boot.toString());
-        journal = Journal.start(JournalSpec.in(config.journal(), about), new Told("journal"));
-        spare = new SpareJournal(config.run().resolve("journal"), about, new Told("spare journal"));
+        alerts = new JournalAlerts("journal", config.cell().host(), System::nanoTime);
+        journal = Journal.start(JournalSpec.in(config.journal(), about), alerts);
+        spare = new SpareJournal(
+                config.run().resolve("journal"),
+                about,
+                new JournalAlerts("spare journal", config.cell().host(), System::nanoTime));
     }
 
-    /** Troubles go to the agent's log. */
-    private record Told(String which) implements JournalAlarm {
-        @Override
-        public void raised(String code, String text) {
-            LOG.error("{}: {}: {}", which, code, text);
-        }
-
-        @Override
-        public void cleared(String code) {
-            LOG.info("{}: {} is over", which, code);
-        }
+    /** The journal's alerts that stand. */
+    public List<StatusMessage.Alert> alerts() {
+        return alerts.standing();
     }
 
     /** Before the first step. */

@@ -2,6 +2,7 @@ package io.quorumfence.agent.vmdisk;
 
 import io.quorumfence.agent.api.ApiCall;
 import io.quorumfence.agent.api.ApiSources;
+import io.quorumfence.agent.effect.alert.AlertLedger;
 import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.recovery.host.HostResources;
@@ -10,7 +11,6 @@ import io.quorumfence.agent.vmdisk.core.DiskCalls;
 import io.quorumfence.agent.vmdisk.core.DiskCommand;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.model.command.LocalCommand;
-import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.model.observation.PeerObservation.VmsReported;
@@ -21,22 +21,16 @@ import io.quorumfence.wire.api.Size;
 import io.quorumfence.wire.api.StatusMessage;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects the {@link DiskWatch} to the rest of the agent: its core, its API, its alerts and its peers. */
 public final class DiskAgent {
-    private static final Logger LOG = LoggerFactory.getLogger(DiskAgent.class);
 
     private static final UUID NO_BOOT = new UUID(0, 0);
 
@@ -65,17 +59,20 @@ public final class DiskAgent {
     private final Executor calls = Threads.queueing("vm-disk-calls", 1);
     private final DiskPeers peers;
     private final Consumer<Observation> inbox;
-    private final Consumer<LocalCommand> deliverAlert;
-    /** The alerts that stand, and since when. Replaced, never changed. */
-    private volatile Map<DiskAlert, Long> standing = Map.of();
+    private volatile List<DiskAlert> standing = List.of();
 
+    /** With a ledger of its own, which reports to {@code deliverAlert}. */
     public DiskAgent(
             DiskWatch.Spec spec, PeerSettings peers, Consumer<Observation> inbox, Consumer<LocalCommand> deliverAlert) {
+        this(spec, peers, inbox);
+        new AlertLedger(this::alerts, deliverAlert, spec.nowNs()).start();
+    }
+
+    public DiskAgent(DiskWatch.Spec spec, PeerSettings peers, Consumer<Observation> inbox) {
         this.spec = spec;
         this.peers = new DiskPeers(peers, calls);
         this.inbox = inbox;
-        this.deliverAlert = deliverAlert;
-        watch = new DiskWatch(spec, new DiskWatch.Outlets(this::found, this::carryOut));
+        watch = new DiskWatch(spec, new DiskWatch.Outlets(alerts -> standing = alerts, this::carryOut));
     }
 
     /** Returns at once. */
@@ -128,34 +125,15 @@ public final class DiskAgent {
         }
     }
 
-    private void found(List<DiskAlert> alerts) {
-        Map<DiskAlert, Long> before = standing;
-        Map<DiskAlert, Long> now = new LinkedHashMap<>();
-        alerts.forEach(
-                alert -> now.put(alert, before.getOrDefault(alert, spec.nowNs().getAsLong())));
-        standing = now;
-        before.keySet().stream().filter(alert -> !now.containsKey(alert)).forEach(alert -> deliver(alert, false));
-        now.keySet().stream().filter(alert -> !before.containsKey(alert)).forEach(alert -> deliver(alert, true));
-    }
-
-    private void deliver(DiskAlert alert, boolean isRaised) {
-        if (isRaised) {
-            LOG.warn("{} alert={} vm={}", alert.text(), alert.code().code(), alert.vm());
-        }
-        AlertSubject subject = AlertSubject.of(spec.settings().cell().host(), List.of(alert.vm()));
-        deliverAlert.accept(new LocalCommand.DeliverAlert(alert.code().code(), alert.text(), isRaised, subject));
-    }
-
     /** The alerts that stand. */
     public List<StatusMessage.Alert> alerts() {
-        long nowNs = spec.nowNs().getAsLong();
-        List<StatusMessage.Alert> all = new ArrayList<>();
-        standing.forEach((alert, sinceNs) -> all.add(new StatusMessage.Alert(
-                alert.code().code(),
-                alert.text(),
-                TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs),
-                spec.settings().cell().host().value(),
-                List.of(new StatusMessage.AlertVm(alert.vm().toString(), alert.name())))));
-        return all;
+        return standing.stream()
+                .map(alert -> new StatusMessage.Alert(
+                        alert.code().code(),
+                        alert.text(),
+                        null,
+                        spec.settings().cell().host().value(),
+                        List.of(new StatusMessage.AlertVm(alert.vm().toString(), alert.name()))))
+                .toList();
     }
 }

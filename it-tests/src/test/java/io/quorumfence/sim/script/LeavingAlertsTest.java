@@ -2,10 +2,12 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.sim.schedule.Schedule;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** A host that gives its lease up as planned raises no alert about it. One that loses it does. */
@@ -60,5 +62,34 @@ class LeavingAlertsTest {
         stage.isolate(3, 1);
 
         assertThat(stage.await(8_000, this::alertsOfItsLease)).isTrue();
+    }
+
+    private static Stage shutDown(long lingerMs) {
+        Stage cell = Stage.enforcing(
+                Schedule.configs(3, 3, 1, Profile.NORMAL.deadlines(), SelfFenceAction.STOP_VMS, 3, false));
+        cell.run(8_000);
+        cell.h(3).goDown();
+        assertThat(cell.await(
+                        10_000,
+                        () -> AgentFacts.isDown(
+                                Objects.requireNonNull(cell.h(3).agent.state()))))
+                .isTrue();
+        cell.run(lingerMs);
+        cell.powerOff(3);
+        return cell;
+    }
+
+    /** An older agent ends before its beat shows the new record. */
+    @Test
+    void aPeerThatHasNotReadOfAShutdownRaisesNoAlert() {
+        Stage cell = shutDown(0);
+        assertThat(cell.await(20_000, () -> DefaultCell.alerts(cell, 1, "host-suspected")))
+                .isFalse();
+    }
+
+    @Test
+    void oneMoreBeatAfterAShutdownPreventsTheSuspicion() {
+        Stage cell = shutDown(1_500);
+        assertThat(cell.await(20_000, () -> cell.isSuspectedBy(3, 1))).isFalse();
     }
 }

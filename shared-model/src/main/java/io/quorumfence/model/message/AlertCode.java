@@ -16,7 +16,7 @@ public enum AlertCode implements Message {
             "Check the host's CPU load, memory and system disk."),
     ALERT_UNDELIVERED(
             "alert-undelivered",
-            "No receiver accepted an alert.",
+            "A receiver did not accept an alert.",
             "Read the alert in the agent's log, and repair the receiver in alerts.webhook or alerts.command."),
     CEPH_BLOCKLIST(
             "ceph-blocklist",
@@ -117,6 +117,10 @@ public enum AlertCode implements Message {
             "The host has not renewed its lease for three quarters of the lease time.",
             "Restore its path to a majority of the quorum storages or of the hosts.",
             "lease-half-used-lease-nearly-used"),
+    NETWORK_LOST(
+            "network-lost",
+            "One network carries no heartbeats of the host. The cell still works.",
+            "Check the cable, the switch port and the firewall of that network. qf host show HOST lists each path."),
     NO_LEASE(
             "no-lease",
             "The host has no lease, so it starts no VM and fences no peer.",
@@ -133,6 +137,10 @@ public enum AlertCode implements Message {
             "power-device",
             "A fence device failed, or reports a running host as off.",
             "Check its address and credentials, then run qf-agent power status HOST on every host."),
+    RECEIVER_FAILING(
+            "receiver-failing",
+            "A coordinator cannot deliver notifications to a receiver.",
+            "Repair the receiver or its settings in the cell file, then run qf alert test."),
     RECORD_MISFIT(
             "record-misfit",
             "agent.yaml and the cell record name different members or storages.",

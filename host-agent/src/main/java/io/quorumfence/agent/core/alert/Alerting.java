@@ -1,8 +1,10 @@
 package io.quorumfence.agent.core.alert;
 
+import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.StandingAlert;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.agent.core.network.NetworkView;
 import io.quorumfence.agent.core.reaction.PolicyView;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand;
@@ -10,31 +12,24 @@ import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.EffectObservation;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Which alerts begin and end; not journalled, for each follows from what is. Whoever delivers them does it aside, and
- * nothing here waits for it.
- */
+/** What the core remembers only for its alerts. Not journalled, and no decision reads it. */
 public final class Alerting {
     private static final long EVERY_NS = 500 * Timing.MILLI;
-    /** Told of itself by status and metrics: an alert that cannot be delivered must not ask for another delivery. */
-    private static final AlertCode OWN = AlertCode.ALERT_UNDELIVERED;
-
     private final PolicyView policy;
 
     private long nextAlertNs = Timing.NEVER;
-    private Map<String, StandingAlert> standing = Map.of();
+    private List<StandingAlert> standing = List.of();
+    private LostNetworks networks = LostNetworks.NONE;
     /** Hosts whose ssh host key is not the pinned one, and what it is. */
     private final Map<HostId, String> strangeKeys = new TreeMap<>();
     /** What ails this host's certificates; empty when nothing does. */
     private String certificates = "";
-    /** The last alert that reached nobody; empty when the last one did. */
-    private String undelivered = "";
+    /** For each receiver whose last delivery failed, the reason. */
+    private final Map<String, String> undelivered = new TreeMap<>();
 
     /** When the VM list was last complete, or held up by a start that waited for this agent. */
     private long listExpectedNs = Timing.NEVER;
@@ -52,7 +47,8 @@ public final class Alerting {
         twin.standing = standing;
         twin.strangeKeys.putAll(strangeKeys);
         twin.certificates = certificates;
-        twin.undelivered = undelivered;
+        twin.undelivered.putAll(undelivered);
+        twin.networks = networks;
         twin.listExpectedNs = listExpectedNs;
         twin.transitions = transitions;
         return twin;
@@ -62,42 +58,34 @@ public final class Alerting {
         return nowNs >= nextAlertNs || transitions != policy.transitions();
     }
 
-    /** Takes the alerts that stand now, and delivers those that began or ended. */
+    /** Announces each alert that has begun or ended. That wakes the agent's ledger, which decides what is sent. */
     public void update(List<StandingAlert> alerts, long nowNs, Out out) {
         transitions = policy.transitions();
         nextAlertNs = nowNs + EVERY_NS;
-
-        Map<String, StandingAlert> before = this.standing;
-        if (alerts.isEmpty() ? before.isEmpty() : List.copyOf(before.values()).equals(alerts)) {
-            return; // the common case: nothing has changed, or there is nothing
+        if (!alerts.equals(standing)) {
+            announce(standing, alerts, false, out);
+            announce(alerts, standing, true, out);
+            standing = List.copyOf(alerts);
         }
-        Map<String, StandingAlert> standing = new LinkedHashMap<>();
-        alerts.forEach(alert -> standing.put(key(alert), alert));
-        if (standing.keySet().equals(before.keySet())) {
-            return;
-        }
-        this.standing = Collections.unmodifiableMap(standing);
-        before.forEach((key, alert) -> {
-            if (!standing.containsKey(key)) {
-                deliver(alert, false, out);
-            }
-        });
-        standing.forEach((key, alert) -> {
-            if (!before.containsKey(key)) {
-                deliver(alert, true, out);
-            }
-        });
     }
 
-    /** A warning of a lease counts its time down in its text, and is one alert all the same. */
-    private static String key(StandingAlert alert) {
-        return alert.code().startsWith("lease-") ? alert.code() : alert.code() + ' ' + alert.text();
+    private static void announce(List<StandingAlert> alerts, List<StandingAlert> except, boolean raised, Out out) {
+        alerts.stream()
+                .filter(alert -> !AlertCode.ALERT_UNDELIVERED.is(alert.code()))
+                .filter(alert -> except.stream()
+                        .noneMatch(other -> other.code().equals(alert.code())
+                                && other.subject().equals(alert.subject())))
+                .forEach(alert -> out.command(
+                        new LocalCommand.DeliverAlert(alert.code(), alert.text(), raised, alert.subject())));
     }
 
-    private static void deliver(StandingAlert alert, boolean raised, Out out) {
-        if (!OWN.is(alert.code())) {
-            out.command(new LocalCommand.DeliverAlert(alert.code(), alert.text(), raised, alert.subject()));
-        }
+    /** @param onHold a hold announces work on the networks, so no new alert is raised */
+    public void watchNetworks(AgentContext context, NetworkView peers, boolean onHold, long nowNs) {
+        networks = networks.next(context, peers, onHold, nowNs);
+    }
+
+    public void addNetworkAlerts(HostId self, List<StandingAlert> alerts) {
+        networks.addAlerts(self, alerts);
     }
 
     /** The alert stands until the host shows the pinned key again. */
@@ -110,10 +98,11 @@ public final class Alerting {
     }
 
     public void delivered(EffectObservation.AlertDelivered delivered, Out out) {
+        String receiver = delivered.detail().split(":", 2)[0];
         if (delivered.ok()) {
-            undelivered = "";
+            undelivered.remove(receiver);
         } else {
-            undelivered = "Alert " + delivered.code() + " was not delivered: " + delivered.detail() + ".";
+            undelivered.put(receiver, "Alert " + delivered.code() + " was not delivered: " + delivered.detail() + ".");
             out.event(new JournalEvent.AlertUndelivered(delivered.code(), delivered.detail()));
         }
     }
@@ -134,9 +123,9 @@ public final class Alerting {
         return nowNs - listExpectedNs;
     }
 
-    /** The last alert that reached nobody; empty when the last one did. */
+    /** Empty if the last delivery to each receiver succeeded. */
     public String undelivered() {
-        return undelivered;
+        return String.join(" ", undelivered.values());
     }
 
     public void addDeliveryAndCertificateAlerts(List<StandingAlert> alerts) {
@@ -145,7 +134,7 @@ public final class Alerting {
 
     public void addDeliveryAndCertificateAlerts(AlertSubject self, List<StandingAlert> alerts) {
         if (!undelivered.isEmpty()) {
-            alerts.add(new StandingAlert(OWN, self, undelivered));
+            alerts.add(new StandingAlert(AlertCode.ALERT_UNDELIVERED, self, undelivered()));
         }
         if (!certificates.isEmpty()) {
             alerts.add(new StandingAlert(AlertCode.CERTIFICATE, self, certificates));

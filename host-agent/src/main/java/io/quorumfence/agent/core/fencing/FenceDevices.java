@@ -78,7 +78,10 @@ final class FenceDevices {
     }
 
     void checked(PowerChecked checked, long nowNs) {
-        trouble.put(checked.host(), checked.ok() ? "" : checked.detail());
+        // A busy BMC drops a query now and then, so a device that worked must fail twice in a row.
+        if (checked.ok() || !trouble.remove(checked.host(), "")) {
+            trouble.put(checked.host(), checked.ok() ? "" : checked.detail());
+        }
         if (checked.answer() == PowerAnswer.ON) {
             saidOnNs.put(checked.host(), nowNs);
             heardOn(checked.host());

@@ -1,11 +1,11 @@
 package io.quorumfence.agent.effect.alert;
 
-import io.vertx.core.Future;
+import java.io.IOException;
 
-/** One way to tell somebody. One attempt a call; who retries is {@link AlertDelivery}. Never blocks its caller. */
+/** One way to tell somebody. One attempt a call; who retries is {@link AlertDelivery}. */
 interface AlertChannel {
     String name();
 
-    /** Ends within the attempt's timeout; a failure's message is one line without a secret. */
-    Future<Void> attempt(String json);
+    /** Blocks for at most the attempt's timeout; a failure's message is one line without a secret. */
+    void attempt(String json) throws IOException, InterruptedException;
 }

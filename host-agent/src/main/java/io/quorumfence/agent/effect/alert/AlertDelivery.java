@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.VmNames;
 import io.quorumfence.model.observation.EffectObservation.AlertDelivered;
 import io.quorumfence.model.observation.Observation;
@@ -12,24 +13,29 @@ import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers alerts over every configured channel, each with retries and a growing pause until its time is up. It has an
- * event loop and workers of its own: neither a slow receiver nor a name server that hangs touches those that beat.
+ * Delivers alerts to each receiver in order, with retries and a growing pause until an alert's time is up. Each
+ * receiver has its own thread, so neither the agent's loop nor the other receiver waits for it.
  * {@link #deliver} returns at once, on any thread, and is answered by AlertDelivered for each channel.
  */
 public final class AlertDelivery implements AutoCloseable {
-    /** More than that at once are not alerts but a flood: the newest are given up, and counted. */
+    /** For each receiver. Further alerts are given up, and counted. */
     static final int PENDING_MAX = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(AlertDelivery.class);
@@ -41,10 +47,8 @@ public final class AlertDelivery implements AutoCloseable {
     private final Consumer<Observation> inbox;
     private final LongSupplier clockNs;
     private final AtomicInteger pending = new AtomicInteger();
-    private volatile boolean closed;
     private final Vertx vertx = Vertx.vertx(LoopOptions.small());
-    private final Executor encoder = Threads.queueing("alert-encoder", 1);
-    private final List<AlertChannel> channels = new ArrayList<>();
+    private final Map<AlertChannel, ExecutorService> channels = new LinkedHashMap<>();
 
     /** @param inbox takes observations on any thread; must not block */
     public AlertDelivery(AlertSpec spec, MeterRegistry meters, Consumer<Observation> inbox, LongSupplier clockNs) {
@@ -59,15 +63,19 @@ public final class AlertDelivery implements AutoCloseable {
         this.inbox = inbox;
         this.clockNs = clockNs;
         long timeoutMs = spec.timeout().toMillis();
-        spec.webhook().ifPresent(url -> channels.add(new WebhookChannel(vertx, url, spec.tokenFile(), timeoutMs)));
+        spec.webhook().ifPresent(url -> add(new WebhookChannel(vertx, url, spec.tokenFile(), timeoutMs)));
         if (!spec.command().isEmpty()) {
-            channels.add(new CommandChannel(spec.command(), spec.timeout()));
+            add(new CommandChannel(spec.command(), spec.timeout()));
         }
         Gauge.builder("quorumfence.alerts.pending", pending, AtomicInteger::get)
                 .description("alerts that no receiver has taken yet")
                 .register(meters);
         meters.counter("quorumfence.alerts.failed");
         meters.counter("quorumfence.alerts.delivered");
+    }
+
+    private void add(AlertChannel channel) {
+        channels.put(channel, Threads.serial("alert-" + channel.name(), PENDING_MAX - 1));
     }
 
     /** Whether anybody is told. */
@@ -78,17 +86,14 @@ public final class AlertDelivery implements AutoCloseable {
     public void deliver(DeliverAlert alert) {
         Instant at = Instant.now();
         long untilNs = clockNs.getAsLong() + spec.retryFor().toNanos();
-        for (AlertChannel channel : channels) {
-            if (pending.incrementAndGet() > PENDING_MAX) {
+        channels.forEach((channel, queue) -> {
+            pending.incrementAndGet();
+            try {
+                queue.execute(() -> send(channel, alert, encode(alert, at), untilNs));
+            } catch (RejectedExecutionException full) {
                 settled(channel, alert, false, PENDING_MAX + " other alerts are waiting");
-            } else {
-                encoder.execute(() -> {
-                    String json = encode(alert, at);
-                    vertx.runOnContext(ignored -> attempt(
-                            channel, alert, json, untilNs, 1, spec.firstPause().toMillis()));
-                });
             }
-        }
+        });
     }
 
     /** The first call loads and locks much of Jackson, which takes seconds on a busy host. */
@@ -97,34 +102,51 @@ public final class AlertDelivery implements AutoCloseable {
                 .named(names);
         JsonObject subject = new JsonObject(Messages.toMap(named));
         subject.getMap().keySet().retainAll(List.of("host", "vms"));
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("v", 1)
                 .put("cell", spec.cell())
                 .put("host", spec.host())
                 .put("code", alert.code())
-                .put("text", named.text())
+                .put("text", alert.raised() ? named.text() : resolved(named))
                 .put("subject", subject)
                 .put("state", alert.raised() ? "raised" : "cleared")
-                .put("at", at.toString())
-                .encode();
+                .put("at", at.toString());
+        return (alert.raised() ? json : json.put("raisedText", named.text())).encode();
     }
 
-    private void attempt(
-            AlertChannel channel, DeliverAlert alert, String json, long untilNs, int number, long pauseMs) {
-        if (closed) {
-            return;
-        }
-        channel.attempt(json).onComplete(result -> {
-            boolean timeUp = clockNs.getAsLong() + TimeUnit.MILLISECONDS.toNanos(pauseMs) > untilNs;
-            if (result.succeeded()) {
-                settled(channel, alert, true, "");
-            } else if (timeUp) {
-                settled(channel, alert, false, result.cause().getMessage() + ", after " + number + " attempts");
-            } else {
-                long next = Math.min(PAUSE_MAX_MS, 2 * pauseMs);
-                vertx.setTimer(pauseMs, id -> attempt(channel, alert, json, untilNs, number + 1, next));
+    /** Without the alarm's words, because a chat shows only this text. */
+    private static String resolved(StatusMessage.Alert alert) {
+        List<String> subjects = Stream.concat(
+                        Stream.ofNullable(alert.host()),
+                        Stream.ofNullable(alert.vms())
+                                .flatMap(List::stream)
+                                .map(vm -> "VM " + Objects.requireNonNullElse(vm.name(), vm.vm())))
+                .toList();
+        return "Resolved: the alert " + alert.code() + (subjects.isEmpty() ? "" : " about " + Phrases.some(subjects))
+                + " has ended.";
+    }
+
+    /** Makes at least one attempt, however long the alert has waited. */
+    private void send(AlertChannel channel, DeliverAlert alert, String json, long untilNs) {
+        long pauseMs = spec.firstPause().toMillis();
+        try {
+            for (int number = 1; ; number++) {
+                try {
+                    channel.attempt(json);
+                    settled(channel, alert, true, "");
+                    return;
+                } catch (IOException e) {
+                    if (clockNs.getAsLong() + TimeUnit.MILLISECONDS.toNanos(pauseMs) > untilNs) {
+                        settled(channel, alert, false, e.getMessage() + ", after " + Phrases.count(number, "attempt"));
+                        return;
+                    }
+                }
+                Thread.sleep(pauseMs);
+                pauseMs = Math.min(PAUSE_MAX_MS, 2 * pauseMs);
             }
-        });
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void settled(AlertChannel channel, DeliverAlert alert, boolean ok, String detail) {
@@ -139,7 +161,7 @@ public final class AlertDelivery implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        channels.values().forEach(ExecutorService::shutdownNow);
         vertx.close();
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** All alerts of this agent, for its status: those of the core, and those of each registered source. Any thread. */
+/** The sources of this agent's alerts, which the {@link AlertLedger} and the status read. Any thread. */
 public final class AlertRegistry {
     private final List<Supplier<List<StatusMessage.Alert>>> sources = new CopyOnWriteArrayList<>();
     private final VmNames names;
@@ -18,7 +18,7 @@ public final class AlertRegistry {
         this.names = names;
     }
 
-    /** The source gives the alerts that it has raised and not cleared, and must not block. */
+    /** The source gives the alerts that stand, and must not block. */
     public void register(Supplier<List<StatusMessage.Alert>> source) {
         sources.add(source);
     }

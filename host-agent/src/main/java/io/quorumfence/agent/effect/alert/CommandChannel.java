@@ -1,20 +1,15 @@
 package io.quorumfence.agent.effect.alert;
 
 import io.quorumfence.agent.host.Program;
-import io.quorumfence.agent.host.Threads;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
 
 /**
  * A program with the JSON on its standard input; exit code 0 is a delivery. It is killed, with its children, when it
  * needs longer than the timeout. No shell, no inherited environment; what it prints is not read.
  */
 final class CommandChannel implements AlertChannel {
-    private final Executor runs = Threads.queueing("alert-command", AlertDelivery.PENDING_MAX);
     private final List<String> command;
     private final Duration timeout;
 
@@ -29,16 +24,7 @@ final class CommandChannel implements AlertChannel {
     }
 
     @Override
-    public Future<Void> attempt(String json) {
-        Promise<Void> done = Promise.promise();
-        runs.execute(() -> {
-            try {
-                Program.isolated(command).execute(json, timeout);
-                done.complete();
-            } catch (IOException e) {
-                done.fail(e);
-            }
-        });
-        return done.future();
+    public void attempt(String json) throws IOException {
+        Program.isolated(command).execute(json, timeout);
     }
 }

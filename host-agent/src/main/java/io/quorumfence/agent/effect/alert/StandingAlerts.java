@@ -3,10 +3,11 @@ package io.quorumfence.agent.effect.alert;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.message.VmNames;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +17,7 @@ public final class StandingAlerts {
 
     private final MeterRegistry meters;
     private final VmNames names;
-    private final Map<String, AtomicInteger> standing = new ConcurrentHashMap<>();
+    private final Map<String, Set<AlertSubject>> standing = new ConcurrentHashMap<>();
 
     public StandingAlerts(MeterRegistry meters) {
         this(meters, VmNames.NONE);
@@ -28,22 +29,22 @@ public final class StandingAlerts {
     }
 
     public void note(DeliverAlert alert) {
-        AtomicInteger count = standing.computeIfAbsent(alert.code(), this::gauge);
+        Set<AlertSubject> subjects = standing.computeIfAbsent(alert.code(), this::gauge);
         if (alert.raised()) {
-            count.incrementAndGet();
+            subjects.add(alert.subject());
             LOG.warn("alert {}: {}", alert.code(), names.in(alert.text()));
         } else {
-            count.decrementAndGet();
+            subjects.remove(alert.subject());
             LOG.info("alert {} is over: {}", alert.code(), names.in(alert.text()));
         }
     }
 
-    private AtomicInteger gauge(String code) {
-        AtomicInteger count = new AtomicInteger();
-        Gauge.builder("quorumfence.alert", count, now -> now.get() > 0 ? 1 : 0)
+    private Set<AlertSubject> gauge(String code) {
+        Set<AlertSubject> subjects = ConcurrentHashMap.newKeySet();
+        Gauge.builder("quorumfence.alert", subjects, now -> now.isEmpty() ? 0 : 1)
                 .description("1 while an alert with this code is active")
                 .tag("code", code)
                 .register(meters);
-        return count;
+        return subjects;
     }
 }

@@ -14,7 +14,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
@@ -46,12 +48,18 @@ final class WebhookChannel implements AlertChannel {
     }
 
     @Override
-    public Future<Void> attempt(String json) {
-        // Read anew each time, so that a changed token needs no restart; on a worker of this channel's own.
-        return vertx.executeBlocking(this::authorization, false)
-                .compose(header -> send(json, header))
-                .timeout(timeoutMs, TimeUnit.MILLISECONDS)
-                .recover(e -> Future.failedFuture(AlertTarget.shown(url) + ": " + reason(e)));
+    public void attempt(String json) throws IOException, InterruptedException {
+        try {
+            // Read anew each time, so that a changed token needs no restart; on a worker of this channel's own.
+            vertx.executeBlocking(this::authorization, false)
+                    .compose(header -> send(json, header))
+                    .timeout(timeoutMs, TimeUnit.MILLISECONDS)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get();
+        } catch (ExecutionException e) {
+            throw new IOException(AlertTarget.shown(url) + ": " + reason(Objects.requireNonNullElse(e.getCause(), e)));
+        }
     }
 
     private Optional<String> authorization() throws IOException {

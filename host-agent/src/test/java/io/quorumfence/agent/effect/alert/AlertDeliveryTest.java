@@ -3,7 +3,9 @@ package io.quorumfence.agent.effect.alert;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
+import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.observation.EffectObservation.AlertDelivered;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.testkit.RetriedTest;
@@ -153,6 +155,33 @@ class AlertDeliveryTest {
                 delivery.deliver(ALERT);
             }
             assertThat(next().detail()).contains("64 other alerts are waiting");
+        }
+    }
+
+    @Test
+    void theEndOfAnAlertWaitsForItsRetriesAndIsNoAlarm() throws Exception {
+        URI url = URI.create("http://127.0.0.1:" + server(number -> number < 3 ? 503 : 204));
+        try (AlertDelivery delivery = delivery(Optional.of(url), Optional.empty(), List.of(), Duration.ofMinutes(1))) {
+            delivery.deliver(ALERT);
+            delivery.deliver(new DeliverAlert(ALERT.code(), ALERT.text(), false, AlertSubject.of(new HostId("h1"))));
+            assertThat(List.of(next(), next())).allMatch(AlertDelivered::ok);
+        }
+        assertThat(got)
+                .extracting(one -> one.body().getString("state"))
+                .containsExactly("raised", "raised", "raised", "cleared");
+        assertThat(List.copyOf(got).get(3).body().getMap())
+                .containsEntry("text", "Resolved: the alert no-lease about h1 has ended.")
+                .containsEntry("raisedText", ALERT.text());
+    }
+
+    @Test
+    void aSilentReceiverDoesNotDelayTheOther() throws Exception {
+        URI url = URI.create("http://127.0.0.1:" + server(number -> SILENT));
+        try (AlertDelivery delivery =
+                delivery(Optional.of(url), Optional.empty(), List.of("/bin/true"), Duration.ofMinutes(1))) {
+            delivery.deliver(ALERT);
+            delivery.deliver(ALERT);
+            assertThat(List.of(next(), next())).containsOnly(new AlertDelivered("no-lease", true, "command"));
         }
     }
 }
