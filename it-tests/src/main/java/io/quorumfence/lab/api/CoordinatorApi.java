@@ -89,6 +89,10 @@ public final class CoordinatorApi {
         return http.post("/v1/vms/" + vm + "/forget", Map.of(), SLACK);
     }
 
+    public JsonNode read(String path) {
+        return http.get(path, SLACK).body();
+    }
+
     public JsonNode hosts() {
         return http.get("/v1/hosts", SLACK).body();
     }
