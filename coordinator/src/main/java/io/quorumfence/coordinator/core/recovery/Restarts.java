@@ -93,18 +93,33 @@ final class Restarts {
         Map<VmId, Attempt> before = new TreeMap<>(attempts);
         attempts.clear();
         for (VmEntry entry : due) {
-            pass.exclusion(entry).ifPresentOrElse(pass::show, () -> {
-                Attempt known = before.get(entry.vm());
-                Attempt attempt = known != null && known.run == entry.run() ? known : new Attempt(entry.run());
-                before.remove(entry.vm(), attempt);
-                attempts.put(entry.vm(), attempt);
-                attempt.noteFailures(entry, pass.nowNs);
-                if (!pass.outlooks.containsKey(entry.vm())) {
-                    pass.show(place(pass, entry, attempt));
-                }
-            });
+            pass.exclusion(entry)
+                    .ifPresentOrElse(why -> pass.show(justStarted(pass, entry).orElse(why)), () -> {
+                        Attempt known = before.get(entry.vm());
+                        Attempt attempt = known != null && known.run == entry.run() ? known : new Attempt(entry.run());
+                        before.remove(entry.vm(), attempt);
+                        attempts.put(entry.vm(), attempt);
+                        attempt.noteFailures(entry, pass.nowNs);
+                        if (!pass.outlooks.containsKey(entry.vm())) {
+                            pass.show(place(pass, entry, attempt));
+                        }
+                    });
         }
         before.values().forEach(attempt -> attempt.cancel(pass));
+    }
+
+    /** The destination's heartbeat can announce the new run just before its report does. That needs no operator. */
+    private static Optional<VmOutlook> justStarted(Pass pass, VmEntry entry) {
+        return pass.catalog
+                .isBehind(entry.vm())
+                .filter(host -> pass.facts.host(host).health() == Health.FIT && pass.reports.containsKey(host))
+                .filter(host -> pass.facts.permits().stream()
+                        .anyMatch(permit -> permit.vm().equals(entry.vm())
+                                && permit.destination().equals(host)
+                                && permit.lastHost().equals(entry.at().host())))
+                .map(host -> outlook(
+                                entry, Phase.STARTING, RecoveryRefusal.PERMIT_OPEN.code(), host + " is starting it")
+                        .to(host));
     }
 
     private List<PermitView> openPermits(Pass pass) {

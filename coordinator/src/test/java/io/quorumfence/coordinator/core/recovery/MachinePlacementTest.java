@@ -72,6 +72,19 @@ class MachinePlacementTest {
     }
 
     @Test
+    void aStartThatOnlyAHeartbeatShowsNeedsNoOperatorWhileItsHostLives() {
+        VmEntry vm = rig.machine(H1, DISK);
+        rig.grantDirect(vm, H2);
+        rig.catalog.merge(
+                new Catalog.Sync(List.of(new Catalog.Change(vm.vm(), vm.run() + 1, 0, H2)), List.of(), List.of()));
+        assertThat(rig.run(3)).isEmpty();
+        assertThat(rig.outlook(vm).phase()).isEqualTo(VmOutlook.Phase.STARTING);
+        rig.set(H2, CellFacts.Health.GONE);
+        assertThat(rig.run(1)).isEmpty();
+        assertThat(rig.outlook(vm).code()).isEqualTo(Hold.BEHIND);
+    }
+
+    @Test
     void holdsAVmUntilTheChangeThatAHeartbeatAnnouncedArrives() {
         VmEntry vm = rig.machine(H1, DISK);
         rig.announce(vm, vm.edit() + 1);
