@@ -132,7 +132,8 @@ final class HostSentences {
     /** After a failed start, recovery asks to end the permit until the VM is verified gone. */
     private static EventSentence refused(RequestRefused e) {
         String text = "Refused the " + e.request() + " (" + e.code() + "): " + e.detail() + ".";
-        return new EventSentence(StartRefusal.PERMIT_REDEEMED.is(e.code()) ? Level.DEBUG : Level.INFO, text);
+        boolean isRace = StartRefusal.PERMIT_REDEEMED.is(e.code()) || StartRefusal.PERMIT_EXISTS.is(e.code());
+        return new EventSentence(isRace ? Level.DEBUG : Level.INFO, text);
     }
 
     private static EventSentence watchdog(WatchdogFound e) {
