@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.view;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param vms the VMs that it had, by their present state
  * @param moved how many of them run on another host
  * @param nextStep what an operator should do about the host; empty if nothing
+ * @param id the host and the incarnation that ended, such as kvm1-7; null from a coordinator of an earlier release
+ * @param planned the host was shut down in order, had been emptied by a drain or for its removal, or is silent on hold
+ * @param vmIds the UUIDs of the VMs that it had; null from a coordinator of an earlier release
  */
 public record Incident(
         String host,
@@ -22,4 +26,18 @@ public record Incident(
         @Nullable Long restartInMs,
         VmCounts vms,
         int moved,
-        String nextStep) {}
+        String nextStep,
+        @Nullable String id,
+        boolean planned,
+        @Nullable List<String> vmIds) {
+    public Incident(
+            String host,
+            @Nullable Long agoMs,
+            String headline,
+            @Nullable Long restartInMs,
+            VmCounts vms,
+            int moved,
+            String nextStep) {
+        this(host, agoMs, headline, restartInMs, vms, moved, nextStep, null, false, null);
+    }
+}

@@ -12,6 +12,7 @@ import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.Health;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Incident;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.coordinator.view.VmState;
@@ -73,6 +74,19 @@ class ConditionsTest {
 
         bench.h2.vms.clear();
         assertThat(picture().vms()).as("its owner stopped it on h2").isEmpty();
+    }
+
+    @Test
+    void anIncidentKeepsItsIdAndIsPlannedOnceTheHostHasRecordedItsShutdown() {
+        bench.suspectedByAll(5_000);
+        assertThat(picture().status().incidents().get(0))
+                .extracting(Incident::id, Incident::planned, Incident::vmIds)
+                .containsExactly("h1-1", false, List.of(GateBench.VM.toString()));
+
+        bench.record.claim(1, bench.h1, 1, "h1", ClaimStage.PROVEN);
+        assertThat(picture().status().incidents().get(0))
+                .extracting(Incident::id, Incident::planned)
+                .containsExactly("h1-1", true);
     }
 
     @Test

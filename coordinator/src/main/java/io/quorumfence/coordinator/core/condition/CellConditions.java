@@ -86,7 +86,7 @@ public final class CellConditions {
                 .filter(alert ->
                         (recovery.isEmpty() && followed.isEmpty()) || !CellAlerts.repeatsRecovery(alert.code()))
                 .toList();
-        failures.open(view);
+        failures.open(view, host -> isDrained(host, recovery));
         Map<VmId, VmCondition> vms = new VmConditions(view, recovery, inCloud, names, alerts).all(failures.vmsByHost());
         failures.close(view, vms);
         Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);
@@ -119,6 +119,10 @@ public final class CellConditions {
                 coordinators.count(outlook).orElse(null),
                 mode(recovery));
         return new CellPicture(view, status, health.problems(), hosts, vms, names);
+    }
+
+    private static boolean isDrained(HostId host, Optional<Planner> recovery) {
+        return recovery.filter(planner -> planner.catalog().isDrained(host)).isPresent();
     }
 
     private static String mode(Optional<Planner> recovery) {
@@ -169,8 +173,7 @@ public final class CellConditions {
                             HostSentences.text(host, view),
                             HostSentences.nextStep(host, view),
                             host.selfFencing(),
-                            recovery.filter(planner -> planner.catalog().isDrained(host.host()))
-                                    .isPresent(),
+                            isDrained(host.host(), recovery),
                             counts.getOrDefault(name, 0L).intValue(),
                             alerts.stream()
                                     .filter(alert -> name.equals(alert.host()))

@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.core.AgentTrack;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.status.AgentPhase;
+import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
@@ -19,24 +20,42 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Remembers when each failed host was last seen and which VMs it had, since a host that fences itself lists none. */
 final class Failures {
     /** A list from longer before the failure may name VMs that were stopped in between. */
     private static final long LIST_AGE_MAX_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** @param atNs empty if nobody saw the host go */
-    record Failure(HostId host, OptionalLong atNs, Set<VmId> vms) {}
+    /**
+     * The end of one incarnation.
+     *
+     * @param atNs empty if nobody saw the host go
+     * @param wasEmptied an operator had drained or removed the host before
+     */
+    record Failure(
+            HostId host, long incarnation, OptionalLong atNs, Set<VmId> vms, boolean wasEmptied, boolean wasShutDown) {
+        Failure shutDown() {
+            return new Failure(host, incarnation, atNs, vms, wasEmptied, true);
+        }
+
+        boolean isPlanned() {
+            return wasShutDown || (wasEmptied && vms.isEmpty());
+        }
+    }
 
     private final Map<HostId, Failure> open = new LinkedHashMap<>();
     private final Map<HostId, AgentReport.Answered> lastWell = new HashMap<>();
 
-    void open(CellView view) {
+    void open(CellView view, Predicate<HostId> isDrained) {
         for (HostAssessment host : view.assessments()) {
             if (hasFailed(host)) {
                 Failure known = open.get(host.host());
                 if (known == null || lastWell.containsKey(host.host())) {
-                    open.put(host.host(), begun(host, view));
+                    open.put(host.host(), begun(host, view, isDrained.test(host.host()) || host.isLeaving()));
+                }
+                if (host.state() == HostState.SHUT_DOWN) {
+                    open.computeIfPresent(host.host(), (id, failure) -> failure.shutDown());
                 }
             } else if (host.answers() && host.isFit() && host.suspectedBy().isEmpty()) {
                 view.state()
@@ -58,7 +77,7 @@ final class Failures {
                 : host.state().hasFailed();
     }
 
-    private Failure begun(HostAssessment host, CellView view) {
+    private Failure begun(HostAssessment host, CellView view, boolean wasEmptied) {
         AgentReport.Answered well = lastWell.remove(host.host());
         OptionalLong atNs = host.lastSeenNs();
         if (well != null && (atNs.isEmpty() || host.answers())) {
@@ -71,7 +90,11 @@ final class Failures {
                 && atNs.orElse(view.nowNs()) - well.endedNs() < LIST_AGE_MAX_NS) {
             well.status().own().vms().forEach(vm -> vms.add(vm.vm()));
         }
-        return new Failure(host.host(), atNs, vms);
+        long incarnation = view.record()
+                .flatMap(record -> record.host(host.host()))
+                .map(RecordView.RecordHost::counter)
+                .orElse(0L);
+        return new Failure(host.host(), incarnation, atNs, vms, wasEmptied, false);
     }
 
     /** Adds the VMs that only recovery knows of, and ends the incidents of hosts that are back. */

@@ -47,11 +47,12 @@ final class Headlines {
         String ofVms = Phrases.joined(
                 ofVms(counts, moved, restarts, restartInMs),
                 paused == 0 ? "" : Phrases.count(paused, "VM") + " came back paused.");
-        String headline = host.state() == HostState.SUSPECTED
-                        && view.hold().remainingMs(host.host()).isPresent()
+        boolean isHeld = host.state() == HostState.SUSPECTED
+                && view.hold().remainingMs(host.host()).isPresent();
+        String headline = isHeld
                 ? host.host() + " fell silent" + ago + " and may still be running. "
                         + (counts.total() == 0 ? "" : "If it stays silent, ") + ofVms
-                : Phrases.joined(ofHost(host, ago), ofVms);
+                : Phrases.joined(ofHost(host, failure.wasShutDown(), ago), ofVms);
         return new Incident(
                 failure.host().value(),
                 agoMs,
@@ -59,7 +60,10 @@ final class Headlines {
                 restartInMs,
                 counts,
                 moved,
-                HostSentences.nextStep(host, view));
+                HostSentences.nextStep(host, view),
+                failure.host() + "-" + failure.incarnation(),
+                failure.isPlanned() || isHeld,
+                failure.vms().stream().map(VmId::toString).sorted().toList());
     }
 
     private static boolean isUp(VmState state) {
@@ -82,16 +86,17 @@ final class Headlines {
                 .map(ms -> ms + ROUNDS_TO_PERMIT * view.storageRound().ms());
     }
 
-    private static String ofHost(HostAssessment host, String ago) {
+    private static String ofHost(HostAssessment host, boolean wasShutDown, String ago) {
+        String ended = (wasShutDown ? " was shut down" : " failed") + ago;
         return host.host()
                 + switch (host.state()) {
                     case SUSPECTED, FENCING -> " failed" + ago + ".";
                     case LEASE_LOST -> " lost its lease" + ago + " and is fencing itself.";
                     case FENCED -> " failed" + ago + " and is fenced.";
                     case SHUT_DOWN -> " was shut down" + ago + ".";
-                    case JOINING -> " failed" + ago + " and is rejoining.";
-                    case UNREACHABLE -> " failed" + ago + ".";
-                    default -> " failed" + ago + " and is back.";
+                    case JOINING -> ended + " and is rejoining.";
+                    case UNREACHABLE -> ended + ".";
+                    default -> ended + " and is back.";
                 };
     }
 
