@@ -36,6 +36,22 @@ cells:
     # Tells CloudStack of dead and returned hosts (docs/integrations/cloudstack.md). Off without this section.
     # cloudstack: {urls: ["https://cloud.example.org:8443/client/api"], apiKeyFile: FILE, secretKeyFile: FILE}
     # Optional: ca (PEM; default Java's authorities), and dryRun: true, which records the calls without making them.
+    # Who is told of failures and alerts (docs/notifications.md). None by default. Give all coordinators of a cell the
+    # same list, as qf cell apply does. The files are read for each message, as the user quorumfence.
+    # receivers:
+    #   - name: ops
+    #     type: mail
+    #     severity: warning      # the least that it gets. info adds planned work. critical leaves out lost redundancy
+    #     server: smtp.example.org
+    #     tls: starttls          # or implicit; off allows no password
+    #     port: 587              # 465 with implicit, 25 with off
+    #     user: quorumfence      # optional, also for alertmanager
+    #     passwordFile: /etc/quorumfence/receivers/lab1/ops.password
+    #     ca: /etc/quorumfence/receivers/lab1/ops.ca   # optional for each type; default: Java's authorities
+    #     from: quorumfence@example.org
+    #     to: [ops@example.org]
+    #   - {name: chat, type: chat, urlFile: /etc/quorumfence/receivers/lab1/chat.url}
+    #   - {name: pager, type: alertmanager, url: "http://monitor.example.org:9093"}
 
 # Mutual TLS towards the agents. Required. The certificate's common name must begin with "coordinator". PEM files, the key
 # as PKCS#8.

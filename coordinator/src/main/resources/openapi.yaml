@@ -818,6 +818,31 @@ paths:
         "200":
           description: cells[].findings has level (OK, NOTE, WARN or FAIL), check, text and remedy
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudStackReport"}}}
+  /v1/notifications:
+    get:
+      operationId: listNotifications
+      x-role: read
+      summary: The recent messages to each cell's receivers, and how far they have got
+      description: Coordinators read this from each other. A cell without receivers is left out.
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+        - {name: known, in: query, schema: {type: string}, description: "A version whose notices the caller has"}
+      responses:
+        "200":
+          description: By cell
+          content: {application/json: {schema: {$ref: "#/components/schemas/Notifications"}}}
+  /v1/notifications/test:
+    post:
+      operationId: testReceivers
+      x-role: operate
+      summary: Sends a test message from this coordinator to each receiver
+      description: Answers within a minute. A cell without receivers is left out.
+      parameters:
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      responses:
+        "200":
+          description: A result for each receiver
+          content: {application/json: {schema: {$ref: "#/components/schemas/TestResults"}}}
   /v1/hook:
     get:
       operationId: showHook
@@ -1939,6 +1964,70 @@ components:
         destinationCounter: {type: integer}
         stage: {type: string}
         rung: {type: string, description: "The fencing method that it rests on"}
+    Notifications:
+      type: object
+      required: [cells]
+      properties:
+        cells:
+          type: array
+          items:
+            type: object
+            properties:
+              cell: {type: string}
+              coordinator: {type: string, description: "The common name in its certificate"}
+              process: {type: string, description: "Changes with each start"}
+              startedMs: {type: integer}
+              ready: {type: boolean, description: "False during its first seconds, in which it only listens"}
+              seesCell: {type: boolean, description: "At least half of the hosts that should be up answer it"}
+              receivers:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    receiver: {type: string}
+                    turn: {type: integer, description: "The coordinator with the lowest sends"}
+                    triedMs: {type: integer, description: "The time of its latest attempt, or 0"}
+                    trouble: {type: string, description: "Empty unless that attempt failed"}
+              version: {type: string}
+              notices: {type: array, items: {$ref: "#/components/schemas/Notice"}}
+    Notice:
+      description: One message to the receivers
+      type: object
+      properties:
+        id: {type: string, description: "A duplicate has the same"}
+        number: {type: integer, description: "Its place among the messages of its topic, from 1"}
+        follows: {type: array, items: {type: string}, description: "The ids of the messages that it updates"}
+        atMs: {type: integer}
+        topic:
+          type: object
+          properties:
+            code: {type: string, description: "host-failed, host-shut-down, vms-down, cell-unreachable, or an alert's"}
+            incident: {type: string, description: "The incident's id, or empty"}
+            severity: {type: string, description: "info, warning or critical"}
+        content:
+          type: object
+          properties:
+            phase: {type: string, enum: [begun, overdue, settled, over]}
+            sinceMs: {type: integer}
+            hosts: {type: array, items: {type: string}}
+            vms: {type: array, items: {type: string}, description: "UUIDs; for an incident, of VMs that do not run yet"}
+            title: {type: string}
+            lines: {type: array, items: {type: string}}
+        pending: {type: array, items: {type: string}, description: "The receivers that have yet to accept it"}
+        delivered: {type: array, items: {type: string}}
+    TestResults:
+      type: object
+      required: [results]
+      properties:
+        results:
+          type: array
+          items:
+            type: object
+            properties:
+              cell: {type: string}
+              coordinator: {type: string}
+              receiver: {type: string}
+              trouble: {type: string, description: "Empty if the receiver accepted the message"}
     Incident:
       description: >
         A host that has failed or was shut down, and what became of its VMs. It lasts until the host is back and
@@ -1962,6 +2051,9 @@ components:
             would not fence it
         vms: {$ref: "#/components/schemas/VmCounts", description: "The VMs that it had, by their present state"}
         moved: {type: integer, description: "How many of them run on another host"}
+        id: {type: [string, "null"], description: "The host and the incarnation that ended, such as kvm1-7"}
+        planned: {type: boolean, description: "The host was shut down in order, was drained empty, or is silent on hold"}
+        vmIds: {type: [array, "null"], items: {type: string}, description: "The UUIDs of the VMs that it had"}
         nextStep: {type: string, description: "What an operator should do about the host; empty if nothing"}
     Decision:
       description: "One verdict on a start request."

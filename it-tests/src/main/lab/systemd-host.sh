@@ -5,6 +5,7 @@
 #   systemd-host.sh kernels LAB                 then gives them kernels of their own, and adds the machine "nas"
 #   systemd-host.sh link LAB HOST PLANE up|down silently drops the host's traffic on that plane, or ends that
 #   systemd-host.sh run LAB HOST COMMAND...     runs a command on a host, as root; 255 if its systemd does not run
+#   systemd-host.sh beside LAB HOST COMMAND...  runs a program of this machine in the network of a host
 #   systemd-host.sh packages LAB                puts this checkout's packages into /shared/current
 #   systemd-host.sh save LAB DIR                copies the disks and storages, as a power loss would leave them
 #   systemd-host.sh restore LAB DIR             gives them to a lab that is off, with our services masked
@@ -49,6 +50,17 @@ link() { # HOST PLANE up|down
     nsenter --target "$(<"$LAB/boxes/$1/ctl/pid")" --net ip link set "$2" "$3"
 }
 
+init_of() { # HOST
+    find "$CGROUP/$1" -path '*/init.scope/cgroup.procs' -exec cat {} + 2>/dev/null | sed 's:.*:/proc/&/status:' |
+        xargs grep -hsP '^NSpid:.*\t1$' /dev/null | cut -f2
+}
+
+beside() { # HOST COMMAND...
+    # shellcheck disable=SC1091
+    . "$LAB/lab.env"
+    exec nsenter --target "$(init_of "$1")" --net "${@:2}"
+}
+
 run() { # HOST COMMAND...
     local pid
     # shellcheck disable=SC1091
@@ -57,8 +69,7 @@ run() { # HOST COMMAND...
         PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin)
     [ -z "${KERNEL:-}" ] || exec ssh -n -F none -S "$LAB/boxes/$1/ctl/ssh.sock" -o ProxyCommand=false "$1" \
         "$(printf '%q ' "${settings[@]}" "${@:2}")"
-    pid=$(find "$CGROUP/$1" -path '*/init.scope/cgroup.procs' -exec cat {} + 2>/dev/null | sed 's:.*:/proc/&/status:' |
-        xargs grep -hsP '^NSpid:.*\t1$' /dev/null | cut -f2) || true
+    pid=$(init_of "$1") || true
     [ -n "$pid" ] || { echo "$1 is off" >&2 && exit 255; }
     # A shutdown stops all processes for a moment. As their parent, nsenter would stop too, for good.
     exec nsenter --no-fork --target "$pid" --mount --uts --ipc --net --pid --root --wd /usr/bin/setsid --fork --wait \
@@ -115,6 +126,6 @@ collect() { # OUT
 }
 
 case $VERB in
-    prepare | kernels | link | run | packages | save | restore | collect) "$VERB" "${@:3}" ;;
+    prepare | kernels | link | run | beside | packages | save | restore | collect) "$VERB" "${@:3}" ;;
     *) echo "systemd-host.sh: unknown verb $VERB" >&2 && exit 64 ;;
 esac

@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.api.ApiDocument;
 import io.quorumfence.coordinator.api.CloudStackApi;
 import io.quorumfence.coordinator.api.GateApi;
 import io.quorumfence.coordinator.api.LiveFeed;
+import io.quorumfence.coordinator.api.NotificationApi;
 import io.quorumfence.coordinator.api.PageFiles;
 import io.quorumfence.coordinator.api.PermitRedemption;
 import io.quorumfence.coordinator.api.RecoveryApi;
@@ -24,6 +25,7 @@ import io.quorumfence.coordinator.core.GateState;
 import io.quorumfence.coordinator.core.StartRequest;
 import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.live.ConditionMetrics;
+import io.quorumfence.coordinator.notify.NotificationLoop;
 import io.quorumfence.coordinator.peers.HistoryExchange;
 import io.quorumfence.coordinator.peers.Peers;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
@@ -76,6 +78,7 @@ public final class Coordinator implements AutoCloseable {
     private final PageFiles page = new PageFiles();
     private final AccessControl access;
     private final Peers peers;
+    private final Map<CellId, NotificationLoop> notifications = new LinkedHashMap<>();
     private volatile int port;
 
     private Coordinator(CoordinatorConfig config, SqliteHistory history) {
@@ -95,6 +98,7 @@ public final class Coordinator implements AutoCloseable {
                 .register(registry);
         access = new AccessControl(config.access(), config.listen().isLoopback(), document, history);
         peers = new Peers(vertx, TlsCheck.peerAuthorities(config), access.peers());
+        config.receivers().keySet().forEach(cell -> notifications.put(cell, new NotificationLoop(vertx, config, cell)));
         Gauge.builder("quorumfence_access_warnings", () -> access.warnings().size())
                 .description("Missing TLS or authentication beyond loopback, and errors in the token file")
                 .register(registry);
@@ -180,6 +184,7 @@ public final class Coordinator implements AutoCloseable {
                     others::of,
                     cell -> clouds.containsKey(cell) ? clouds.get(cell).outlooks() : List.of());
             new AlertRelay(gate, calls, pictures).start(vertx);
+            notifications.values().forEach(loop -> loop.start(pictures, peers));
             FailoverMetrics.bind(registry, gate, pictures::risks, others::of);
             config.cells().keySet().forEach(cell -> ConditionMetrics.bind(registry, pictures, cell));
             GateApi api = new GateApi(vertx, gate, history, registry::scrape, document, pictures);
@@ -192,6 +197,7 @@ public final class Coordinator implements AutoCloseable {
             new SharedHistoryApi(gate, history).mount(router);
             new StatusApi(gate, pictures, history).mount(router);
             new CloudStackApi(clouds).mount(router);
+            new NotificationApi(notifications).mount(router);
             page.mount(router);
             HttpServerOptions options = new HttpServerOptions()
                     .setHost(config.listen().address())

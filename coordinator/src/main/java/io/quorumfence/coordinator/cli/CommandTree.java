@@ -30,6 +30,7 @@ final class CommandTree {
             PlanCommand.class,
             RecoveryStatusCommand.class,
             HookCommand.class,
+            AlertCommand.class,
             CloudStackCommand.class,
             PowerCommand.class,
             StartRequestCommand.class,

@@ -116,7 +116,11 @@ final class CoordinatorClient {
         return answer;
     }
 
-    private Connection connection(URI address) {
+    List<URI> addresses() {
+        return List.copyOf(addresses);
+    }
+
+    Connection connection(URI address) {
         return connections.computeIfAbsent(address, url -> new Connection(url, credentials));
     }
 }

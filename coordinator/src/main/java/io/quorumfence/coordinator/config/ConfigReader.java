@@ -9,6 +9,8 @@ import io.quorumfence.coordinator.config.CoordinatorConfig.Throttle;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.receiver.Receiver;
+import io.quorumfence.receiver.ReceiverSection;
 import io.quorumfence.yaml.Dialect;
 import io.quorumfence.yaml.TextFile;
 import io.quorumfence.yaml.YamlSection;
@@ -22,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -49,9 +52,10 @@ public final class ConfigReader {
         Set<CellId> siblingsRequired = new LinkedHashSet<>();
         Map<CellId, RecoverySettings> recovery = new LinkedHashMap<>();
         Map<CellId, CloudStackSettings> cloudStack = new LinkedHashMap<>();
+        Map<CellId, List<Receiver>> receivers = new LinkedHashMap<>();
         return new CoordinatorConfig(
                 top.in("listen", ConfigReader::listen),
-                cells(top, siblingsRequired, recovery, cloudStack),
+                cells(top, siblingsRequired, recovery, cloudStack, receivers),
                 siblingsRequired,
                 top.in("security", ConfigReader::tls),
                 top.in("history", ConfigReader::history),
@@ -61,7 +65,8 @@ public final class ConfigReader {
                 top.in("timeouts", ConfigReader::limits),
                 top.in("access", AccessSection::read),
                 recovery,
-                cloudStack);
+                cloudStack,
+                receivers);
     }
 
     private static Listen listen(YamlSection section) {
@@ -72,7 +77,8 @@ public final class ConfigReader {
             YamlSection top,
             Set<CellId> siblingsRequired,
             Map<CellId, RecoverySettings> recovery,
-            Map<CellId, CloudStackSettings> cloudStack) {
+            Map<CellId, CloudStackSettings> cloudStack,
+            Map<CellId, List<Receiver>> receivers) {
         Map<CellId, List<AgentAddress>> cells = new LinkedHashMap<>();
         top.list("cells", section -> {
             CellId cell = section.need("cell", CellId::new);
@@ -84,6 +90,9 @@ public final class ConfigReader {
             }
             section.in("recovery", RecoverySection::read).ifPresent(settings -> recovery.put(cell, settings));
             CloudStackSettings.read(section, recovery.get(cell)).ifPresent(settings -> cloudStack.put(cell, settings));
+            Optional.of(ReceiverSection.read(section))
+                    .filter(list -> !list.isEmpty())
+                    .ifPresent(list -> receivers.put(cell, list));
             return cell;
         });
         if (cells.isEmpty()) {

@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.model.CellId;
+import io.quorumfence.receiver.Receiver;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,9 +33,40 @@ public record CoordinatorConfig(
         AgentLimits limits,
         AccessConfig access,
         Map<CellId, RecoverySettings> recovery,
-        Map<CellId, CloudStackSettings> cloudStack) {
+        Map<CellId, CloudStackSettings> cloudStack,
+        Map<CellId, List<Receiver>> receivers) {
     public CoordinatorConfig {
         siblingsRequired = Set.copyOf(siblingsRequired);
+    }
+
+    /** A coordinator that sends no notifications. */
+    public CoordinatorConfig(
+            Listen listen,
+            Map<CellId, List<AgentAddress>> cells,
+            Set<CellId> siblingsRequired,
+            TlsFiles tls,
+            Path history,
+            Duration permitTtl,
+            Throttle throttle,
+            Polling polling,
+            AgentLimits limits,
+            AccessConfig access,
+            Map<CellId, RecoverySettings> recovery,
+            Map<CellId, CloudStackSettings> cloudStack) {
+        this(
+                listen,
+                cells,
+                siblingsRequired,
+                tls,
+                history,
+                permitTtl,
+                throttle,
+                polling,
+                limits,
+                access,
+                recovery,
+                cloudStack,
+                Map.of());
     }
 
     /** A coordinator that does not call CloudStack. */
@@ -103,7 +135,8 @@ public record CoordinatorConfig(
                 limits,
                 changed,
                 recovery,
-                cloudStack);
+                cloudStack,
+                receivers);
     }
 
     /** With automatic recovery in these cells. */
@@ -120,7 +153,8 @@ public record CoordinatorConfig(
                 limits,
                 access,
                 settings,
-                cloudStack);
+                cloudStack,
+                receivers);
     }
 
     /** Where the API listens. */

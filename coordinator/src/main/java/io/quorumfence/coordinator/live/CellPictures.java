@@ -9,6 +9,7 @@ import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.recovery.RecoveryLoop;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.message.VmNames;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The present picture of each cell, for everything that shows one. Belongs to the gate's loop. */
 public final class CellPictures {
@@ -46,6 +48,11 @@ public final class CellPictures {
         this.coordinators = coordinators;
         this.gate = gate;
         this.recovery = recovery;
+    }
+
+    /** Adds the coordinator's own alerts to each picture of the cell. */
+    public void include(CellId cell, Supplier<List<Alert>> alerts) {
+        cells.computeIfAbsent(cell, id -> new CellConditions()).include(alerts);
     }
 
     public CellPicture of(CellView view) {

@@ -17,6 +17,8 @@ import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.IncidentSummary;
 import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.Notice;
+import io.quorumfence.coordinator.view.Notifications;
 import io.quorumfence.coordinator.view.Peer;
 import io.quorumfence.coordinator.view.Problem;
 import io.quorumfence.coordinator.view.Receipts;
@@ -69,6 +71,8 @@ public final class ApiJson {
                         Peer.class,
                         Live.class,
                         Liveness.class,
+                        Notice.class,
+                        Notifications.class,
                         Recovery.class,
                         ClassList.class,
                         CloudStackReport.class,

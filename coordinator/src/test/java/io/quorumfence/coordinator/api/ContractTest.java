@@ -18,6 +18,7 @@ import io.quorumfence.coordinator.view.HostReports;
 import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.IncidentSummary;
 import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.Notifications;
 import io.quorumfence.coordinator.view.Peer;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Policy;
@@ -85,6 +86,8 @@ class ContractTest {
             Map.entry("listCalls", Audit.class),
             Map.entry("listEvents", Event.Events.class),
             Map.entry("checkCloudStack", CloudStackReport.class),
+            Map.entry("listNotifications", Notifications.class),
+            Map.entry("testReceivers", Notifications.TestResults.class),
             Map.entry("showHook", HostReports.HookPage.class),
             Map.entry("showPower", HostReports.PowerPage.class),
             Map.entry("listDecisions", Decisions.class),

@@ -193,6 +193,7 @@ class StrictApiTest {
             new StatusApi(gate, new CellPictures(gate, Map.of()), history).mount(router);
             new SharedHistoryApi(gate, history).mount(router);
             new CloudStackApi(Map.of()).mount(router);
+            new NotificationApi(Map.of()).mount(router);
             new PageFiles().mount(router);
             return GateApi.routes(access.protect(rig.vertx, router));
         } finally {

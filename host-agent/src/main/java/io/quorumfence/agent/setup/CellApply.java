@@ -3,6 +3,7 @@ package io.quorumfence.agent.setup;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps steps) {
     /** Returns whether the cell matches afterwards, or would after a dry run. */
     public boolean run(ApplyOptions options) throws IOException {
+        Map<ReceiverFile, String> sources = ReceiverFile.readSources(cell);
         PlanRunner runner = new PlanRunner(cell, keys, shell, steps);
         Optional<CellState> state = Optional.of(runner.survey());
         if (new StorageSteps(state.get()).isUnfinished()) {
@@ -25,7 +27,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         if (state.isEmpty()) {
             return true;
         }
-        Plan plan = plan(state.get(), options, Instant.now());
+        Plan plan = plan(state.get(), sources, options, Instant.now());
         runner.runLast(plan, state.get());
         if (plan.leftOver().isEmpty() && !runner.hasChanged()) {
             steps.say("Cell " + cell.cell() + " matches its file. Nothing to do.");
@@ -44,7 +46,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
     }
 
     /** Pure. The order of these calls is the order of the steps. */
-    static Plan plan(CellState state, ApplyOptions options, Instant now) {
+    static Plan plan(CellState state, Map<ReceiverFile, String> sources, ApplyOptions options, Instant now) {
         Plan plan = checked(state, options);
         AgentSteps agents = new AgentSteps(state, options);
         MemberSteps members = new MemberSteps(state, agents, options);
@@ -59,6 +61,8 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         List<HostState> renewed = new CertificateSteps(state, options, now).plan(plan);
         // A coordinator hands its tokens on and gets a successor while its host is still a member.
         new TokenSteps(state).plan(plan);
+        ReceiverSteps receivers = new ReceiverSteps(state, sources, coordinators.wanted());
+        receivers.distribute(plan);
         coordinators.addAndRemove(plan);
         List<HostState> all = Stream.concat(
                         state.hosts().stream(), state.leaving().stream().filter(state::isOurs))
@@ -68,6 +72,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         agents.configure(renewed, plan);
         members.add(plan);
         coordinators.configure(renewed, options, plan);
+        receivers.removeUnused(plan);
         // These two change the agent.yaml that the steps above have left, on all hosts, the new ones too.
         new StorageSteps(state).plan(plan);
         new MacKeySteps(state, options).plan(plan);

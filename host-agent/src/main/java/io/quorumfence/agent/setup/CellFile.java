@@ -7,6 +7,7 @@ import io.quorumfence.config.ConfigException;
 import io.quorumfence.config.DurationText;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.receiver.ReceiverSection;
 import io.quorumfence.wire.Layout;
 import io.quorumfence.yaml.Dialect;
 import io.quorumfence.yaml.YamlSection;
@@ -51,6 +52,8 @@ public record CellFile(
             Map.of(
                     "members",
                     "hosts",
+                    "notifications",
+                    "receivers",
                     "nodes",
                     "hosts",
                     "name",
@@ -246,8 +249,20 @@ public record CellFile(
                         top.has("coordinators"),
                         agents,
                         removed,
-                        top.in("coordinator", CellFile::readCoordinator),
+                        withReceivers(top.in("coordinator", CellFile::readCoordinator), top),
                         text));
+    }
+
+    private static Map<String, ?> withReceivers(Map<String, ?> coordinator, YamlSection top) {
+        return ReceiverSection.read(top).isEmpty()
+                ? coordinator
+                : Settings.of(coordinator)
+                        .with(
+                                ReceiverSection.KEY,
+                                top.array(ReceiverSection.KEY).stream()
+                                        .map(YamlValue::plain)
+                                        .toList())
+                        .tree();
     }
 
     /** Empty for a removed host. */
@@ -335,6 +350,9 @@ public record CellFile(
             if (coordinator.entries().containsKey(key)) {
                 throw s.wrong(key, "follows from cell and hosts; leave it out");
             }
+        }
+        if (coordinator.entries().containsKey(ReceiverSection.KEY)) {
+            throw s.wrong(ReceiverSection.KEY, "belongs at the top of the cell file");
         }
         if (Settings.of(coordinator.plain()).get("listen.port").isPresent()) {
             throw s.wrong("listen.port", "is coordinatorPort at the top of the cell file");

@@ -58,6 +58,13 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
             hosts.forEach(host -> tools.agent(host).start());
             Parallel.map(hosts, host -> tools.agent(host).await()).forEach(steps::say);
         });
+        ReceiverSteps receivers = new ReceiverSteps(
+                state, ReceiverFile.readSources(cell), state.file().coordinators());
+        if (hosts.stream().anyMatch(HostState::isCoordinator)) {
+            receivers.complete(plan);
+        } else {
+            receivers.distribute(plan);
+        }
         new CoordinatorSteps(state).complete(hosts, state.file().coordinators(), plan);
         return plan;
     }

@@ -46,6 +46,7 @@ record CoordinatorSetup(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
             if [ -e %1$scoordinator.yaml ]; then
                 systemctl disable --now quorumfence-coordinator
                 rm -f %1$stokens %1$stls/coordinator.* %1$s.applied/coordinator.yaml ~/.config/quorumfence/coordinator
+                rm -rf %1$sreceivers
                 mv %1$scoordinator.yaml %1$scoordinator.yaml.removed
             fi
             """.formatted(GeneratedFiles.ETC);

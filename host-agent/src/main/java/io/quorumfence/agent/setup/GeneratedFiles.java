@@ -6,6 +6,7 @@ import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.effect.local.KeeperSpec;
+import io.quorumfence.receiver.ReceiverSection;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +32,7 @@ record GeneratedFiles(CellFile cell) {
     static final String EXAMPLES = "All keys: /usr/share/doc/quorumfence-";
 
     /** Keys under {@code coordinator} that belong to the cell's entry in coordinator.yaml. */
-    private static final List<String> OF_CELL = List.of("siblings", "recovery", "cloudstack");
+    private static final List<String> OF_CELL = List.of("siblings", "recovery", "cloudstack", ReceiverSection.KEY);
 
     AgentConfig agentConfig() {
         return agentConfig(cell.hosts().get(0));
@@ -128,6 +129,9 @@ record GeneratedFiles(CellFile cell) {
             entry.put("recovery", cell.recovery());
         }
         Settings given = Settings.of(cell.options().coordinator());
+        if (given.get(ReceiverSection.KEY).isPresent()) {
+            given = given.withList(ReceiverSection.KEY, ReceiverFile.withCopies(cell));
+        }
         Settings own = new Settings(entry);
         for (String key : OF_CELL) {
             own = own.under(Settings.NONE.taking(key, given).tree());

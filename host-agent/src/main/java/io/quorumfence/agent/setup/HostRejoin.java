@@ -8,6 +8,7 @@ import io.quorumfence.yaml.YamlEdit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -97,6 +98,7 @@ public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps 
                 install(state, own, plan);
             }
         }
+        new ReceiverSteps(state, Map.of(), coordinators.present()).complete(plan);
         coordinators.complete(hosts, coordinators.present(), plan);
         return plan;
     }

@@ -47,7 +47,8 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
 
     static HostState of(CellFile.Host host, CellFile cell, RemoteShell shell) {
         try {
-            return new HostState(HostSurvey.of(host, cell, shell, SCRIPT + MigrationSteps.SURVEY), "");
+            return new HostState(
+                    HostSurvey.of(host, cell, shell, SCRIPT + ReceiverSteps.SURVEY + MigrationSteps.SURVEY), "");
         } catch (StartException e) {
             return new HostState(new HostSurvey(host, List.of()), String.valueOf(e.getMessage()));
         }

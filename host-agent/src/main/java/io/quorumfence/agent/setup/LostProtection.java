@@ -2,6 +2,7 @@ package io.quorumfence.agent.setup;
 
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.quorum.Quorum;
+import io.quorumfence.receiver.ReceiverSection;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ final class LostProtection {
 
     private static final List<Rule> COORDINATOR = List.of(
             new Rule(is("recovery.mode", "restart"), "the VMs of a failed host no longer restart by themselves"),
+            new Rule(has(ReceiverSection.KEY), "no receiver is told when a host fails or a VM stays down"),
             new Rule(
                     has("cloudstack").and(is("cloudstack.dryRun", "on", "yes").negate()),
                     "CloudStack is no longer told of a dead host, so its VMs may stay down"));

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.setup;
 
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.receiver.ReceiverSection;
 import io.quorumfence.yaml.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ public final class RebuiltCellFile {
                 .taking("cell", agent)
                 .withList("hosts", hosts)
                 .taking("storages", agent)
+                .taking(ReceiverSection.KEY, entry)
                 .with("coordinatorPort", coordinator.get("listen.port").orElse(null))
                 .with(
                         "agent",
@@ -48,7 +50,9 @@ public final class RebuiltCellFile {
                                 .tree())
                 .with(
                         "coordinator",
-                        without(coordinator.under(entry.tree()), List.of("cells", "cell", "agents", "listen.port"))
+                        without(
+                                        coordinator.under(entry.tree()),
+                                        List.of("cells", "cell", "agents", "listen.port", ReceiverSection.KEY))
                                 .tree());
         return "# Rebuilt from the files of " + CellState.nameOf(agent) + ". Check it with qf cell apply --dry-run.\n"
                 + GeneratedFiles.yaml(file.tree());

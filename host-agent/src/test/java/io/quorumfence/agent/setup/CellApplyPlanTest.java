@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,7 +61,7 @@ class CellApplyPlanTest {
 
     private Plan plan(String file, ApplyOptions options, Instant now) throws IOException {
         return CellApply.plan(
-                CellState.of(CellFile.parse("cell.yaml", file), KeyState.of(cell.keys), cell), options, now);
+                CellState.of(CellFile.parse("cell.yaml", file), KeyState.of(cell.keys), cell), Map.of(), options, now);
     }
 
     private Plan plan(String file) throws IOException {

@@ -44,6 +44,7 @@ final class FakeCell implements RemoteShell {
             ip() { for n in 1 2 3 4 5 6; do echo "1: lo inet 127.0.0.$n/8"; done; }
             timeout() { [ "$4" != head ]; }
             chown() { :; }
+            stat() { if [ "$2" = %U ]; then [ ! -e "$3" ] || echo quorumfence; else command stat "$@"; fi; }
             chmod() { :; }
             mkdir() { [ -d "$2" ] || command mkdir "$@"; }
             sync() { :; }

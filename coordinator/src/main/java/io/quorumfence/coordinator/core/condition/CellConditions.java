@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +46,17 @@ public final class CellConditions {
 
     private final Failures failures = new Failures();
     private final TwoWriters writers = new TwoWriters();
+    private final List<Supplier<List<Alert>>> included = new ArrayList<>();
+
+    /** Adds these alerts to each picture. */
+    public void include(Supplier<List<Alert>> alerts) {
+        included.add(alerts);
+    }
+
+    /** Whether the VM is down because recovery was told not to restart it. */
+    public static boolean isLeftAlone(VmCondition vm) {
+        return VmConditions.isLeftAlone(vm);
+    }
 
     /**
      * Call it about once a second at least.
@@ -81,6 +93,7 @@ public final class CellConditions {
                 .filter(alert -> !AlertCode.TWO_WRITERS.is(alert.code()))
                 .forEach(raised::add);
         coordinators.alert(outlook).ifPresent(raised::add);
+        included.forEach(source -> raised.addAll(source.get()));
         List<Alert> alerts = raised.stream()
                 .filter(alert -> !AlertCode.FAILOVER_SUSPENDED.is(alert.code()))
                 .filter(alert ->

@@ -26,6 +26,7 @@ public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.Cel
             AlertCode.GUEST_AGENT_MISSING,
             AlertCode.HOST_NEARLY_FULL,
             AlertCode.JOURNAL_TORN,
+            AlertCode.RECEIVER_FAILING,
             AlertCode.RECORD_NEARLY_FULL,
             AlertCode.START_FORCED,
             AlertCode.START_ORDER_TIMEOUT,

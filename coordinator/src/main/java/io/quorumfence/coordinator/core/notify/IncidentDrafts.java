@@ -1,0 +1,204 @@
+package io.quorumfence.coordinator.core.notify;
+
+import io.quorumfence.coordinator.core.condition.CellConditions;
+import io.quorumfence.coordinator.view.HostCondition;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Incident;
+import io.quorumfence.coordinator.view.Notice;
+import io.quorumfence.coordinator.view.Notice.Content;
+import io.quorumfence.coordinator.view.Notice.Phase;
+import io.quorumfence.coordinator.view.Notice.Topic;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.Severity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Drafts the messages about hosts that have failed or were shut down. It remembers how long their VMs were down. */
+final class IncidentDrafts {
+    static final String FAILED = "host-failed";
+    static final String SHUT_DOWN = "host-shut-down";
+
+    private static final Duration BRIEF = Duration.ofSeconds(2);
+    /** A host that shuts down gives up its lease some storage writes before the record says why. */
+    private static final Duration MAY_BE_SHUTDOWN = Duration.ofSeconds(20);
+
+    /** By topic, when this coordinator last saw a VM on its way. */
+    private final Map<Topic, Long> underWayMs = new HashMap<>();
+
+    List<Draft> of(Moment now) {
+        Map<Topic, Draft> drafts = new LinkedHashMap<>();
+        for (Incident incident : now.cell().incidents()) {
+            String id = Objects.requireNonNull(incident.id());
+            Topic failed = new Topic(FAILED, id, Severity.CRITICAL.word());
+            Topic planned = new Topic(SHUT_DOWN, id, Severity.INFO.word());
+            boolean wasPlanned = now.log().open(planned).isPresent();
+            if (now.log().open(failed).isPresent() || !(incident.planned() || wasPlanned)) {
+                drafts.put(failed, failure(failed, incident, now));
+            } else if (wasPlanned
+                    || !now.cell().isOnHold()
+                    || now.cell().state(incident.host()) == HostState.SHUT_DOWN) {
+                drafts.put(planned, shutdown(planned, incident, now));
+            }
+        }
+        for (Notice told : now.log().open()) {
+            if (!told.topic().incident().isEmpty() && !drafts.containsKey(told.topic())) {
+                drafts.put(told.topic(), afterwards(told, now));
+            }
+        }
+        underWayMs.keySet().retainAll(drafts.keySet());
+        return List.copyOf(drafts.values());
+    }
+
+    private static long sinceMs(Topic topic, Incident incident, Moment now) {
+        return now.log()
+                .open(topic)
+                .map(told -> told.content().sinceMs())
+                .orElse(now.wallMs() - Objects.requireNonNullElse(incident.agoMs(), 0L));
+    }
+
+    private static Draft shutdown(Topic topic, Incident incident, Moment now) {
+        long sinceMs = sinceMs(topic, incident, now);
+        String title = incident.host() + " was shut down";
+        List<String> lines = List.of(
+                title + when(incident, sinceMs, now) + ". This counts as planned work.",
+                incident.vms().total() == 0
+                        ? "It had no VMs."
+                        : "It still had " + Phrases.count(incident.vms().total(), "VM") + ".");
+        return new Draft(
+                topic, new Content(Phase.BEGUN, sinceMs, List.of(incident.host()), List.of(), title, lines), BRIEF);
+    }
+
+    private static String when(Incident incident, long sinceMs, Moment now) {
+        return (incident.agoMs() == null ? " before " : " at ") + now.clock().apply(sinceMs);
+    }
+
+    private Draft failure(Topic topic, Incident incident, Moment now) {
+        String host = incident.host();
+        Optional<Content> told = now.log().open(topic).map(Notice::content);
+        List<String> ids = new ArrayList<>(told.map(Content::vms).orElse(List.of()));
+        // Once a VM has been reported as running, its later troubles are not this incident's.
+        if (told.filter(content -> content.phase() != Phase.BEGUN).isEmpty()) {
+            ids.addAll(Objects.requireNonNull(incident.vmIds()));
+        }
+        List<VmCondition> vms = VmDrafts.among(ids, now.cell());
+        List<VmCondition> down = vms.stream().filter(vm -> !VmDrafts.runs(vm)).toList();
+        HostState state = now.cell().state(host);
+        boolean isSettled = !Set.of(HostState.SUSPECTED, HostState.FENCING, HostState.LEASE_LOST)
+                        .contains(state)
+                && down.stream().noneMatch(VmDrafts::isUnderWay);
+        if (!isSettled) {
+            underWayMs.put(topic, now.wallMs());
+        }
+        long sinceMs = sinceMs(topic, incident, now);
+        List<String> lines = new ArrayList<>(List.of(Phrases.joined(
+                host + " failed" + when(incident, sinceMs, now) + ".",
+                now.cell().host(host).map(HostCondition::text).orElse(""))));
+        if (!isSettled && told.isEmpty()) {
+            lines.add(affected(vms, incident));
+            lines.add(Draft.nextStep(incident.nextStep()));
+            String title = host + " failed with " + (vms.isEmpty() ? "no VMs" : Phrases.count(vms.size(), "VM"));
+            return new Draft(
+                    topic,
+                    new Content(Phase.BEGUN, sinceMs, List.of(host), VmDrafts.ids(vms), title, lines),
+                    mayBeShutdown(host, now.cell()) ? MAY_BE_SHUTDOWN : BRIEF);
+        }
+        lines.add(
+                VmDrafts.running(vms, " again" + (isSettled && incident.agoMs() != null ? took(topic, sinceMs) : "")));
+        told.ifPresent(content -> lines.add(VmDrafts.givenUp(content.vms(), now.cell())));
+        lines.addAll(VmDrafts.reasons(down));
+        lines.add(Draft.nextStep(incident.nextStep()));
+        String title = host + " failed, " + outcome(vms, down, isSettled);
+        return new Draft(
+                topic,
+                new Content(
+                        isSettled ? Phase.SETTLED : Phase.OVERDUE,
+                        sinceMs,
+                        List.of(host),
+                        VmDrafts.ids(down),
+                        title,
+                        lines),
+                !isSettled ? VmDrafts.OVERDUE : down.isEmpty() || told.isEmpty() ? BRIEF : VmDrafts.STAYS_DOWN);
+    }
+
+    private static boolean mayBeShutdown(String host, CellReport cell) {
+        return cell.state(host) != HostState.FENCED
+                && cell.answering().contains(host)
+                && cell.alerts().stream()
+                        .noneMatch(alert -> AlertCode.LEASE_LOST.is(alert.code()) && host.equals(alert.host()));
+    }
+
+    private static String affected(List<VmCondition> vms, Incident incident) {
+        Long inMs = incident.restartInMs();
+        return Phrases.joined(
+                vms.isEmpty()
+                        ? "It had no VMs."
+                        : "It ran "
+                                + Phrases.some(
+                                        vms.stream().map(VmCondition::name).toList()) + ".",
+                inMs == null || vms.isEmpty() ? "" : "Restarts can begin in about " + Phrases.roughly(inMs) + ".",
+                "The outcome follows in another message.");
+    }
+
+    private static String outcome(List<VmCondition> vms, List<VmCondition> down, boolean isSettled) {
+        if (!down.isEmpty()) {
+            return VmDrafts.areDown(down);
+        }
+        if (!isSettled) {
+            return "fencing has not finished";
+        }
+        return vms.isEmpty() ? "no VM needs a restart" : VmDrafts.areRunning(vms.size()) + " again";
+    }
+
+    private String took(Topic topic, long sinceMs) {
+        Long lastMs = underWayMs.get(topic);
+        return lastMs == null ? "" : " after " + Phrases.roughly(lastMs - sinceMs);
+    }
+
+    /** The status no longer has the incident. Its topic stays open until the host answers and its VMs run. */
+    private static Draft afterwards(Notice told, Moment now) {
+        Content before = told.content();
+        String host = before.hosts().get(0);
+        HostState state = now.cell().state(host);
+        if (now.cell().hasIncident(host)) {
+            return now.over(
+                    told,
+                    "an earlier outage of " + host + " is over",
+                    List.of(now.ending(told), host + " came back, and is away again."),
+                    VmDrafts.STAYS_DOWN);
+        }
+        if (state == HostState.UNREACHABLE || state == HostState.JOINING) {
+            return new Draft(told.topic(), before, BRIEF);
+        }
+        List<VmCondition> vms = VmDrafts.among(before.vms(), now.cell());
+        List<VmCondition> down = vms.stream().filter(vm -> !VmDrafts.runs(vm)).toList();
+        String title = host + (state == HostState.REMOVED ? " was removed from the cell" : " is back");
+        List<String> lines = new ArrayList<>(List.of(
+                title + ". It had been away since " + now.clock().apply(before.sinceMs()) + ".",
+                VmDrafts.running(vms, ""),
+                VmDrafts.givenUp(before.vms(), now.cell())));
+        lines.addAll(VmDrafts.reasons(down));
+        now.cell().host(host).ifPresent(condition -> lines.add(Draft.nextStep(condition.nextStep())));
+        if (down.stream().allMatch(CellConditions::isLeftAlone)) {
+            return now.over(told, title, lines, BRIEF);
+        }
+        return new Draft(
+                told.topic(),
+                new Content(
+                        Phase.SETTLED,
+                        before.sinceMs(),
+                        before.hosts(),
+                        VmDrafts.ids(down),
+                        title + ", " + VmDrafts.areDown(down),
+                        lines),
+                VmDrafts.STAYS_DOWN);
+    }
+}

@@ -1,0 +1,129 @@
+package io.quorumfence.coordinator.core.notify;
+
+import io.quorumfence.coordinator.core.condition.CellConditions;
+import io.quorumfence.coordinator.view.Notice;
+import io.quorumfence.coordinator.view.Notice.Content;
+import io.quorumfence.coordinator.view.Notice.Phase;
+import io.quorumfence.coordinator.view.Notice.Topic;
+import io.quorumfence.coordinator.view.VmCondition;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.message.Severity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Words VMs that do not run, and drafts the message about those that no host failure accounts for. */
+final class VmDrafts {
+    static final Topic DOWN = new Topic("vms-down", "", Severity.CRITICAL.word());
+    /** Longer than an NFSv4 lease, for which a start may wait. */
+    static final Duration OVERDUE = Duration.ofMinutes(3);
+    /** Recovery gets past many obstacles within seconds. */
+    static final Duration STAYS_DOWN = Duration.ofSeconds(10);
+
+    /** Leaves room in the line for the next step. */
+    private static final int REASON_MAX = 500;
+
+    private VmDrafts() {}
+
+    /** @param elsewhere the VMs that the messages about failed hosts cover */
+    static Optional<Draft> of(Moment now, Set<String> elsewhere) {
+        Optional<Notice> told = now.log().open(DOWN);
+        List<String> known = told.map(notice -> notice.content().vms()).orElse(List.of());
+        List<VmCondition> vms = now.cell().vms().stream()
+                .filter(vm -> known.contains(vm.vm())
+                        ? !runs(vm)
+                        : (isDown(vm) || vm.state() == VmState.RESTARTING) && !elsewhere.contains(vm.vm()))
+                .filter(vm -> !CellConditions.isLeftAlone(vm))
+                .toList();
+        if (vms.isEmpty()) {
+            return told.map(notice -> now.over(
+                    notice,
+                    DOWN.code() + " is over",
+                    List.of(now.ending(notice), running(among(known, now.cell()), ""), givenUp(known, now.cell())),
+                    STAYS_DOWN));
+        }
+        List<VmCondition> down =
+                vms.stream().filter(vm -> isDown(vm) || known.contains(vm.vm())).toList();
+        boolean isUrgent = !down.isEmpty() && !Set.copyOf(ids(down)).equals(Set.copyOf(known));
+        List<VmCondition> named = isUrgent ? down : vms;
+        return Optional.of(new Draft(
+                DOWN,
+                new Content(Phase.BEGUN, now.sinceMs(DOWN), List.of(), ids(named), areDown(named), reasons(named)),
+                isUrgent ? STAYS_DOWN : OVERDUE));
+    }
+
+    static boolean runs(VmCondition vm) {
+        return !isDown(vm)
+                && Set.of(VmState.RUNNING, VmState.MIGRATING, VmState.PAUSED).contains(vm.state());
+    }
+
+    static boolean isUnderWay(VmCondition vm) {
+        return vm.state() == VmState.WAITING || vm.state() == VmState.RESTARTING;
+    }
+
+    private static boolean isDown(VmCondition vm) {
+        return vm.state() == VmState.DOWN || RecoveryRefusal.RESTARTED_PAUSED.is(vm.code());
+    }
+
+    static List<VmCondition> among(Collection<String> ids, CellReport cell) {
+        Set<String> wanted = Set.copyOf(ids);
+        return cell.vms().stream()
+                .filter(vm -> wanted.contains(vm.vm()))
+                .sorted(Comparator.comparing(VmCondition::name))
+                .toList();
+    }
+
+    static List<String> ids(List<VmCondition> vms) {
+        return vms.stream().map(VmCondition::vm).toList();
+    }
+
+    static String areDown(List<VmCondition> vms) {
+        return vms.size() == 1 ? vms.get(0).name() + " is down" : vms.size() + " VMs are down";
+    }
+
+    /** "2 VMs are running again: db on h2 and web on h3."; empty if none runs. */
+    static String running(List<VmCondition> vms, String when) {
+        List<String> places = vms.stream()
+                .filter(VmDrafts::runs)
+                .map(vm -> vm.name() + " on " + vm.host())
+                .toList();
+        return places.isEmpty() ? "" : areRunning(places.size()) + when + ": " + Phrases.some(places) + ".";
+    }
+
+    /** Accounts for VMs that were reported as down, and that have left the picture without running. */
+    static String givenUp(List<String> reported, CellReport cell) {
+        int vms = reported.size() - among(reported, cell).size();
+        return vms == 0 ? "" : Phrases.count(vms, "VM") + Phrases.agreeing(vms, " stays", " stay") + " stopped.";
+    }
+
+    static String areRunning(int vms) {
+        return Phrases.count(vms, "VM") + Phrases.agreeing(vms, " is", " are") + " running";
+    }
+
+    /** VMs with the same reason and next step share their lines. */
+    static List<String> reasons(List<VmCondition> vms) {
+        Map<List<String>, List<String>> names = new LinkedHashMap<>();
+        for (VmCondition vm : vms) {
+            String step = vm.nextStep().isEmpty() && vm.state() != VmState.WAITING ? "Run qf status." : vm.nextStep();
+            String waits =
+                    vm.state() == VmState.WAITING ? "The restart waits for fencing." : "The restart has not finished.";
+            names.computeIfAbsent(List.of(vm.reason().isEmpty() ? waits : vm.reason(), step), key -> new ArrayList<>())
+                    .add(vm.name());
+        }
+        return Draft.some(names.entrySet().stream()
+                .map(group -> Phrases.joined(
+                        Phrases.some(group.getValue())
+                                + Phrases.agreeing(group.getValue().size(), " is", " are") + " down:",
+                        Draft.cut(group.getKey().get(0), REASON_MAX),
+                        Draft.nextStep(group.getKey().get(1))))
+                .toList());
+    }
+}

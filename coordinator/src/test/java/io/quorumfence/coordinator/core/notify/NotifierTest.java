@@ -1,0 +1,171 @@
+package io.quorumfence.coordinator.core.notify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.model.message.AlertCode;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Which messages five coordinators send, and their words. */
+class NotifierTest {
+    private final NotifierWorld world = new NotifierWorld(1);
+    private final NotifierWorld.Node sender = world.nodes.get(0);
+    private final NotifierWorld.Node other = world.nodes.get(3);
+
+    private List<String> pages() {
+        return world.titles(NotifierWorld.PAGER);
+    }
+
+    @Test
+    void theFailureOfTheSendersHostIsToldWithItsOutcomeEachChangeAndItsEnd() {
+        sender.fail(false);
+        world.raise(AlertCode.POWER_DEVICE, sender.host);
+        world.pass(20);
+        sender.fence(VmState.DOWN);
+        world.pass(400);
+        sender.vm(VmState.RESTARTING, sender.host);
+        world.pass(20);
+        sender.vm(VmState.RUNNING, "h1");
+        world.pass(20);
+        sender.boot();
+        world.pass(30);
+
+        assertThat(pages())
+                .containsExactly(
+                        "h0 failed with 1 VM",
+                        "h0 failed, vm-h0 is down",
+                        "h0 failed, 1 VM is running again",
+                        "h0 is back");
+        assertThat(world.inbox(NotifierWorld.PAGER).get(1).content().lines())
+                .containsExactly(
+                        "h0 failed at T. It is fenced.",
+                        "vm-h0 is down: No host has room. Next step: Make room.",
+                        "Next step: Look after h0.");
+    }
+
+    @Test
+    void aFailoverThatDoesNotFinishIsReported() {
+        other.fail(false);
+        world.pass(600);
+        assertThat(pages()).containsExactly("h3 failed with 1 VM", "h3 failed, vm-h3 is down");
+    }
+
+    @Test
+    void aRebootPagesOnlyForAVmThatItLeavesDown() {
+        sender.fail(true);
+        world.raise(AlertCode.TOO_FEW_COORDINATORS, null);
+        world.pass(30);
+        sender.vm(VmState.RUNNING, "h1");
+        world.pass(600);
+        sender.boot();
+        world.pass(20);
+        assertThat(pages()).isEmpty();
+        assertThat(world.titles(NotifierWorld.CHAT)).containsExactly("h0 was shut down", "h0 is back");
+
+        other.fail(true);
+        other.vm(VmState.DOWN, other.host);
+        world.pass(20);
+        other.vm(VmState.RUNNING, "h1");
+        world.pass(20);
+        assertThat(pages()).containsExactly("vm-h3 is down", "vms-down is over");
+    }
+
+    @Test
+    void aVmWhoseStartsKeepFailingIsReported() {
+        for (int i = 0; i < 60; i++) {
+            other.vm(i % 2 == 0 ? VmState.DOWN : VmState.RESTARTING, other.host);
+            world.pass(5);
+        }
+        assertThat(pages()).containsExactly("vm-h3 is down");
+    }
+
+    @Test
+    void anAgentPagesOnlyIfItStaysAway() {
+        other.state = HostState.AGENT_AWAY;
+        world.raise(AlertCode.AGENT_AWAY, other.host);
+        world.pass(120);
+        assertThat(pages()).isEmpty();
+        world.pass(200);
+        assertThat(pages()).containsExactly("agent-away on h3");
+    }
+
+    @Test
+    void aHoldSilencesAnOutageButNotTwoWriters() {
+        world.raise(AlertCode.FAILOVER_SUSPENDED, null);
+        world.raise(AlertCode.STORAGE_MAJORITY_LOST, other.host);
+        world.nodes.forEach(node -> node.state = HostState.UNREACHABLE);
+        world.pass(300);
+        world.nodes.forEach(node -> node.state = HostState.UP);
+        world.raise(AlertCode.TWO_WRITERS, null);
+        world.pass(100);
+        assertThat(pages()).containsExactly("two-writers");
+    }
+
+    @Test
+    void anAlertOfManyHostsIsOneMessageAndIsNotOverWhileOneIsSilent() {
+        world.raise(AlertCode.STORAGE_LOST, "h2");
+        world.raise(AlertCode.STORAGE_LOST, "h3");
+        world.pass(70);
+        world.alerts.clear();
+        other.state = HostState.UNREACHABLE;
+        world.pass(70);
+        assertThat(pages()).containsExactly("storage-lost on h2 and h3");
+        other.state = HostState.UP;
+        world.pass(40);
+        assertThat(pages()).hasSize(2).endsWith("storage-lost is over on h2 and h3");
+    }
+
+    @Test
+    void anotherCoordinatorSendsWhatTheFirstCannot() {
+        sender.isFirewalled = true;
+        world.receiversDown.add(NotifierWorld.CHAT);
+        world.raise(AlertCode.TWO_WRITERS, null);
+        world.pass(15);
+        assertThat(pages()).containsExactly("two-writers");
+        assertThat(world.nodes)
+                .allSatisfy(
+                        node -> assertThat(Objects.requireNonNull(node.notifier).alerts())
+                                .extracting(Alert::text)
+                                .containsExactly("Notifications to the receiver chat fail: refused."));
+    }
+
+    @Test
+    void aCoordinatorThatWasCutOffDoesNotAnnounceTheLossOfTheCell() {
+        sender.side = 1;
+        sender.isBlind = true;
+        sender.isFirewalled = true;
+        world.pass(300);
+        sender.side = 0;
+        sender.isBlind = false;
+        world.pass(60);
+        assertThat(pages()).isEmpty();
+
+        List.of(0, 1, 2).forEach(index -> world.nodes.get(index).fail(false));
+        world.pass(30);
+        assertThat(pages()).containsExactly("most hosts do not answer");
+    }
+
+    @Test
+    void aQueueSurvivesTheRestartOfAllCoordinators() {
+        world.receiversDown.add(NotifierWorld.PAGER);
+        world.raise(AlertCode.TWO_WRITERS, null);
+        world.pass(10);
+        world.alerts.clear();
+        world.nodes.forEach(NotifierWorld.Node::start);
+        world.pass(60);
+        world.receiversDown.clear();
+        world.pass(60);
+        assertThat(pages()).containsExactly("two-writers", "two-writers is over");
+    }
+
+    @Test
+    void aNameCannotBeginALine() {
+        world.alerts.add(new Alert("two-writers", "db\r\nBcc: x\u2028\u202ey", "", null, List.of(), List.of()));
+        world.pass(5);
+        assertThat(world.inbox(NotifierWorld.PAGER).get(0).content().lines()).containsExactly("db Bcc: x y");
+    }
+}
