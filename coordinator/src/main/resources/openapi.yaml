@@ -780,7 +780,7 @@ paths:
         - {name: after, in: query, description: The previous answer's next, schema: {type: string}}
       responses:
         "200":
-          description: Up to 200 reports, from the beginning if after is missing or unknown
+          description: Up to 500 reports, from the beginning if after is missing or unknown
           content: {application/json: {schema: {$ref: "#/components/schemas/Reports"}}}
         "503": {$ref: "#/components/responses/Problem"}
   /v1/peer:

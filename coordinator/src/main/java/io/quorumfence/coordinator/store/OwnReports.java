@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Turns this coordinator's events and verdicts into reports, also those that an earlier release wrote. */
 final class OwnReports {
-    private static final int SLICE = 5_000;
+    private static final int SLICE = 1_000;
 
     private static final Map<String, String> TABLES =
             Map.of("events", """

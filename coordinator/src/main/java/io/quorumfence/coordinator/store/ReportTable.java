@@ -17,10 +17,10 @@ final class ReportTable {
     /** For each source, so that a flood of requests does not displace the incidents. */
     private static final int REPORTS_KEPT = 100_000;
 
-    private static final int PAGE = 200;
+    private static final int PAGE = 500;
 
     /** How many earlier reports of its topic a new one is compared with. */
-    private static final int LOOK_BACK = 200;
+    private static final int LOOK_BACK = 100;
 
     private static final List<String> CREATE = List.of(
             """
