@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads from the coordinators in this host's list. Its constructor blocks; afterwards it belongs to the gate's loop. */
+/** Reads from the coordinators in this host's list. Its constructor blocks; then it belongs to the gate's loop. */
 public final class Peers {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final int LIMIT_MS = 5_000;
@@ -85,7 +85,8 @@ public final class Peers {
                     if (isUntrusted(cause) && untrusted.add(address)) {
                         LOG.warn(
                                 "The coordinator at {} shares no history with this one. Its certificate must be valid,"
-                                        + " name that address, and come from the cell's authority or one that Java trusts.",
+                                        + " name that address, and come from the cell's authority or one"
+                                        + " that Java trusts.",
                                 address);
                     }
                 })

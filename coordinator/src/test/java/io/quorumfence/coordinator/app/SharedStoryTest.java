@@ -58,17 +58,7 @@ class SharedStoryTest {
         try (Rig rig = new Rig(directory);
                 SecuredCoordinator secured = new SecuredCoordinator(rig, directory, 500);
                 ListedCoordinators all = new ListedCoordinators(directory)) {
-            HttpClient http = secured.client(null);
-            BiFunction<String, String, String> get = (name, path) -> http.sendAsync(
-                            SecuredCoordinator.request(
-                                    all.url(name),
-                                    "GET " + path,
-                                    "",
-                                    "Authorization",
-                                    "Bearer " + secured.secret(Role.READ)),
-                            HttpResponse.BodyHandlers.ofString())
-                    .join()
-                    .body();
+            BiFunction<String, String, String> get = reader(secured, all);
             Function<String, String> story = name -> get.apply(name, "/v1/incidents")
                     + get.apply(name, "/v1/events?limit=1000")
                     + new JsonObject(get.apply(name, "/v1/vms/web")).getValue("steps");
@@ -116,6 +106,20 @@ class SharedStoryTest {
                     .containsExactly("suspected", "fenced", "allow", "vm-moved");
             assertThat(get.apply("a", "/v1/incidents")).containsOnlyOnce("outcome");
         }
+    }
+
+    private static BiFunction<String, String, String> reader(SecuredCoordinator secured, ListedCoordinators all) {
+        HttpClient http = secured.client(null);
+        return (name, path) -> http.sendAsync(
+                        SecuredCoordinator.request(
+                                all.url(name),
+                                "GET " + path,
+                                "",
+                                "Authorization",
+                                "Bearer " + secured.secret(Role.READ)),
+                        HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
     }
 
     private static void restart(Rig rig, FakeRecovery agents, VmId vm) {
