@@ -1,6 +1,5 @@
-# Alerting rules for Prometheus. They assume the scrape jobs `quorumfence-agent` (https, port 7443, path /metrics, with a
-# client certificate of the cell: any certificate of its authority may read) and `quorumfence-coordinator` (port 8080,
-# path /metrics), and the label `instance` naming the host. The thresholds are those of the normal profile.
+# Alerting rules for Prometheus. They assume the scrape jobs `quorumfence-agent` and `quorumfence-coordinator` of
+# docs/monitoring.md. The thresholds are those of the normal profile.
 #
 # Safety does not depend on these rules. `qf status` shows what is wrong and what to do.
 groups:
@@ -48,7 +47,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: the agent could not deliver an alert"
-          description: "Neither its webhook nor its command accepted it. qf status shows the alert and the cause."
+          description: "Its webhook or its command did not accept it. qf status shows the alert and the cause."
 
       # The lease lasts 10 s and is renewed every second, so less than half of it means that storage and network both stall.
       - alert: QuorumfenceLeaseRunsOut
@@ -133,6 +132,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the coordinator's metrics cannot be read"
           description: "Restart it. VMs keep running, but a failover needs a coordinator of the cell."
+
+      - alert: QuorumfenceCellAlert
+        expr: max by (cell, code) (quorumfence_cell_alert) == 1
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "A coordinator of cell {{ $labels.cell }} raises the alert {{ $labels.code }}"
+          description: "qf status shows the details and the remedy."
 
       # The best view counts: a coordinator that is cut off from the cell reports 0.
       - alert: QuorumfenceNoFailover

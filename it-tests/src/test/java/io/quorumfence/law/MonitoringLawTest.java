@@ -69,7 +69,9 @@ class MonitoringLawTest {
 
     @Test
     void theDocumentedScrapeConfigurationIsValid() throws Exception {
-        String example = Files.readString(ROOT.resolve("docs/monitoring.md")).split("```(yaml)?", -1)[1];
+        String example = Files.readString(ROOT.resolve("docs/monitoring.md"))
+                .split("```yaml", 2)[1]
+                .split("```", 2)[0];
         Path file = Files.writeString(directory.resolve("prometheus.yml"), example);
         assertThat(promtool("check config --syntax-only", file)).contains("SUCCESS");
     }

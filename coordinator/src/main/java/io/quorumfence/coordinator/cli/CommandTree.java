@@ -39,6 +39,7 @@ final class CommandTree {
             RedeemCommand.class,
             PermitCommand.class,
             DecisionsCommand.class,
+            EventsCommand.class,
             TokenCommand.class);
 
     private static final List<String> DAILY =
@@ -47,7 +48,7 @@ final class CommandTree {
             List.of("start-request", "fence-request", "cancel", "redeem", "permit", "decisions", "generate-completion");
 
     /** Without the agent's package these end with exit code 69, where an unknown command ends with 64. */
-    private static final Pattern OF_AGENT = Pattern.compile("(record|replay|config|doctor|keys|storage(-init)?"
+    private static final Pattern OF_AGENT = Pattern.compile("(record|replay|report|config|doctor|keys|storage(-init)?"
             + "|cell (init|apply|enforce|rejoin|connect|show)|vm (dumpxml|edit|define)|power check)(?= |$)");
 
     private CommandTree() {}

@@ -7,6 +7,7 @@ import io.quorumfence.agent.cli.KeysCommand;
 import io.quorumfence.agent.cli.PowerCommand;
 import io.quorumfence.agent.cli.Rehearsal;
 import io.quorumfence.agent.cli.ReplayCommand;
+import io.quorumfence.agent.cli.ReportCommand;
 import io.quorumfence.agent.cli.StorageCheck;
 import io.quorumfence.agent.cli.StorageInit;
 import io.quorumfence.agent.cli.VmDefinitionCommand;
@@ -55,6 +56,7 @@ import picocli.CommandLine.Spec;
             KeysCommand.class,
             CellSetupCommand.class,
             DoctorCommand.class,
+            ReportCommand.class,
             VmDefinitionCommand.class,
             Rehearsal.class,
             AutoComplete.GenerateCompletion.class

@@ -59,6 +59,11 @@ public final class KeysCommand implements Callable<Integer> {
             description = "also name this address in the new certificates, for a coordinator's HTTPS; repeatable")
     private List<String> addresses = new ArrayList<>();
 
+    @Option(
+            names = "--read-only",
+            description = "only a client certificate that reads the agents' status and metrics, as for Prometheus")
+    private boolean readOnly;
+
     @Spec
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
@@ -82,12 +87,13 @@ public final class KeysCommand implements Callable<Integer> {
             return StartException.USAGE;
         }
         try {
-            CellKeyFiles keys = CellKeyFiles.in(directory, days);
             for (String name : names) {
                 Path folder = directory.resolve(name);
                 boolean fresh = !Files.exists(folder);
-                if (fresh) {
-                    keys.make(name, addresses);
+                if (readOnly) {
+                    CellKeyFiles.makeReader(directory, name, days);
+                } else if (fresh) {
+                    CellKeyFiles.in(directory, days).make(name, addresses);
                 }
                 spec.commandLine().getOut().println(folder + (fresh ? "" : ": left as it is"));
             }

@@ -167,6 +167,33 @@ public final class CellKeyFiles {
         Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
+    /** A folder with a certificate that agents only let read, and no other key. Keeps one that exists. */
+    public static void makeReader(Path directory, String name, int days)
+            throws IOException, GeneralSecurityException, OperatorCreationException {
+        CellKeyFiles keys = new CellKeyFiles(directory, days);
+        Path folder = directory.resolve(name);
+        if (Files.exists(folder.resolve("client.key"))) {
+            return;
+        }
+        if (Files.exists(folder)) {
+            throw new IOException(folder + " holds other keys; choose another name");
+        }
+        KeyPair own = keys.keyPair();
+        // No host's name has a space, and a coordinator's begins differently.
+        X509Certificate certificate = keys.certificate(
+                new X500Principal("CN=reader " + name),
+                "reader.invalid",
+                List.of(),
+                own.getPublic(),
+                keys.authorityKey(),
+                Instant.now());
+        Path fresh = Files.createTempDirectory(directory, "." + name);
+        secret(fresh.resolve("client.key"), pem(own.getPrivate()));
+        open(fresh.resolve("client.pem"), pem(certificate));
+        open(fresh.resolve("ca.pem"), Files.readString(keys.cell.resolve("ca.pem")));
+        Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
+    }
+
     private PrivateKey authorityKey() throws IOException, GeneralSecurityException {
         if (Files.notExists(cell.resolve("ca.key"))) {
             throw new IOException(cell.resolve("ca.key") + " is missing. If it is lost, see docs/security.md#keys");

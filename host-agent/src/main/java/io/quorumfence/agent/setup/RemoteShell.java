@@ -19,6 +19,11 @@ public interface RemoteShell {
 
     /** Through the operator's own ssh, with their configuration, agent and known hosts. */
     static RemoteShell overSsh() {
+        return overSsh(Duration.ofMinutes(10));
+    }
+
+    /** The same, with a limit for each script. */
+    static RemoteShell overSsh(Duration limit) {
         String asRoot = "sh -c '[ $(id -u) = 0 ] || set -- sudo -nH; exec \"$@\" sh -es -- $SSH_CONNECTION'";
         String marker = "quorumfence-output\n"; // What comes before it is the greeting of a login script.
         return (host, script) -> {
@@ -35,7 +40,7 @@ public interface RemoteShell {
                             asRoot),
                     "{\numask 022\nexport PATH=$PATH:/usr/sbin:/sbin LC_ALL=C.UTF-8\necho " + marker + script
                             + "\n} </dev/null\n",
-                    Duration.ofMinutes(10));
+                    limit);
             if (ssh.code() != 0 || !ssh.out().contains(marker)) {
                 String advice = ssh.code() == 255 && !ssh.out().contains(marker)
                         ? " (`ssh " + host.login() + "` must work without a prompt)"

@@ -86,6 +86,20 @@ class KeysCommandTest {
                 .contains("expires at 20");
     }
 
+    @Test
+    void aReaderGetsNoOtherKeyAndNoNameThatMayAct() throws Exception {
+        assertThat(keys("--read-only", "prometheus")).isEqualTo(69);
+        assertThat(directory).isEmptyDirectory();
+        keys("kvm1");
+        assertThat(keys("--read-only", "kvm1")).isEqualTo(69);
+        assertThat(keys("--read-only", "coordinator")).isZero();
+        assertThat(of("coordinator", "").toFile().list()).containsOnly("ca.pem", "client.pem", "client.key");
+        assertThat(certificate(of("coordinator", "client.pem"))
+                        .getSubjectX500Principal()
+                        .getName())
+                .isEqualTo("CN=reader coordinator");
+    }
+
     private AgentConfig.Security security() {
         return new AgentConfig.Security(
                 of("kvm1", "mac.key"),
