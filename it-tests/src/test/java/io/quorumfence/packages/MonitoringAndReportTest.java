@@ -127,7 +127,7 @@ class MonitoringAndReportTest {
         List<String> secrets = new ArrayList<>(List.of("PLANTED"));
         secrets.addAll(Files.readAllLines(inRootsHome(cell.host(2), "secrets")));
         secrets.removeIf(line -> line.length() < 6 || line.startsWith("-----"));
-        assertThat(files.keySet()).noneMatch(name -> secrets.stream().anyMatch(files.get(name)::contains));
+        assertThat(files.keySet()).noneMatch(name -> secrets.stream().anyMatch(files.getOrDefault(name, "")::contains));
     }
 
     private static Map<String, String> report(SystemdHost host, int code) throws IOException {
