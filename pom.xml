@@ -6,7 +6,7 @@
 
   <groupId>io.quorumfence</groupId>
   <artifactId>quorumfence</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Quorumfence</name>
   <description>High availability for KVM clusters: fence by proof, start by permit.</description>
@@ -31,13 +31,13 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- All modules must have this version. With an older metrics module, HTTP metrics vanish silently. -->
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.4</vertx.version>
     <hazelcast.version>5.7.0</hazelcast.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <jackson.version>2.22.4</jackson.version>
-    <micrometer.version>1.17.3</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <junit.version>6.1.3</junit.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
@@ -115,11 +115,11 @@
         <version>${micrometer.version}</version>
       </dependency>
 
-      <!-- Vert.x's BOM says 2.0; jackson-dataformat-yaml 2.22 is built on 2.5. -->
+      <!-- Vert.x's BOM says 2.0, which is too old for jackson-dataformat-yaml. -->
       <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
-        <version>2.5</version>
+        <version>2.7</version>
       </dependency>
       <dependency>
         <groupId>ch.qos.logback</groupId>
@@ -169,7 +169,7 @@
       <dependency>
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
-        <version>3.54.1.0</version>
+        <version>3.55.0.0</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -189,7 +189,7 @@
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
-        <version>1.5.0</version>
+        <version>1.5.1</version>
       </dependency>
       <!-- TLC, the model checker of TLA+. -->
       <dependency>

@@ -1,4 +1,4 @@
-Requires: (java-17-openjdk-headless or java-21-openjdk-headless), libvirt-client, libvirt-libs >= 6.5
+Requires: (java-17-openjdk-headless or java-21-openjdk-headless or java-25-openjdk-headless), libvirt-client, libvirt-libs >= 6.5
 Requires(pre): shadow-utils
 Recommends: fence-agents-ipmilan, openssh-server
 Suggests: ceph-common, librados2

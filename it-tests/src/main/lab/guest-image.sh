@@ -20,7 +20,7 @@ tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 mkdir "$tree/modules" "$tree/dev" "$tree/proc"
 cp "$GUEST" "$tree/init"
-cp "$kernel/virtio_console.ko" "$tree/modules/serial.ko"
+[ ! -e "$kernel/virtio_console.ko" ] || cp "$kernel/virtio_console.ko" "$tree/modules/serial.ko"
 number=0
 # shellcheck disable=SC2086
 for module in $(in_order "$kernel" $MODULES | awk '!seen[$0]++'); do

@@ -27,20 +27,28 @@ fetch_kernel() { # PACKAGE DIR PATH...
         rm -rf "$work"
         die "cannot download $package; the lab's VMs need a kernel once, then it is kept in $CACHE"
     }
-    dpkg-deb --fsys-tarfile "$work"/*.deb | tar -x -C "$work" --wildcards './boot/vmlinuz-*' "$@"
+    # tar fails for a driver that is built in. in_order tells that from one that is missing.
+    dpkg-deb --fsys-tarfile "$work"/*.deb |
+        LC_ALL=C tar -x -C "$work" --wildcards './boot/vmlinuz-*' '*/modules.builtin' "$@" 2>"$work/why" || true
+    if grep -v -e 'Not found in archive' -e 'Exiting with failure' "$work/why" >&2; then
+        rm -rf "$work"
+        die "cannot unpack $package"
+    fi
     mkdir "$work/kernel"
     mv "$work"/boot/vmlinuz-* "$work/kernel/vmlinuz"
-    find "$work" -path "$work/kernel" -prune -o -name '*.ko*' -exec mv -t "$work/kernel" {} +
+    find "$work" -path "$work/kernel" -prune -o \( -name '*.ko*' -o -name modules.builtin \) \
+        -exec mv -t "$work/kernel" {} +
     find "$work/kernel" -name '*.ko.xz' -exec xz -d {} +
     mv -T "$work/kernel" "$dir" 2>/dev/null || true # somebody else may have been faster
     rm -rf "$work"
 }
 
-# Prints the modules in the order in which they must be loaded.
+# Prints the modules in the order in which they must be loaded, without those that are built in.
 in_order() { # DIR MODULE...
     local dir=$1 module
     shift
     for module in "$@"; do
+        if grep -qsF "/$module.ko" "$dir/modules.builtin"; then continue; fi
         # shellcheck disable=SC2046
         in_order "$dir" $(modinfo -F depends "$dir/$module.ko" | tr , ' ')
         echo "$module"
@@ -54,6 +62,8 @@ unpack_kernel() { # VMLINUZ VMLINUX
     local sectors
     sectors=$(od -An -t u1 -j 497 -N 1 "$1" | tr -d ' ')
     dd if="$1" bs=1M iflag=skip_bytes,count_bytes skip=$(((sectors + 1) * 512 + $(little_endian "$1" 584))) \
-        count=$(($(little_endian "$1" 588) - 4)) status=none | xz -dc >"$2.new" || die "cannot unpack $1"
+        count=$(($(little_endian "$1" 588) - 4)) status=none >"$2.packed"
+    xz -dc <"$2.packed" >"$2.new" 2>/dev/null || zstd -qdc <"$2.packed" >"$2.new" || die "cannot unpack $1"
+    rm "$2.packed"
     mv "$2.new" "$2"
 }

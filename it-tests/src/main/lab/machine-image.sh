@@ -28,7 +28,8 @@ trap 'rm -rf "$tree" "$more"' EXIT
 mkdir "$tree"/{bin,dev,modules,proc,run,sys}
 cp "$(command -v busybox)" "$tree/bin/"
 install -m 755 "$HERE/machine-init.sh" "$tree/init"
-for module in $MODULES; do cp "$kernel/$module.ko" "$tree/modules/"; done
+# shellcheck disable=SC2086
+for module in $(in_order "$kernel" $MODULES); do cp "$kernel/$module.ko" "$tree/modules/"; done
 with_libraries "$KEEPER" "$tree"
 gcc -D_GNU_SOURCE -shared -fPIC -o "$tree/modules/latefeed.so" "$HERE/latefeed.c"
 ln -s "$KEEPER" "$tree/bin/qf-keeper"

@@ -8,7 +8,7 @@ if [ $$ = 1 ]; then
     mount -t sysfs sysfs /sys
     mount -t devtmpfs dev /dev
     mount -t tmpfs run /run
-    insmod /modules/watchdog.ko
+    [ ! -e /modules/watchdog.ko ] || insmod /modules/watchdog.ko
     # Started by systemd instead, which has taken the watchdog for itself by then.
     if grep -q qf.systemd /proc/cmdline; then
         insmod /modules/i6300esb.ko

@@ -122,7 +122,8 @@ static void answer(int port, const char *request) {
 static void start_guest_agent(unsigned delay_s) {
     is_idle = mmap(NULL, sizeof *is_idle, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (fork() != 0) return;
-    if (syscall(SYS_finit_module, open("/modules/serial.ko", O_RDONLY), "", 0)) say("no virtio serial module");
+    int module = open("/modules/serial.ko", O_RDONLY); /* absent where the driver is built in */
+    if (module >= 0 && syscall(SYS_finit_module, module, "", 0)) say("no virtio serial module");
     sleep(delay_s);
     int port = -1;
     for (int tries = 0; port < 0 && tries < 1000; tries++, usleep(5000)) {

@@ -31,7 +31,11 @@ final class StandInCheckout {
         environment.put("PATH", tools + ":/usr/bin:/bin");
         environment.put("CALLS", calls().toString());
         environment.put("QF_POLICY_RC_D", directory.resolve("policy-rc.d").toString());
+        environment.put("QF_OS_RELEASE", directory.resolve("os-release").toString());
         try {
+            Files.createDirectories(tools);
+            Files.copy(Path.of("/bin/true"), tools.resolve("unshare"), StandardCopyOption.COPY_ATTRIBUTES);
+            Files.writeString(directory.resolve("os-release"), "ID=debian\n");
             Files.createDirectories(root.resolve(".mvn"));
             Files.writeString(root.resolve("pom.xml"), "<project/>");
             for (String module : MODULES) {

@@ -195,7 +195,9 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
 
     /** Says what is missing of the build, in one line: the boxes' programs, and the product's if it is to run. */
     public Optional<String> missing(boolean product) {
-        return missing(product, "qf-stallfs", "qf-boxwatch", "qf-relay", "qf-guest");
+        return Optional.ofNullable(System.getenv("QF_NO_LAB"))
+                .filter(why -> !why.isEmpty())
+                .or(() -> missing(product, "qf-stallfs", "qf-boxwatch", "qf-relay", "qf-guest"));
     }
 
     /** The same for the loopback cell. */

@@ -32,7 +32,8 @@ class BoxesTest {
         List.of("/dev/fuse", "/usr/sbin/libvirtd", "/usr/sbin/sshd", "/usr/bin/tini", "/usr/sbin/nft")
                 .forEach(file -> assumeTrue(Files.exists(Path.of(file)), "needs " + file));
         Checkout checkout = Checkout.find();
-        assumeTrue(checkout.missing(false).isEmpty(), "needs the lab's programs");
+        assumeTrue(
+                checkout.missing(false).isEmpty(), () -> checkout.missing(false).orElseThrow());
         LabPlan plan = new LabPlan(
                 Labs.freshId(),
                 2,

@@ -1,0 +1,63 @@
+package io.quorumfence.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.launcher.StandInCheckout.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code ./qf} does on machines other than Debian 12 with its default JDK. */
+class LauncherPlatformsTest {
+    @TempDir
+    Path directory;
+
+    private StandInCheckout checkout;
+
+    @BeforeEach
+    void layOut() {
+        checkout = new StandInCheckout(directory, Path.of("..", "qf"));
+        checkout.set("CI", "false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.8.0_402, 1", "11.0.22, 1", "17.0.15, 0", "21, 0", "25.0.1, 0"})
+    void installsAJdkOnlyWhereNoneIsNewEnough(String version, int installs) throws IOException {
+        Path jdk = directory.resolve("jdk");
+        Files.createSymbolicLink(Files.createDirectories(jdk.resolve("bin")).resolve("javac"), Path.of("/bin/true"));
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        checkout.set("JAVA_HOME", jdk.toString());
+        checkout.installed("default-jdk-headless openjdk-17-jdk-headless");
+
+        assertThat(checkout.qf("status").exitCode()).isZero();
+        assertThat(checkout.callsOf("apt-get")).hasSize(installs).allMatch(call -> call.contains("default-jdk"));
+    }
+
+    @Test
+    void theDemoRunsOnLoopbackOnUbuntu() throws IOException {
+        Files.writeString(directory.resolve("os-release"), "ID=ubuntu\nID_LIKE=debian\n");
+        checkout.installed("tini");
+
+        assertThat(checkout.qf("demo").err()).anyMatch(line -> line.contains("the lab needs Debian's packages"));
+        assertThat(checkout.callsOf("apt-get")).isEmpty();
+        assertThat(checkout.callsOf("java")).singleElement().asString().endsWith("[demo][--loopback]");
+    }
+
+    @Test
+    void theTestsSayThatTheySkipTheLabWithoutNamespacesButCiFails() {
+        checkout.breaks("unshare");
+
+        Run run = checkout.qf("test");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.out()).anyMatch(line -> line.contains("skipped: the lab needs namespaces"));
+        assertThat(checkout.callsOf("java")).isEmpty();
+        checkout.set("CI", "true");
+        assertThat(checkout.qf("test").exitCode()).isEqualTo(69);
+    }
+}
