@@ -119,6 +119,7 @@ agent() {
   (cd "$work" && jar xf "$root"/usr/share/quorumfence/host-agent/lib/jna-[0-9]*.jar "$unpacked")
   mv "$work/$unpacked" "$root/usr/libexec/quorumfence"
   install -D "$here/agent/sleep.conf" "$root/usr/lib/systemd/sleep.conf.d/quorumfence.conf"
+  install -D -t "$root/usr/lib/firewalld/services" "$home/conf/firewalld/quorumfence.xml"
   cp "$here"/bin/qf-{down,drain,java,joined,migration} "$root/usr/libexec/quorumfence"
   cp "$here/bin/qf-agent" "$root/usr/bin"
   cp "$home/conf/agent.yaml" "$home/conf/prometheus/alerts.yaml" "$root/usr/share/doc/$package/examples"

@@ -2,6 +2,7 @@ package io.quorumfence.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.model.Version;
 import io.quorumfence.testkit.Nightly;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,10 +26,11 @@ class ReleaseUpgradeTest {
             cell.onEach(host -> host.run("apt-get install -y ./quorumfence-coordinator_*.deb"));
             cell.awaitHealthy();
             cell.host(1).run("qf hook status");
+            assertThat(cell.host(1).run("qf hosts").lines())
+                    .filteredOn(line -> line.endsWith(Version.NUMBER))
+                    .hasSize(3);
             String apply = "qf cell apply " + SystemdCell.CELL_FILE;
-            assertThat(cell.host(1).run(apply))
-                    .contains("start a coordinator on kvm3")
-                    .doesNotContain("restart the agent");
+            assertThat(cell.host(1).run(apply)).doesNotContain("restart the agent");
             assertThat(cell.host(1).run(apply)).contains("Nothing to do");
             assertThat(cell.qemuPids()).hasSize(3).isEqualTo(vms);
         }

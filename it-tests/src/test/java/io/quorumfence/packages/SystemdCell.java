@@ -34,7 +34,7 @@ final class SystemdCell implements AutoCloseable {
     static final String AGENT =
             "capacity: 8\nagent: {profile: patient, watchdog: {kind: fifo-lab, device: /dev/qf-watchdog}}\n";
 
-    private static final String RELEASE = "6c12e481";
+    private static final String RELEASE = "9a985148";
     private static final Path HOME = Checkout.find().home();
     private static final Path BASE = Path.of("/var/tmp/qf-systemd");
     private static final Duration BUILD = Duration.ofMinutes(20);
