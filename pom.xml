@@ -31,7 +31,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- All modules must have this version. With an older metrics module, HTTP metrics vanish silently. -->
-    <vertx.version>5.2.4</vertx.version>
+    <vertx.version>5.2.3</vertx.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <netty.version>4.2.22.Final</netty.version>
     <jackson.version>2.23.1</jackson.version>
