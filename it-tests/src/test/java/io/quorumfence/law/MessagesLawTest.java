@@ -52,6 +52,15 @@ class MessagesLawTest {
     }
 
     @Test
+    void anAdvisedCommandHasItsRequiredReason() {
+        assertThat(ALL)
+                .extracting(Message::remedy)
+                .filteredOn(remedy -> remedy.matches(".*qf (host (confirm-dead|fence|release) HOST|vm class VM).*"))
+                .isNotEmpty()
+                .allMatch(remedy -> remedy.contains("--why TEXT"));
+    }
+
+    @Test
     void theSectionAtEachAnchorNamesItsCode() {
         assertThat(ALL.stream()
                         .filter(message -> !Pattern.compile("[` ]" + message.code() + "[`,\n]")

@@ -35,7 +35,7 @@ final class StorageRules {
             return new Rejected(
                     CellRefusal.FENCE_UNDER_WAY,
                     "a fence claim on host " + suspect + " is open; wait for its end or, if the host is off, run"
-                            + " qf host confirm-dead " + suspect);
+                            + " qf host confirm-dead " + suspect + " --why TEXT");
         }
         // The number is the token of the seals, which no claim may have.
         return new Applied(next(record, list.closedFor(wish.next(), wish.places()), record.nextNumber() + 1));

@@ -39,6 +39,7 @@ import io.quorumfence.coordinator.store.Remembered;
 import io.quorumfence.coordinator.store.SqliteHistory;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Version;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -89,6 +90,10 @@ public final class Coordinator implements AutoCloseable {
                 .with(new VertxOptions().setMetricsOptions(HttpMetrics.options()))
                 .withMetrics(new MicrometerMetricsFactory(registry))
                 .build();
+        Gauge.builder("quorumfence_build_info", () -> 1)
+                .description("Always 1; the label names the release")
+                .tag("version", Version.NUMBER)
+                .register(registry);
         // What it began with: a new file counts from the next start.
         Instant end = TlsCheck.firstExpiry(config);
         Gauge.builder(
@@ -256,7 +261,8 @@ public final class Coordinator implements AutoCloseable {
 
     private void announce() {
         LOG.info(
-                "serving {}://{}:{} for cells {}, history {} with {} sticky answers, polls every {} ({} when busy)",
+                Version.LINE
+                        + " is serving {}://{}:{} for cells {}, history {} with {} sticky answers, polls every {} ({} when busy)",
                 config.access().tls() == null ? "http" : "https",
                 config.listen().address(),
                 port,

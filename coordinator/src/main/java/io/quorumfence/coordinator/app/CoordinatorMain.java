@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.config.ConfigFault;
 import io.quorumfence.coordinator.config.ConfigReader;
 import io.quorumfence.coordinator.config.CoordinatorConfig;
 import io.quorumfence.coordinator.store.HistoryFault;
+import io.quorumfence.model.Version;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "qf-coordinator",
+        version = Version.LINE,
         mixinStandardHelpOptions = true,
         description = "The start gate of Quorumfence: asks the agents, answers clouds and people.")
 public final class CoordinatorMain implements Callable<Integer> {

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.cause.Causes;
+import io.quorumfence.model.Version;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Spec;
 /** {@code qf}: asks the coordinator and prints its answers for people, or as they are for programs. */
 @Command(
         name = "qf",
+        version = Version.LINE,
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         description = "Shows and manages Quorumfence cells.",

@@ -68,7 +68,10 @@ final class Destination {
             return no(host, "it has lost its lease and is fencing itself", host.value());
         }
         if (status.alerts().stream().anyMatch(alert -> AlertCode.RELEASE_AWAITED.is(alert.code()))) {
-            return no(host, "it was fenced and waits for an operator: qf host release " + host, host.value());
+            return no(
+                    host,
+                    "it was fenced and waits for an operator: qf host release " + host + " --why TEXT",
+                    host.value());
         }
         return Optional.empty();
     }

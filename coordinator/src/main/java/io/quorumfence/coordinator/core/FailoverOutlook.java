@@ -105,7 +105,7 @@ public record FailoverOutlook(
     private static String warning(HostId host, RecordView record) {
         String command = record.provenOnNewestLife(host).isPresent()
                 ? "qf cell remove-host " + host + " --off"
-                : "qf host confirm-dead " + host;
+                : "qf host confirm-dead " + host + " --why TEXT";
         return host
                 + " is silent but still counts as a voter, so no further host could be fenced. Boot it, or make sure"
                 + " that it is off and run " + command + " --why TEXT.";

@@ -25,6 +25,7 @@ import io.quorumfence.agent.process.Reload;
 import io.quorumfence.agent.process.StartConfig;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.Meaning;
+import io.quorumfence.model.Version;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "qf-agent",
+        version = Version.LINE,
         mixinStandardHelpOptions = true,
         subcommands = {
             StorageInit.class,

@@ -54,7 +54,7 @@ public final class Alerts {
                         AlertCode.RELEASE_AWAITED,
                         s.context.self(),
                         s.context.self() + " starts no VM until an operator runs `qf host release " + s.context.self()
-                                + "`: " + why + ".")));
+                                + " --why TEXT`: " + why + ".")));
         s.permits.addAlerts(alerts);
         s.replica.addCapacityAlerts(s.inventory.vms().size(), alerts);
         s.lease.addAlerts(nowNs, alerts);

@@ -62,7 +62,10 @@ final class HostSentences {
         table.add(
                 ReleaseAwaited.class,
                 e -> warn(
-                        "{} starts no VM until an operator runs qf host release {}: {}.", e.host(), e.host(), e.why()));
+                        "{} starts no VM until an operator runs qf host release {} --why TEXT: {}.",
+                        e.host(),
+                        e.host(),
+                        e.why()));
         table.add(
                 HostReleased.class,
                 e -> info("{} was released by {} and may start VMs again{}.", e.host(), e.by(), because(e.why())));

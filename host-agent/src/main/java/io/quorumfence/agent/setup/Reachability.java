@@ -58,7 +58,7 @@ final class Reachability {
 
     static String silent(HostState host) {
         return "which is silent but not proven off. Boot it, or make sure that it is off and run qf host confirm-dead "
-                + host.name();
+                + host.name() + " --why TEXT";
     }
 
     /** A host counts as living unless the cell knows better. */

@@ -6,6 +6,7 @@ import io.quorumfence.agent.core.AgentFacts;
 import io.quorumfence.agent.effect.local.KeeperPort;
 import io.quorumfence.agent.shell.AgentLoop;
 import io.quorumfence.model.StorageId;
+import io.quorumfence.model.Version;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -19,6 +20,10 @@ public final class AgentMeters {
                         loop,
                         l -> AgentFacts.leaseRemainingSeconds(l.state(), clock.getAsLong()))
                 .description("remaining time of this host's lease, 0 without a lease")
+                .register(meters);
+        Gauge.builder("quorumfence.build.info", () -> 1)
+                .description("always 1; the label names the release")
+                .tag("version", Version.NUMBER)
                 .register(meters);
         Gauge.builder("quorumfence.lease.used.ratio", loop, l -> AgentFacts.leaseUsed(l.state(), clock.getAsLong()))
                 .description("used share of the lease; at 1 the host fences itself")

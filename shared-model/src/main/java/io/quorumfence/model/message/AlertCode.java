@@ -198,7 +198,7 @@ public enum AlertCode implements Message {
     STORM_GUARD(
             "storm-guard",
             "Too many hosts failed within storm.window, so fencing is held back.",
-            "Look for a common cause. For a dead host, run qf host confirm-dead HOST --override-storm."),
+            "Look for a common cause. For a dead host, run qf host confirm-dead HOST --why TEXT --override-storm."),
     TOO_FEW_COORDINATORS(
             "too-few-coordinators",
             "One host runs the only coordinator, so nothing would restart its VMs.",

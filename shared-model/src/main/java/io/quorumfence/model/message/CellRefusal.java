@@ -36,7 +36,7 @@ public enum CellRefusal implements RefusalCode {
     TOO_FEW_OPINIONS(
             "too-few-opinions",
             "Too few hosts confirm that the suspected host is silent.",
-            "Bring more hosts back. For a dead host, run qf host confirm-dead HOST."),
+            "Bring more hosts back. For a dead host, run qf host confirm-dead HOST --why TEXT."),
     CLAIM_LOST("claim-lost", "The fence claim was closed before this host could finish it.", "No action is needed."),
     CLAIM_CLOSED("claim-closed", "The fence claim is closed or belongs to another host.", "No action is needed."),
     CLAIMER_UNFIT(
@@ -88,7 +88,7 @@ public enum CellRefusal implements RefusalCode {
             "too-many-leaving",
             "Too many VMs are becoming protected at once.",
             "Retry when qf vm list shows them as protected."),
-    STILL_IGNORED("still-ignored", "The VM's class is still ignore.", "Run qf vm class VM protected first.");
+    STILL_IGNORED("still-ignored", "The VM's class is still ignore.", "Run qf vm class VM protected --why TEXT first.");
 
     private final String code;
     private final String sentence;

@@ -79,7 +79,8 @@ public enum HostRefusal implements RefusalCode {
     NO_MARK(
             "no-mark",
             "The hook cannot add its marker to the definition of an incoming VM.",
-            "Stop the VM and start it on this host."),
+            "Check that the definition is under 1 MiB, and that the hook can watch /etc/libvirt/qemu and write to"
+                    + " /run/quorumfence. Or stop the VM and start it on this host."),
     NO_UUID(
             "no-uuid",
             "The definition that libvirt gave the hook has no UUID.",

@@ -21,7 +21,7 @@ public enum StartRefusal implements RefusalCode {
     NO_TIME_PROOF(
             "no-time-proof",
             "The last host cannot fence itself, and no other fencing method has succeeded.",
-            "Make sure that the host is powered off, then run qf host confirm-dead HOST."),
+            "Make sure that the host is powered off, then run qf host confirm-dead HOST --why TEXT."),
     STILL_ALIVE("still-alive", "SSH fencing found a VM that it could not stop.", "Reset the host or power it off."),
     FAILOVER_SUSPENDED(
             "failover-suspended",
@@ -30,7 +30,7 @@ public enum StartRefusal implements RefusalCode {
     STORM_GUARD(
             "storm-guard",
             "Too many hosts failed within storm.window, so fencing is held back.",
-            "Look for a common cause. For a dead host, run qf host confirm-dead HOST --override-storm."),
+            "Look for a common cause. For a dead host, run qf host confirm-dead HOST --why TEXT --override-storm."),
     BLOCKLIST_UNCONFIRMED(
             "blocklist-unconfirmed",
             "A fenced host is not confirmed to be on Ceph's blocklist.",
@@ -47,7 +47,7 @@ public enum StartRefusal implements RefusalCode {
     VM_NOT_PROTECTED(
             "vm-not-protected",
             "The VM's class is ignore, or its protection is not yet in force again.",
-            "Run qf vm class VM protected, and wait until every host has seen the change."),
+            "Run qf vm class VM protected --why TEXT, and wait until every host has seen the change."),
     AMBIGUOUS(
             "ambiguous",
             "An agent's answer is unreadable or contradicts another.",
