@@ -104,7 +104,7 @@ public record FailoverOutlook(
     /** SSH fencing proves a host's VMs stopped, but not that its agent will never vote again. */
     private static String warning(HostId host, RecordView record) {
         String command = record.provenOnNewestLife(host).isPresent()
-                ? "qf cell remove-host " + host + " --off"
+                ? "qf cell remove-host " + host + " --off --why TEXT"
                 : "qf host confirm-dead " + host + " --why TEXT";
         return host
                 + " is silent but still counts as a voter, so no further host could be fenced. Boot it, or make sure"

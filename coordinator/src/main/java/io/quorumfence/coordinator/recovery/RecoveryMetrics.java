@@ -64,7 +64,7 @@ final class RecoveryMetrics {
 
     private Gauge atRisk(Tags vm) {
         return Gauge.builder("quorumfence_recovery_vm_at_risk", () -> 1)
-                .description("1 for a running VM that would not come back after the loss of its host")
+                .description("1 for a running VM (labels vm and name) that would not survive the loss of its host")
                 .tags(vm.and("cell", cell.value()))
                 .register(meters);
     }

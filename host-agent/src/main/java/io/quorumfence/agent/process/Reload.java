@@ -102,7 +102,8 @@ public final class Reload {
                 .filter(member -> member.removed() && !isOut(member.host(), seen.record()))
                 .findFirst()
                 .map(member -> "members marks " + member.host()
-                        + " as removed, but the cell record does not; first run qf cell remove-host " + member.host());
+                        + " as removed, but the cell record does not; first run qf cell remove-host " + member.host()
+                        + " --why TEXT");
     }
 
     /** Whether the cell has changed to these storages, or has just closed them (rule 22). */

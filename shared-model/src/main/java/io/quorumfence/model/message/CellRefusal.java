@@ -60,7 +60,10 @@ public enum CellRefusal implements RefusalCode {
             "The host is missing from members in agent.yaml, or is not next in that list.",
             "Append it to members on every host, reload the agents and retry."),
     HOST_REMOVED("host-removed", "The host was removed from the cell.", "Add it again with qf cell add-host HOST."),
-    STILL_MEMBER("still-member", "The host is still a member of the cell.", "Run qf cell remove-host HOST first."),
+    STILL_MEMBER(
+            "still-member",
+            "The host is still a member of the cell.",
+            "Run qf cell remove-host HOST --why TEXT first."),
     VMS_PRESENT("vms-present", "The host has VMs or cannot list them.", "Migrate or stop its VMs, ignored ones too."),
     LAST_HOST("last-host", "No other host of the cell has joined.", "Start another host's agent first."),
     NOT_PROVEN_OFF(
