@@ -63,6 +63,7 @@ class ConfFilesLawTest {
                     .containsExactlyInAnyOrder(
                             "agent.yaml",
                             "coordinator.yaml",
+                            "firewalld/quorumfence.xml",
                             "grafana/quorumfence.json",
                             "logback.xml",
                             "prometheus/alerts.yaml",

@@ -262,7 +262,8 @@ public final class Coordinator implements AutoCloseable {
     private void announce() {
         LOG.info(
                 Version.LINE
-                        + " is serving {}://{}:{} for cells {}, history {} with {} sticky answers, polls every {} ({} when busy)",
+                        + " is serving {}://{}:{} for cells {}, history {} with {} sticky answers,"
+                        + " polls every {} ({} when busy)",
                 config.access().tls() == null ? "http" : "https",
                 config.listen().address(),
                 port,
