@@ -33,7 +33,7 @@ public final class ReceiverSection {
     private static Receiver receiver(YamlSection entry, Set<String> names) {
         String name = entry.needText("name");
         if (!name.matches("[A-Za-z0-9][\\w-]{0,39}")) {
-            throw entry.wrong("name", "must be up to 40 letters, digits, dashes and underscores");
+            throw entry.wrong("name", "must be up to 40 ASCII letters, digits, dashes and underscores");
         }
         if (!names.add(name)) {
             throw entry.wrong("name", "'" + name + "' is listed twice");

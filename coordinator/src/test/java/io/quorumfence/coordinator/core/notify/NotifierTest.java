@@ -163,6 +163,52 @@ class NotifierTest {
     }
 
     @Test
+    void aCoordinatorThatSeesOtherwisePausesOrRestartsRepeatsNothing() {
+        world.nodes.get(4).missesAlerts = true;
+        world.nodes.get(2).kill();
+        world.raise(AlertCode.TWO_WRITERS, null);
+        world.receiversDown.add(NotifierWorld.PAGER);
+        world.pass(4);
+        world.receiversDown.clear();
+        other.pause(60);
+        world.pass(5);
+        world.nodes.get(2).side = 1;
+        world.nodes.get(2).start();
+        world.pass(8);
+        world.nodes.get(2).side = 0;
+        world.pass(100);
+        assertThat(pages()).containsExactly("two-writers");
+    }
+
+    @Test
+    void theEndIsToldEvenIfTheSenderDiesAsItSendsTheBeginning() {
+        world.raise(AlertCode.TWO_WRITERS, null);
+        for (int second = 0; second < 10 && pages().isEmpty(); second++) {
+            world.pass(1);
+        }
+        sender.kill();
+        world.alerts.clear();
+        world.pass(60);
+        assertThat(pages()).startsWith("two-writers").endsWith("two-writers is over");
+    }
+
+    @Test
+    void aSenderThatReturnsDoesNotAnnounceAFailureAfterItsOutcome() {
+        sender.isFirewalled = true;
+        sender.side = 1;
+        other.fail(false);
+        world.pass(4);
+        other.fence(VmState.RUNNING);
+        world.pass(2);
+        sender.kill();
+        world.pass(60);
+        sender.side = 0;
+        sender.start();
+        world.pass(60);
+        assertThat(pages()).containsExactly("h3 failed, 1 VM is running again");
+    }
+
+    @Test
     void aNameCannotBeginALine() {
         world.alerts.add(new Alert("two-writers", "db\r\nBcc: x\u2028\u202ey", "", null, List.of(), List.of()));
         world.pass(5);

@@ -54,6 +54,7 @@ final class NotifierWorld {
 
         boolean isBlind;
         boolean isFirewalled;
+        boolean missesAlerts;
         long skewMs;
 
         @Nullable
@@ -81,6 +82,14 @@ final class NotifierWorld {
             versions.clear();
             inFlight.clear();
             lagS = random.nextInt(2);
+        }
+
+        /** Stops the process for that long, as a host that swaps does. */
+        void pause(int seconds) {
+            Notifier paused = notifier;
+            notifier = null;
+            pass(seconds);
+            notifier = paused;
         }
 
         void kill() {
@@ -143,6 +152,9 @@ final class NotifierWorld {
             inFlight.forEach((send, ok) -> own.sent(send, new Notifier.Result(ok, ok ? "" : "refused"), wallMs()));
             inFlight.clear();
             CellReport all = pictures.get(Math.max(0, pictures.size() - 1 - lagS));
+            if (missesAlerts) {
+                all = new CellReport(all.incidents(), all.hosts(), all.answering(), all.vms(), List.of());
+            }
             CellReport seen =
                     isBlind ? new CellReport(all.incidents(), all.hosts(), Set.of(host), List.of(), List.of()) : all;
             for (Notifier.Send send : own.step(seen, wallMs(), TimeUnit.SECONDS.toNanos(nowS))) {
