@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What an operator receives from a packaged cell, whose hosts each run a coordinator. */
@@ -40,6 +41,8 @@ class NotificationsTest {
                     .containsExactly(
                             "cell1 CRITICAL: kvm1 failed with 1 VM",
                             "cell1 RECOVERED: kvm1 failed, 1 VM is running again",
+                            "cell1 RESOLVED: kvm1 is back",
+                            "cell1 INFO: kvm1 was shut down",
                             "cell1 RESOLVED: kvm1 is back",
                             "cell1 INFO: kvm2 was shut down",
                             "cell1 RESOLVED: kvm2 is back");
@@ -87,9 +90,14 @@ class NotificationsTest {
     private static void doPlannedWork(SystemdCell cell) {
         cell.host(3).run("systemctl restart quorumfence-agent; qf-agent cell await");
         cell.awaitHealthy();
-        cell.host(2).reboot();
-        cell.awaitHealthy();
-        cell.host(3).await("grep -q 'kvm2 is back' /shared/receivers/chat.jsonl");
+        // kvm1 is empty. The VMs of kvm2 can neither migrate nor shut down, so it cannot record its end.
+        for (SystemdHost host : List.of(cell.host(1), cell.host(2))) {
+            host.shutDown();
+            cell.host(3).await("grep -q '" + host.name() + " was shut down' /shared/receivers/chat.jsonl");
+            host.powerOn();
+            cell.host(3).await("tail -n 1 /shared/receivers/chat.jsonl | grep -q RESOLVED");
+            cell.awaitHealthy();
+        }
     }
 
     /** Without what differs from run to run. */

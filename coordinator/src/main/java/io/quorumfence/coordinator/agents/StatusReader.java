@@ -97,7 +97,8 @@ public final class StatusReader {
                         status.imageLockMs()),
                 status.record() == null ? null : record(status.record(), lists),
                 cluster(status.cluster()),
-                status.alerts().stream().map(StatusReader::alert).toList());
+                status.alerts().stream().map(StatusReader::alert).toList(),
+                Boolean.TRUE.equals(status.shuttingDown()));
     }
 
     private static RecordView record(RecordMessage record, KnownParts.Lists lists) {

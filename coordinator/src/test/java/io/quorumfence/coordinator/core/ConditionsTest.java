@@ -90,6 +90,16 @@ class ConditionsTest {
     }
 
     @Test
+    void aShutdownThatTheAgentAnnouncedIsPlannedAlthoughTheHostMustBeFenced() {
+        bench.h1.shuttingDown = true;
+        picture();
+        bench.suspectedByAll(5_000);
+        Incident incident = picture().status().incidents().get(0);
+        assertThat(incident.planned()).isTrue();
+        assertThat(incident.headline()).startsWith("h1 was shut down");
+    }
+
+    @Test
     void anIncidentEndsWhenItsHostIsBack() {
         bench.suspectedByAll(5_000);
         assertThat(picture().status().incidents()).hasSize(1);

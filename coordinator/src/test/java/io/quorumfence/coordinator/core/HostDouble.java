@@ -28,6 +28,7 @@ final class HostDouble {
     long counter = 1;
     UUID bootId;
     AgentPhase phase = AgentPhase.JOINED;
+    boolean shuttingDown;
     boolean leaseLive = true;
     long leaseLeftMs = 5_000;
     boolean latched;
@@ -74,7 +75,8 @@ final class HostDouble {
                         vmsComplete),
                 record,
                 new AgentStatus.Cluster(3, "joined"),
-                alerts);
+                alerts,
+                shuttingDown);
     }
 
     /** Sees the other host beat and acknowledge a moment ago, and its list of VMs complete. */

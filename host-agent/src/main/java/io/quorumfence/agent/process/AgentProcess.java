@@ -104,6 +104,7 @@ public final class AgentProcess {
     private @Nullable AgentLoop loop;
     private @Nullable StorageLanes storages;
     private @Nullable StandInPort standIn;
+    private volatile boolean isShuttingDown;
     private volatile WatchdogReported told = WatchdogReported.NOTHING;
 
     /**
@@ -172,7 +173,7 @@ public final class AgentProcess {
                 .watchHealth(
                         RecoveryWiring.health(config, callers.disks().agent().trouble(), agent));
         CertificateWatch.start(config.security(), cell.host(), inbox);
-        LastLines.after(() -> OrderlyEnd.leave(config, agent, callers.recovery()));
+        LastLines.after(() -> OrderlyEnd.leave(config, agent, callers.recovery(), () -> isShuttingDown = true));
         if (cell.reaction().standIn()) {
             port.watch(natives.resolve("qf-stand-in"), inbox);
         }
@@ -409,7 +410,8 @@ public final class AgentProcess {
                                 local.clusterStatus(),
                                 ofCore -> ledger.withAges(alerts.with(ofCore)),
                                 clock.nowNs())
-                        .withImageLock(locks.keptMs()))),
+                        .withImageLock(locks.keptMs())
+                        .withShutdown(isShuttingDown))),
                 meters::scrape,
                 Map.of(
                         "/v1/hook",

@@ -25,11 +25,14 @@ final class OrderlyEnd {
     /**
      * If the host is being shut down, its peers learn that it has ended, and neither claim it nor count on it. After
      * any other end the stand-in takes over, as after a crash.
+     *
+     * @param announce tells the coordinators, because a host that still has a VM cannot record its end
      */
-    static void leave(AgentConfig config, AgentLoop agent, RecoveryAgent recovery) {
+    static void leave(AgentConfig config, AgentLoop agent, RecoveryAgent recovery, Runnable announce) {
         if (!config.run().resolve(GOING_DOWN).toFile().delete()) {
             return;
         }
+        announce.run();
         try {
             // Once the host has left, a VM whose save is not known would be booted elsewhere.
             recovery.awaitPublished(PUBLISH_MS);

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param counter the incarnation counter, 0 before the agent has one
  * @param record the newest cell record that the agent has read
  * @param imageLockMs how long a storage would keep the image locks of this host's VMs after its death
+ * @param shuttingDown true in the last seconds of a shutdown or reboot. It is for operators, and proves nothing
  */
 public record StatusMessage(
         int v,
@@ -43,8 +44,57 @@ public record StatusMessage(
         @Nullable RecordMessage record,
         List<Alert> alerts,
         @JsonInclude(NON_NULL) @Nullable Cluster cluster,
-        @JsonInclude(NON_NULL) @Nullable Long imageLockMs) {
+        @JsonInclude(NON_NULL) @Nullable Long imageLockMs,
+        @JsonInclude(NON_NULL) @Nullable Boolean shuttingDown) {
     public static final int VERSION = 1;
+
+    /** Of a host that is not shutting down. */
+    public StatusMessage(
+            int v,
+            String cell,
+            String host,
+            @Nullable Integer index,
+            long counter,
+            UUID bootId,
+            String phase,
+            @Nullable Long nowNs,
+            Lease lease,
+            @Nullable Terms terms,
+            @Nullable String arming,
+            Keeper keeper,
+            @Nullable SelfFence selfFence,
+            List<Storage> storages,
+            List<Host> hosts,
+            List<Vm> vms,
+            boolean vmsComplete,
+            @Nullable RecordMessage record,
+            List<Alert> alerts,
+            @Nullable Cluster cluster,
+            @Nullable Long imageLockMs) {
+        this(
+                v,
+                cell,
+                host,
+                index,
+                counter,
+                bootId,
+                phase,
+                nowNs,
+                lease,
+                terms,
+                arming,
+                keeper,
+                selfFence,
+                storages,
+                hosts,
+                vms,
+                vmsComplete,
+                record,
+                alerts,
+                cluster,
+                imageLockMs,
+                null);
+    }
 
     /** Without image locks. */
     public StatusMessage(
@@ -114,7 +164,34 @@ public record StatusMessage(
                 record,
                 alerts,
                 cluster,
-                keptMs);
+                keptMs,
+                shuttingDown);
+    }
+
+    public StatusMessage withShutdown(boolean hasBegun) {
+        return new StatusMessage(
+                v,
+                cell,
+                host,
+                index,
+                counter,
+                bootId,
+                phase,
+                nowNs,
+                lease,
+                terms,
+                arming,
+                keeper,
+                selfFence,
+                storages,
+                hosts,
+                vms,
+                vmsComplete,
+                record,
+                alerts,
+                cluster,
+                imageLockMs,
+                hasBegun ? true : null);
     }
 
     /** The hosts other than the reporting one. */

@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.core.AgentTrack;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.status.AgentPhase;
+import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.VmCondition;
@@ -46,9 +47,12 @@ final class Failures {
 
     private final Map<HostId, Failure> open = new LinkedHashMap<>();
     private final Map<HostId, AgentReport.Answered> lastWell = new HashMap<>();
+    /** The latest incarnation of each host whose agent said that the host is shutting down. */
+    private final Map<HostId, Long> announced = new HashMap<>();
 
     void open(CellView view, Predicate<HostId> isDrained) {
         for (HostAssessment host : view.assessments()) {
+            host.own().filter(AgentStatus::shuttingDown).ifPresent(own -> announced.put(host.host(), own.counter()));
             if (hasFailed(host)) {
                 Failure known = open.get(host.host());
                 if (known == null || lastWell.containsKey(host.host())) {
@@ -94,7 +98,13 @@ final class Failures {
                 .flatMap(record -> record.host(host.host()))
                 .map(RecordView.RecordHost::counter)
                 .orElse(0L);
-        return new Failure(host.host(), incarnation, atNs, vms, wasEmptied, false);
+        return new Failure(
+                host.host(),
+                incarnation,
+                atNs,
+                vms,
+                wasEmptied,
+                announced.getOrDefault(host.host(), -1L) == incarnation);
     }
 
     /** Adds the VMs that only recovery knows of, and ends the incidents of hosts that are back. */

@@ -90,9 +90,9 @@ final class Headlines {
         String ended = (wasShutDown ? " was shut down" : " failed") + ago;
         return host.host()
                 + switch (host.state()) {
-                    case SUSPECTED, FENCING -> " failed" + ago + ".";
-                    case LEASE_LOST -> " lost its lease" + ago + " and is fencing itself.";
-                    case FENCED -> " failed" + ago + " and is fenced.";
+                    case SUSPECTED, FENCING -> ended + ".";
+                    case LEASE_LOST -> wasShutDown ? ended + "." : " lost its lease" + ago + " and is fencing itself.";
+                    case FENCED -> ended + " and is fenced.";
                     case SHUT_DOWN -> " was shut down" + ago + ".";
                     case JOINING -> ended + " and is rejoining.";
                     case UNREACHABLE -> ended + ".";

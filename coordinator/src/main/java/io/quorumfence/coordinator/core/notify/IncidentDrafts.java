@@ -28,7 +28,7 @@ final class IncidentDrafts {
     static final String SHUT_DOWN = "host-shut-down";
 
     private static final Duration BRIEF = Duration.ofSeconds(2);
-    /** A host that shuts down gives up its lease some storage writes before the record says why. */
+    /** At a shutdown, an older agent gives up its lease some storage writes before the record says why. */
     private static final Duration MAY_BE_SHUTDOWN = Duration.ofSeconds(20);
 
     /** By topic, when this coordinator last saw a VM on its way. */

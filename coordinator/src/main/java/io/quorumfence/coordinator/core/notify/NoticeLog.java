@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -79,11 +78,15 @@ final class NoticeLog {
         List<Notice> counted = all.stream()
                 .filter(notice -> !addressees(notice).isEmpty() || notice.equals(last(all)))
                 .toList();
-        Set<String> followed =
-                counted.stream().flatMap(notice -> notice.follows().stream()).collect(Collectors.toSet());
         return counted.stream()
-                .filter(notice -> !followed.contains(notice.id()))
+                .filter(notice -> counted.stream().noneMatch(later -> replaces(later, notice)))
                 .toList();
+    }
+
+    /** A message that one coordinator had withdrawn may have been delivered by another, and then needs an end too. */
+    private static boolean replaces(Notice later, Notice notice) {
+        return later.follows().contains(notice.id())
+                && (later.content().phase() != Phase.OVER || addressees(later).containsAll(notice.delivered()));
     }
 
     /** Returns the id. The end of a topic goes only to the receivers that know of the topic. */

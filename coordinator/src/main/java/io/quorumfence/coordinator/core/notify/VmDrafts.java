@@ -38,9 +38,8 @@ final class VmDrafts {
         Optional<Notice> told = now.log().open(DOWN);
         List<String> known = told.map(notice -> notice.content().vms()).orElse(List.of());
         List<VmCondition> vms = now.cell().vms().stream()
-                .filter(vm -> known.contains(vm.vm())
-                        ? !runs(vm)
-                        : (isDown(vm) || vm.state() == VmState.RESTARTING) && !elsewhere.contains(vm.vm()))
+                .filter(vm ->
+                        known.contains(vm.vm()) ? !runs(vm) : isMissed(vm, now.cell()) && !elsewhere.contains(vm.vm()))
                 .filter(vm -> !CellConditions.isLeftAlone(vm))
                 .toList();
         if (vms.isEmpty()) {
@@ -58,6 +57,13 @@ final class VmDrafts {
                 DOWN,
                 new Content(Phase.BEGUN, now.sinceMs(DOWN), List.of(), ids(named), areDown(named), reasons(named)),
                 isUrgent ? STAYS_DOWN : OVERDUE));
+    }
+
+    /** A host that was shut down may have to be fenced first, and that can fail. Only a hold is meant to wait. */
+    private static boolean isMissed(VmCondition vm, CellReport cell) {
+        return isDown(vm)
+                || vm.state() == VmState.RESTARTING
+                || (!runs(vm) && cell.hasIncident(vm.host()) && !cell.isOnHold());
     }
 
     static boolean runs(VmCondition vm) {
@@ -112,7 +118,7 @@ final class VmDrafts {
     static List<String> reasons(List<VmCondition> vms) {
         Map<List<String>, List<String>> names = new LinkedHashMap<>();
         for (VmCondition vm : vms) {
-            String step = vm.nextStep().isEmpty() && vm.state() != VmState.WAITING ? "Run qf status." : vm.nextStep();
+            String step = vm.nextStep().isEmpty() ? "Run qf status." : vm.nextStep();
             String waits =
                     vm.state() == VmState.WAITING ? "The restart waits for fencing." : "The restart has not finished.";
             names.computeIfAbsent(List.of(vm.reason().isEmpty() ? waits : vm.reason(), step), key -> new ArrayList<>())

@@ -31,11 +31,33 @@ public record AgentStatus(
         OwnVms own,
         @Nullable RecordView record,
         Cluster cluster,
-        List<Alert> alerts) {
+        List<Alert> alerts,
+        boolean shuttingDown) {
     public AgentStatus {
         storages = List.copyOf(storages);
         hosts = List.copyOf(hosts);
         alerts = List.copyOf(alerts);
+    }
+
+    /** Of a host that is not shutting down. */
+    public AgentStatus(
+            CellId cell,
+            HostId host,
+            long counter,
+            UUID bootId,
+            AgentPhase phase,
+            Lease lease,
+            @Nullable HostTerms terms,
+            Keeper keeper,
+            List<StorageLane> storages,
+            List<HostView> hosts,
+            OwnVms own,
+            @Nullable RecordView record,
+            Cluster cluster,
+            List<Alert> alerts) {
+        this(
+                cell, host, counter, bootId, phase, lease, terms, keeper, storages, hosts, own, record, cluster, alerts,
+                false);
     }
 
     /** What this agent sees of another host. */

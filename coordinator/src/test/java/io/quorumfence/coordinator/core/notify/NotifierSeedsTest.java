@@ -104,6 +104,20 @@ class NotifierSeedsTest {
         });
     }
 
+    @Test
+    void theEndIsToldEvenIfTheSenderDiesAsItSendsTheBeginning() {
+        forEachSeed((world, random) -> {
+            world.raise(AlertCode.TWO_WRITERS, null);
+            for (int second = 0; second < 10 && world.titles(PAGER).isEmpty(); second++) {
+                world.pass(1);
+            }
+            world.nodes.get(0).kill();
+            world.alerts.clear();
+            world.pass(60);
+            assertThat(world.titles(PAGER)).startsWith("two-writers").endsWith("two-writers is over");
+        });
+    }
+
     private static void disturb(NotifierWorld world, Random random) {
         NotifierWorld.Node node = world.nodes.get(random.nextInt(NotifierWorld.SIZE));
         switch (random.nextInt(8)) {

@@ -75,6 +75,33 @@ class NotifierTest {
     }
 
     @Test
+    void aShutdownPagesIfItsVmsKeepWaitingForFencing() {
+        other.fail(true);
+        other.state = HostState.SUSPECTED;
+        other.vm(VmState.WAITING, other.host);
+        world.pass(100);
+        assertThat(pages()).isEmpty();
+        world.pass(100);
+        assertThat(pages()).containsExactly("vm-h3 is down");
+    }
+
+    @Test
+    void coordinatorsThatToldDifferentThingsApartEndWithTheTruth() {
+        other.side = 1;
+        world.raise(AlertCode.TWO_WRITERS, null);
+        other.missesAlerts = true;
+        world.pass(20);
+        world.alerts.clear();
+        world.pass(60);
+        world.nodes.forEach(node -> node.missesAlerts = !node.equals(other));
+        world.raise(AlertCode.TWO_WRITERS, other.host);
+        world.pass(10);
+        other.side = 0;
+        world.pass(60);
+        assertThat(pages()).hasSize(4).endsWith("two-writers on h3", "two-writers is over on h3");
+    }
+
+    @Test
     void aVmWhoseStartsKeepFailingIsReported() {
         for (int i = 0; i < 60; i++) {
             other.vm(i % 2 == 0 ? VmState.DOWN : VmState.RESTARTING, other.host);
@@ -178,18 +205,6 @@ class NotifierTest {
         world.nodes.get(2).side = 0;
         world.pass(100);
         assertThat(pages()).containsExactly("two-writers");
-    }
-
-    @Test
-    void theEndIsToldEvenIfTheSenderDiesAsItSendsTheBeginning() {
-        world.raise(AlertCode.TWO_WRITERS, null);
-        for (int second = 0; second < 10 && pages().isEmpty(); second++) {
-            world.pass(1);
-        }
-        sender.kill();
-        world.alerts.clear();
-        world.pass(60);
-        assertThat(pages()).startsWith("two-writers").endsWith("two-writers is over");
     }
 
     @Test
