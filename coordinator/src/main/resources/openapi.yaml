@@ -2015,6 +2015,7 @@ components:
             lines: {type: array, items: {type: string}}
         pending: {type: array, items: {type: string}, description: "The receivers that have yet to accept it"}
         delivered: {type: array, items: {type: string}}
+        late: {type: array, items: {type: string}, description: "Receivers that got it although a coordinator dropped it"}
     TestResults:
       type: object
       required: [results]

@@ -119,6 +119,7 @@ public final class NotificationLoop {
                 new Topic(MessageFormats.TEST, "", receiver.least().word()),
                 new Content(Phase.BEGUN, wallMs, List.of(), List.of(), "a test from " + coordinator, List.of(text)),
                 List.of(),
+                List.of(),
                 List.of());
     }
 

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.view;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One message to the receivers, and how far it has got.
@@ -9,6 +10,7 @@ import java.util.List;
  * @param number its place among the messages of its topic, from 1
  * @param follows the ids of the messages that it brings up to date
  * @param pending the receivers that have yet to accept it
+ * @param late the receivers that got it from one coordinator, although another had dropped it as outdated
  */
 public record Notice(
         String id,
@@ -18,15 +20,28 @@ public record Notice(
         Topic topic,
         Content content,
         List<String> pending,
-        List<String> delivered) {
+        List<String> delivered,
+        List<String> late) {
     public Notice {
         follows = List.copyOf(follows);
         pending = pending.stream().distinct().sorted().toList();
+        late = late.stream().distinct().sorted().toList();
         delivered = delivered.stream().distinct().sorted().toList();
     }
 
-    public Notice with(List<String> nowPending, List<String> nowDelivered) {
-        return new Notice(id, number, follows, atMs, topic, content, nowPending, nowDelivered);
+    public Notice with(List<String> nowPending, List<String> nowDelivered, List<String> nowLate) {
+        return new Notice(id, number, follows, atMs, topic, content, nowPending, nowDelivered, nowLate);
+    }
+
+    public Notice pendingFor(List<String> receivers) {
+        return with(receivers, delivered, late);
+    }
+
+    public Notice acceptedBy(String receiver) {
+        return with(
+                pending.stream().filter(name -> !name.equals(receiver)).toList(),
+                Stream.concat(delivered.stream(), Stream.of(receiver)).toList(),
+                late);
     }
 
     /**

@@ -92,6 +92,7 @@ class DeliveryTest {
                 new Topic("x", "", "critical"),
                 new Content(Phase.BEGUN, 0, List.of(), List.of(), text, List.of(text, ".", "end")),
                 List.of(),
+                List.of(),
                 List.of());
         return Waits.on(delivery.send(receiver, List.of(notice)));
     }

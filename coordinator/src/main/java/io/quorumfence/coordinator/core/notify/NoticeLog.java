@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -78,21 +79,22 @@ final class NoticeLog {
         List<Notice> counted = all.stream()
                 .filter(notice -> !addressees(notice).isEmpty() || notice.equals(last(all)))
                 .toList();
+        Set<String> followed =
+                counted.stream().flatMap(notice -> notice.follows().stream()).collect(Collectors.toSet());
         return counted.stream()
-                .filter(notice -> counted.stream().noneMatch(later -> replaces(later, notice)))
+                .filter(notice -> !followed.contains(reference(notice)))
                 .toList();
     }
 
-    /** A message that one coordinator had withdrawn may have been delivered by another, and then needs an end too. */
-    private static boolean replaces(Notice later, Notice notice) {
-        return later.follows().contains(notice.id())
-                && (later.content().phase() != Phase.OVER || addressees(later).containsAll(notice.delivered()));
+    /** A late message may be the last that a receiver got, so it needs a new message to follow it. */
+    private static String reference(Notice notice) {
+        return notice.id() + (notice.late().isEmpty() ? "" : notice.late());
     }
 
     /** Returns the id. The end of a topic goes only to the receivers that know of the topic. */
     String append(Draft draft, List<String> receivers, long wallMs) {
         List<Notice> ends = ends(draft.topic());
-        List<String> follows = ends.stream().map(Notice::id).sorted().toList();
+        List<String> follows = ends.stream().map(NoticeLog::reference).sorted().toList();
         int number = ends.isEmpty() ? 1 : last(ends).number() + 1;
         String digest = UUID.nameUUIDFromBytes((follows + draft.content().facts()).getBytes(StandardCharsets.UTF_8))
                 .toString();
@@ -106,6 +108,7 @@ final class NoticeLog {
                 draft.content().phase() == Phase.OVER
                         ? ends.stream().flatMap(end -> addressees(end).stream()).toList()
                         : receivers,
+                List.of(),
                 List.of());
         // Merging a topic also drops its old messages.
         merge(Stream.concat(latest().stream(), Stream.of(notice)).toList(), wallMs);
@@ -142,11 +145,15 @@ final class NoticeLog {
     }
 
     private static Notice both(Notice one, Notice other) {
+        List<String> delivered = Stream.concat(one.delivered().stream(), other.delivered().stream())
+                .toList();
+        List<String> late = delivered.stream()
+                .filter(receiver -> Stream.of(one, other)
+                        .anyMatch(copy -> copy.late().contains(receiver)
+                                || !addressees(copy).contains(receiver)))
+                .toList();
         return (one.atMs() <= other.atMs() ? one : other)
-                .with(
-                        one.pending().stream().filter(other.pending()::contains).toList(),
-                        Stream.concat(one.delivered().stream(), other.delivered().stream())
-                                .toList());
+                .with(one.pending().stream().filter(other.pending()::contains).toList(), delivered, late);
     }
 
     /** A coordinator that returns must not announce a failure whose outcome the receiver already has. */
@@ -155,7 +162,7 @@ final class NoticeLog {
         all.stream()
                 .filter(later -> ORDER.compare(later, notice) > 0)
                 .forEach(later -> pending.removeAll(later.delivered()));
-        return notice.with(pending, notice.delivered());
+        return notice.pendingFor(pending);
     }
 
     private static boolean isKept(Notice notice, Notice last, long wallMs) {

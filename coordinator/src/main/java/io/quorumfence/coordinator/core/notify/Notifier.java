@@ -135,7 +135,7 @@ public final class Notifier {
                         .filter(state -> !state.trouble().isEmpty())
                         .isEmpty())
                 .toList();
-        return isRefuted ? notice.with(mayHaveIt, notice.delivered()) : notice;
+        return isRefuted ? notice.pendingFor(mayHaveIt) : notice;
     }
 
     /** Call it about once a second. */
@@ -233,11 +233,7 @@ public final class Notifier {
         if (result.accepted() && send.isRefresh()) {
             refreshedNs.put(receiver, awakeNs);
         } else if (result.accepted()) {
-            Notice notice = send.notices().get(0);
-            List<String> rest = notice.pending().stream()
-                    .filter(name -> !name.equals(receiver))
-                    .toList();
-            log.merge(List.of(notice.with(rest, List.of(receiver))), wallMs);
+            log.merge(List.of(send.notices().get(0).acceptedBy(receiver)), wallMs);
         }
     }
 

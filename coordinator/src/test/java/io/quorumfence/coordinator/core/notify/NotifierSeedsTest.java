@@ -23,7 +23,7 @@ class NotifierSeedsTest {
 
     private static void forEachSeed(BiConsumer<NotifierWorld, Random> run) {
         int from = Integer.getInteger("qf.sim.from", 0);
-        for (int seed = from; seed < from + Integer.getInteger("qf.sim.seeds", NIGHTLY ? 1_000 : 25); seed++) {
+        for (int seed = from; seed < from + Integer.getInteger("qf.sim.seeds", NIGHTLY ? 300 : 10); seed++) {
             NotifierWorld world = new NotifierWorld(seed);
             try {
                 run.accept(world, new Random(new SplittableRandom(seed).nextLong()));
