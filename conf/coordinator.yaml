@@ -38,7 +38,7 @@ cells:
     # Optional: ca (PEM; default Java's authorities), and dryRun: true, which records the calls without making them.
     # Who is told of failures and alerts (docs/notifications.md). None by default. Give all coordinators of a cell the
     # same list, as qf cell apply does. The files are read for each message, as the user quorumfence.
-    # receivers:
+    # receivers:                 # each has a name and a type: mail, chat or alertmanager
     #   - name: ops
     #     type: mail
     #     severity: warning      # the least that it gets. info adds planned work. critical leaves out lost redundancy

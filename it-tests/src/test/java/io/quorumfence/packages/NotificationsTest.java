@@ -36,8 +36,13 @@ class NotificationsTest {
             loseTheSender(cell, receivers);
             doPlannedWork(cell);
 
+            List<String> chat = receivers.chatHeadlines();
+            // A host may boot before it is missed, so this one need not show in the chat.
+            cell.host(2).reboot();
+            cell.awaitHealthy();
+
             assertThat(steady(String.join("", receivers.mails()))).isEqualTo(MAILS);
-            assertThat(receivers.chatHeadlines())
+            assertThat(chat)
                     .containsExactly(
                             "cell1 CRITICAL: kvm1 failed with 1 VM",
                             "cell1 RECOVERED: kvm1 failed, 1 VM is running again",
