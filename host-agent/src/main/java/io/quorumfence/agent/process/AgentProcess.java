@@ -177,9 +177,13 @@ public final class AgentProcess {
         if (cell.reaction().standIn()) {
             port.watch(natives.resolve("qf-stand-in"), inbox);
         }
+        startAlerts(ledger, journal);
+        tellStart();
+    }
+
+    private void startAlerts(AlertLedger ledger, JournalLog journal) {
         alerts.register(journal::alerts);
         ledger.start();
-        tellStart();
     }
 
     /** The core's are those of its last step: after a pause, the clock alone would make every storage look silent. */
