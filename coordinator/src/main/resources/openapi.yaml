@@ -1898,6 +1898,9 @@ components:
         leaseRenewedBy: {type: [string, "null"]}
         vms: {type: [array, "null"], items: {$ref: "#/components/schemas/ListedVm"}}
         vmsComplete: {type: [boolean, "null"]}
+        version:
+          type: string
+          description: "The release of its agent, or `before 0.4`. Absent while the agent does not answer"
         lastVmNames:
           type: [object, "null"]
           additionalProperties: {type: string}

@@ -98,7 +98,8 @@ public final class StatusReader {
                 status.record() == null ? null : record(status.record(), lists),
                 cluster(status.cluster()),
                 status.alerts().stream().map(StatusReader::alert).toList(),
-                Boolean.TRUE.equals(status.shuttingDown()));
+                Boolean.TRUE.equals(status.shuttingDown()),
+                status.version());
     }
 
     private static RecordView record(RecordMessage record, KnownParts.Lists lists) {

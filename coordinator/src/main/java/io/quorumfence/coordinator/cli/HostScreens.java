@@ -52,8 +52,8 @@ final class HostScreens {
     }
 
     static List<String> table(List<Host> hosts) {
-        Table table =
-                new Table().row("HOST", "STATE", "VMS", "LEASE", "SEEN ON STORAGE", "SEEN ON NETWORK", "SELF-FENCING");
+        Table table = new Table()
+                .row("HOST", "STATE", "VMS", "LEASE", "SEEN ON STORAGE", "SEEN ON NETWORK", "SELF-FENCING", "VERSION");
         for (Host host : hosts) {
             table.row(
                     host.host(),
@@ -64,7 +64,8 @@ final class HostScreens {
                             : Text.span(host.leaseRemainingMs()),
                     youngest(host, Host.Sighting::storageAgeMs),
                     youngest(host, Host.Sighting::networkAgeMs),
-                    selfFencing(host));
+                    selfFencing(host),
+                    Objects.requireNonNullElse(host.version(), "-"));
         }
         return table.lines();
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param agent answers, silent, unreadable or untried
  * @param lastVmNames of a silent host: the names of its VMs by UUID
  * @param condition null from a coordinator of an earlier release
+ * @param version the release of its agent, or "before 0.4"
  */
 public record Host(
         String host,
@@ -32,7 +33,46 @@ public record Host(
         @Nullable Map<String, String> lastVmNames,
         @Nullable Cluster cluster,
         List<Sighting> seenBy,
-        @Nullable HostCondition condition) {
+        @Nullable HostCondition condition,
+        @JsonInclude(NON_NULL) @Nullable String version) {
+
+    /** Without a version. */
+    public Host(
+            String host,
+            String state,
+            String agent,
+            @Nullable String agentDetail,
+            @Nullable Long agentAgeMs,
+            @Nullable String phase,
+            @Nullable Long counter,
+            @Nullable Boolean leaseLive,
+            @Nullable Long leaseRemainingMs,
+            @Nullable String leaseRenewedBy,
+            @Nullable List<ListedVm> vms,
+            @Nullable Boolean vmsComplete,
+            @Nullable Map<String, String> lastVmNames,
+            @Nullable Cluster cluster,
+            List<Sighting> seenBy,
+            @Nullable HostCondition condition) {
+        this(
+                host,
+                state,
+                agent,
+                agentDetail,
+                agentAgeMs,
+                phase,
+                counter,
+                leaseLive,
+                leaseRemainingMs,
+                leaseRenewedBy,
+                vms,
+                vmsComplete,
+                lastVmNames,
+                cluster,
+                seenBy,
+                condition,
+                null);
+    }
 
     /** Its own list of VMs, unless that is from just before it failed. */
     public Optional<List<ListedVm>> presentVms() {

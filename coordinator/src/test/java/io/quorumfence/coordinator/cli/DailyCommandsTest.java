@@ -115,6 +115,17 @@ class DailyCommandsTest {
         assertThat(qf.out).containsPattern("h1 .* no: unarmed").containsPattern("h2 .* arms with its first VM");
     }
 
+    @Test
+    void theHostTableShowsHowFarAnUpgradeHasCome() {
+        rig.cell
+                .agents()
+                .forEach(agent -> agent.statusEdit =
+                        status -> status.getString("host").equals("h1") ? status.put("version", "0.4.7") : status);
+
+        shows("0.4.7", "hosts");
+        assertThat(qf.out).containsPattern("h1 .* 0.4.7").containsPattern("h2 .* before 0.4");
+    }
+
     private void cluster(String host, List<String> members, List<String> locks) {
         JsonObject cluster = JsonObject.of("state", "joined", "hosts", members, "locksHeld", locks);
         rig.cell.agent(host).statusEdit = status -> status.put("cluster", cluster);

@@ -76,7 +76,8 @@ final class HostDouble {
                 record,
                 new AgentStatus.Cluster(3, "joined"),
                 alerts,
-                shuttingDown);
+                shuttingDown,
+                null);
     }
 
     /** Sees the other host beat and acknowledge a moment ago, and its list of VMs complete. */

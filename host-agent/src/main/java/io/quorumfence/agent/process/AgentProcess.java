@@ -51,6 +51,7 @@ import io.quorumfence.agent.telemetry.WithheldActions;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.config.TakeoverTime;
+import io.quorumfence.model.Version;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.PeerCommand;
@@ -315,9 +316,10 @@ public final class AgentProcess {
 
     private void tellStart() {
         LOG.info(
-                "The agent of {} in cell {} has started: action {}, watchdog {}, {}, {}.",
+                "The agent of {} in cell {} has started: version {}, action {}, watchdog {}, {}, {}.",
                 cell.host(),
                 cell.cell(),
+                Version.NUMBER,
                 cell.wordOf(cell.action()),
                 Phrases.words(cell.watchdog()),
                 Phrases.count(cell.members().size(), "host"),
@@ -415,7 +417,7 @@ public final class AgentProcess {
                                 ofCore -> ledger.withAges(alerts.with(ofCore)),
                                 clock.nowNs())
                         .withImageLock(locks.keptMs())
-                        .withShutdown(isShuttingDown))),
+                        .ofThisProcess(isShuttingDown))),
                 meters::scrape,
                 Map.of(
                         "/v1/hook",

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Version;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertSubject;
 import io.quorumfence.model.message.VmNames;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param record the newest cell record that the agent has read
  * @param imageLockMs how long a storage would keep the image locks of this host's VMs after its death
  * @param shuttingDown true in the last seconds of a shutdown or reboot. It is for operators, and proves nothing
+ * @param version the agent's release; null before 0.4
  */
 public record StatusMessage(
         int v,
@@ -45,7 +47,8 @@ public record StatusMessage(
         List<Alert> alerts,
         @JsonInclude(NON_NULL) @Nullable Cluster cluster,
         @JsonInclude(NON_NULL) @Nullable Long imageLockMs,
-        @JsonInclude(NON_NULL) @Nullable Boolean shuttingDown) {
+        @JsonInclude(NON_NULL) @Nullable Boolean shuttingDown,
+        @JsonInclude(NON_NULL) @Nullable String version) {
     public static final int VERSION = 1;
 
     /** Of a host that is not shutting down. */
@@ -93,6 +96,7 @@ public record StatusMessage(
                 alerts,
                 cluster,
                 imageLockMs,
+                null,
                 null);
     }
 
@@ -165,10 +169,12 @@ public record StatusMessage(
                 alerts,
                 cluster,
                 keptMs,
-                shuttingDown);
+                shuttingDown,
+                version);
     }
 
-    public StatusMessage withShutdown(boolean hasBegun) {
+    /** Adds what the process knows and its core does not: its release, and whether the host is shutting down. */
+    public StatusMessage ofThisProcess(boolean isShuttingDown) {
         return new StatusMessage(
                 v,
                 cell,
@@ -191,7 +197,8 @@ public record StatusMessage(
                 alerts,
                 cluster,
                 imageLockMs,
-                hasBegun ? true : null);
+                isShuttingDown ? true : null,
+                Version.NUMBER);
     }
 
     /** The hosts other than the reporting one. */

@@ -32,7 +32,8 @@ public record AgentStatus(
         @Nullable RecordView record,
         Cluster cluster,
         List<Alert> alerts,
-        boolean shuttingDown) {
+        boolean shuttingDown,
+        @Nullable String version) {
     public AgentStatus {
         storages = List.copyOf(storages);
         hosts = List.copyOf(hosts);
@@ -57,7 +58,7 @@ public record AgentStatus(
             List<Alert> alerts) {
         this(
                 cell, host, counter, bootId, phase, lease, terms, keeper, storages, hosts, own, record, cluster, alerts,
-                false);
+                false, null);
     }
 
     /** What this agent sees of another host. */
