@@ -1,4 +1,4 @@
-/* The two datagrams, as DatagramCodec.java has them (docs/storage-format.md). */
+/* The two datagrams, as DatagramCodec.java has them (docs/internals/storage-format.md). */
 #ifndef QF_STAND_IN_WIRE_H
 #define QF_STAND_IN_WIRE_H
 

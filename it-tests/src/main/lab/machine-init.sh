@@ -16,7 +16,7 @@ if [ $$ = 1 ]; then
     fi
 fi
 
-# One word of the page that agent and keeper share; docs/native.md has the offsets.
+# One word of the page that agent and keeper share; docs/internals/native.md has the offsets.
 word() { od -An -t d8 -j "$1" -N 8 /run/keeper | tr -d ' '; }
 
 # In one write of eight bytes, for the keeper reads while we store.

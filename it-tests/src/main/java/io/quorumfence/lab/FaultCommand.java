@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 /** {@code qf lab fault}: applies one scenario step to a lab that is up. */
 @Command(
         name = "fault",
-        description = "Apply one step of docs/scenarios.md to a lab that is up.",
+        description = "Apply one step of docs/internals/scenarios.md to a lab that is up.",
         footer = {
             "%nExamples:",
             "  qf lab fault power-off h1",

@@ -34,6 +34,7 @@ class ManualLawTest {
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern NAMED_ANCHOR = Pattern.compile("<a id=\"([\\w-]+)\">");
     private static final Pattern PAGE_PATH = Pattern.compile("\\b(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
     private static final Pattern NUMBER = Pattern.compile("(\\d+)");
 
@@ -42,7 +43,7 @@ class ManualLawTest {
 
     @Test
     void linksResolve() {
-        assertThat(links(ROOT.resolve("README.md"))).contains("docs/safety.md");
+        assertThat(links(ROOT.resolve("docs/README.md"))).contains("internals/safety.md");
         assertThat(PAGES.stream()
                         .flatMap(page -> links(page)
                                 .filter(link -> !resolves(page, link))
@@ -60,8 +61,16 @@ class ManualLawTest {
     }
 
     @Test
+    void linksThatReleasesPrintStillResolve() {
+        assertThat(SourceTree.lines(ROOT.resolve("it-tests/src/test/resources/printed-links.txt")))
+                .filteredOn(line -> !line.startsWith("#"))
+                .isNotEmpty()
+                .allMatch(link -> resolves(ROOT.resolve("README.md"), link));
+    }
+
+    @Test
     void citedRulesAreListed() {
-        String page = text(ROOT.resolve("docs/safety.md"));
+        String page = text(ROOT.resolve("docs/internals/safety.md"));
         Stream<String> listed = matches(Pattern.compile("(?m)^(\\d+)\\. "), page.substring(page.indexOf("## Rules")));
         assertThat(cited("[Rr]ules?", "\\d{1,2}[a-z]?\\b")).isNotEmpty().isSubsetOf(listed.toList());
     }
@@ -69,7 +78,7 @@ class ManualLawTest {
     @Test
     void citedDecisionsAreListed() {
         Stream<String> listed = matches(
-                        Pattern.compile("(?m)^\\| ([\\d, ]+) \\|"), text(ROOT.resolve("docs/decisions/README.md")))
+                        Pattern.compile("(?m)^\\| ([\\d, ]+) \\|"), text(ROOT.resolve("docs/internals/decisions/README.md")))
                 .flatMap(cell -> matches(NUMBER, cell));
         assertThat(cited("[Dd]ecisions?", "0\\d{3}\\b")).isNotEmpty().isSubsetOf(listed.toList());
     }
@@ -91,9 +100,10 @@ class ManualLawTest {
         return Files.exists(target) && (parts.length == 1 || anchors(target).anyMatch(parts[1]::equals));
     }
 
-    /** The anchors that GitHub derives from a page's headings. */
+    /** The anchors that GitHub derives from a page's headings, and those that the page names itself. */
     private static Stream<String> anchors(Path page) {
-        return matches(HEADING, prose(page)).map(ManualLawTest::anchor);
+        String prose = prose(page);
+        return Stream.concat(matches(HEADING, prose).map(ManualLawTest::anchor), matches(NAMED_ANCHOR, prose));
     }
 
     static String anchor(String heading) {

@@ -12,7 +12,7 @@ import java.util.Set;
 
 /**
  * One host's view of the cell record: Disk Paxos, one instance per version, one block per host and storage; the proof
- * is in {@code docs/record.md}.
+ * is in {@code docs/internals/record.md}.
  *
  * <p>This class checks what the storages answer, and {@link Proposer} acts on it. A storage counts only while every
  * member's block on it can be verified and the own one is no older than it was written.

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of docs/record.md: so many VMs can be claimed at the same time. */
+/** The table of docs/internals/record.md: so many VMs can be claimed at the same time. */
 class VmClaimCeilingTest {
 
     @ParameterizedTest(name = "{0} hosts, {1} KiB: {2} claims")

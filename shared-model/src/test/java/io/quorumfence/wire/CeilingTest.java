@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The published sizes of docs/storage-format.md; a change of theirs changes what fits. */
+/** The published sizes of docs/internals/storage-format.md; a change of theirs changes what fits. */
 class CeilingTest {
 
     @Test

@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What docs/storage-format.md says of the payloads, in the form in which people read it. */
+/** What docs/internals/storage-format.md says of the payloads, in the form in which people read it. */
 final class FormatPage {
-    private static final Path PAGE = Path.of("..", "docs", "storage-format.md");
+    private static final Path PAGE = Path.of("..", "docs", "internals", "storage-format.md");
     private static final Pattern FIELD = Pattern.compile(" {2}(\\S+(?: \\S+)*) {2,}(\\S+(?: \\S+)*)( {2,}.*)?");
     private static final Pattern CODES = Pattern.compile("\\| ([a-z ]+) \\| (1 .*) \\|");
 

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The shared page as docs/native.md has it; written apart from the agent's own on purpose. */
+/** The shared page as docs/internals/native.md has it; written apart from the agent's own on purpose. */
 final class KeeperPage {
 
     static final int MAGIC = 0;

@@ -3,7 +3,7 @@ package io.quorumfence.lab.scenario;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The language's words. docs/scenarios.md is their description; a test holds the two together. */
+/** The language's words. docs/internals/scenarios.md is their description; a test holds the two together. */
 final class Verbs {
     static final Map<String, Verb> ALL = all();
 

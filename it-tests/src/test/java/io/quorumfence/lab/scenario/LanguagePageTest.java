@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Someone who knows only docs/scenarios.md can write a scenario: the page names every word, and no other. */
+/** Someone who knows only docs/internals/scenarios.md can write a scenario: the page names every word, and no other. */
 class LanguagePageTest {
     private static final Cast CAST = new Cast(List.of("h1"), List.of("s1"), Map.of("v1", "h1"), 1);
 
@@ -64,6 +64,6 @@ class LanguagePageTest {
     }
 
     private static String page() throws IOException {
-        return Files.readString(Checkout.find().home().resolve("docs/scenarios.md"));
+        return Files.readString(Checkout.find().home().resolve("docs/internals/scenarios.md"));
     }
 }

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The file that the agent shares with its stand-in, and the agent's locks on it (docs/native.md). */
+/** The file that the agent shares with its stand-in, and the agent's locks on it (docs/internals/native.md). */
 final class StandInPage {
     static final int PID = 16;
     static final int TICK_NS = 24;

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The agent's side of the stand-in: takes over from it, briefs it and keeps it running (docs/native.md). */
+/** The agent's side of the stand-in: takes over from it, briefs it and keeps it running (docs/internals/native.md). */
 public final class StandInPort {
     private static final Logger LOG = LoggerFactory.getLogger(StandInPort.class);
 
