@@ -1,4 +1,5 @@
-/* qf-freeze: holds back every write of a host whose lease has ended, and lets it go on again. See docs/internals/native.md. */
+/* qf-freeze: holds back every write of a host whose lease has ended, and lets it go on again. See
+ * docs/internals/native.md. */
 #include <errno.h>
 #include <linux/membarrier.h>
 #include <poll.h>

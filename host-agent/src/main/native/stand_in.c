@@ -1,4 +1,5 @@
-/* qf-stand-in: renews this host's lease over the network while its agent is away or stalled (docs/internals/native.md). */
+/* qf-stand-in: renews this host's lease over the network while its agent is away or stalled
+ * (docs/internals/native.md). */
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>

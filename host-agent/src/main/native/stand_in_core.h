@@ -1,5 +1,5 @@
-/* Every decision of the stand-in (docs/internals/safety.md). Pure: no clock, file or socket. The simulator runs this code, and
- * passes the two structures of 64-bit words as arrays. */
+/* Every decision of the stand-in (docs/internals/safety.md). Pure: no clock, file or socket. The simulator runs this
+ * code, and passes the two structures of 64-bit words as arrays. */
 #ifndef QF_STAND_IN_CORE_H
 #define QF_STAND_IN_CORE_H
 

@@ -78,7 +78,8 @@ class ManualLawTest {
     @Test
     void citedDecisionsAreListed() {
         Stream<String> listed = matches(
-                        Pattern.compile("(?m)^\\| ([\\d, ]+) \\|"), text(ROOT.resolve("docs/internals/decisions/README.md")))
+                        Pattern.compile("(?m)^\\| ([\\d, ]+) \\|"),
+                        text(ROOT.resolve("docs/internals/decisions/README.md")))
                 .flatMap(cell -> matches(NUMBER, cell));
         assertThat(cited("[Dd]ecisions?", "0\\d{3}\\b")).isNotEmpty().isSubsetOf(listed.toList());
     }

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The register with blocks of the real encoder and of real sizes; the numbers are those of docs/internals/record.md. */
+/**
+ * The register with blocks of the real encoder and of real sizes; the numbers are those of docs/internals/record.md.
+ */
 class BlockCeilingTest {
     private static final StorageId ONE = new StorageId("s1");
     private static final int SMALL = Layout.BALLOT_BLOCK_MIN;

@@ -38,7 +38,10 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Whoever has docs/internals/storage-format.md and not the code can read a storage: the page and the codecs say the same. */
+/**
+ * Whoever has docs/internals/storage-format.md and not the code can read a storage: the page and the codecs say the
+ * same.
+ */
 class FormatPageTest {
     private static final int SAMPLES = 100;
     private static final HostId A = new HostId("a");

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The other end of a lane's pipes, as docs/internals/native.md has it; written apart from the agent's own on purpose. */
+/**
+ * The other end of a lane's pipes, as docs/internals/native.md has it; written apart from the agent's own on purpose.
+ */
 final class LaneClient {
 
     static final int BLOCK = 4096;

@@ -16,8 +16,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.LongSupplier;
 
 /**
- * The page of words that the agent and the keeper share; see docs/internals/native.md for the layout. Loads and stores are plain
- * memory accesses on any thread. Each word has one writer, but the stand-in also moves the lease's end and the expiry.
+ * The page of words that the agent and the keeper share; see docs/internals/native.md for the layout. Loads and stores
+ * are plain memory accesses on any thread. Each word has one writer, but the stand-in also moves the lease's end and
+ * the expiry.
  */
 final class KeeperPage {
     static final int SIZE = 4096;
