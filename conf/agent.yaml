@@ -84,7 +84,8 @@ selfFence:
   # Too high: they are without their disk that long. Default: 3m.
   # lostAfter: 3m
   # on or off. With off, this host never fences itself, so it is never proven stopped by time; peers still fence it by
-  # other methods. `qf cell disarm` has the same effect at once and needs no quorum. Default: on.
+  # other methods. `qf cell disarm` has the same effect. An armed host stays armed until most hosts and most storages
+  # have the change. Default: on.
   reaction: on
   # While no agent runs, a small stand-in process renews the lease over the network, so the VMs run on. With off, the
   # host loses its VMs once its agent has been away for deadlines.self. Default: on.

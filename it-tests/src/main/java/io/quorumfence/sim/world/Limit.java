@@ -2,7 +2,7 @@ package io.quorumfence.sim.world;
 
 import java.util.Locale;
 
-/** The only reasons for which the oracle excuses a VM that stays down or is stopped. Each is a row of limits.md. */
+/** The only reasons for which the oracle excuses a VM that stays down or is stopped. Each is a row of excuses.md. */
 public enum Limit {
     NO_STORAGE_MAJORITY,
     TOO_FEW_HOSTS,

@@ -17,15 +17,16 @@ class LimitsTest {
 
     @Test
     void eachExcuseIsACompleteRowOfTheManualAndEachRowAnExcuse() throws IOException {
-        List<List<String>> rows = Files.readAllLines(Path.of("../docs/limits.md")).stream()
-                .filter(line -> line.matches("\\|.*\\| `[a-z-]+` \\|"))
+        List<List<String>> rows = Files.readAllLines(Path.of("../docs/internals/excuses.md")).stream()
+                .filter(line -> line.startsWith("| `"))
                 .map(line -> Arrays.stream(line.substring(1).split("\\|"))
                         .map(String::strip)
                         .toList())
                 .toList();
 
-        assertThat(rows).allSatisfy(row -> assertThat(row).hasSize(4).doesNotContain(""));
-        assertThat(rows.stream().map(row -> row.get(3)).distinct())
+        assertThat(rows).allSatisfy(row -> assertThat(row).hasSize(3).doesNotContain(""));
+        assertThat(rows).allSatisfy(row -> assertThat(row.get(2)).contains("](../limits.md#"));
+        assertThat(rows.stream().map(row -> row.get(0)).distinct())
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(Limit.values())
                         .map(limit -> "`" + limit.code() + "`")
                         .toList());
