@@ -79,7 +79,7 @@ final class FailoverStepAttacks {
         long took = stage.record().version() - before;
         long startMs = (stage.cell.time.nowNs() - provenNs) / SimCell.MILLI;
         stage.must(toldMs <= 1_500 + 14 * latencyMs, "I7", "the VM starts " + toldMs + " ms after the proof is read");
-        // A destination that reads before the claimer has published the proof reads once more (docs/limits.md).
+        // A destination that reads before the claimer has published the proof reads once more (excuses.md).
         stage.must(startMs <= 1_500 + 20 * latencyMs, "I7", "the VM starts " + startMs + " ms after the proof");
         stage.must(took <= versions, "I7", "the failover took " + took + " versions of the record");
         cell.mustHaveStarted(1, 15_000);

@@ -205,7 +205,7 @@ public final class StopWatch {
         c.hindrance = storage && slow ? Limit.SLOW_STORAGE_WITHOUT_PEERS : Limit.CUT_OFF;
     }
 
-    /** The conditions under which limits.md lets a host with the action freeze stop its VMs instead. */
+    /** The conditions under which freeze.md lets a host with the action freeze stop its VMs instead. */
     private boolean cannotFreeze(SimHost host, CellRecord record) {
         CellRecord known = host.tmpfs.applied;
         return known == null

@@ -20,7 +20,7 @@ import java.util.Set;
  *
  * <p>A refusal has two moments: the change may have taken effect, been undone by somebody else at once (a permit that
  * is granted and ended in one version), and be judged again on what came of it. Its answer must be true at the second.
- * So has a new claim, which is opened again if it was closed before its claimer learned of it (docs/limits.md).
+ * So has a new claim, which is opened again if it was closed before its claimer learned of it (excuses.md).
  *
  * <p>A read is placed where it first fits: nothing is lost by placing it early.
  */
