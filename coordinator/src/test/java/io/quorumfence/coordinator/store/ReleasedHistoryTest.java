@@ -9,8 +9,26 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReleasedHistoryTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"6c12e481", "9a985148"})
+    void aLaterReleasesDatabaseKeepsTheStoryOfItsFailover(String release, @TempDir Path directory) throws IOException {
+        Released.unpack(release + ".zip", directory);
+
+        SqliteHistory history = SqliteHistory.open(directory.resolve("history.db"), 100, 30_000);
+        try {
+            assertThat(Waits.on(history.events(new EventLog.Filter(null, "h1", null, null, 0, Long.MAX_VALUE), 100)))
+                    .extracting(row -> row.getString("kind"))
+                    .contains("host-down", "suspected", "fenced", "allow", "vm-moved");
+            assertThat(history.sticky()).hasSize(1);
+        } finally {
+            history.close();
+        }
+    }
+
     @Test
     void aReleasedDatabaseKeepsItsVerdictsAndItsPermit(@TempDir Path directory) throws IOException {
         Released.unpack("history.zip", directory);

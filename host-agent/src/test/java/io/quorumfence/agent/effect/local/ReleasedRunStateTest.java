@@ -13,9 +13,31 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReleasedRunStateTest {
     private static final UUID BOOT = UUID.fromString("865d7d20-7b37-4e54-b97a-7f4115be0546");
+
+    @ParameterizedTest
+    @CsvSource({"6c12e481, 268e1a80-cee0-47ab-986f-62b262722af5", "9a985148, fbefcd10-662a-426e-b8de-2a3310e80ea1"})
+    void aLaterReleasesStateKeepsIncarnationPromisesAndRecord(
+            String release, UUID boot, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        Released.unpack(release + ".zip", directory);
+        Path run = directory.resolve("run");
+
+        try (TmpfsState state = TmpfsState.open(run, boot, observation -> {})) {
+            BootFacts facts = state.load(KeeperPage.map(run.resolve("keeper")).read());
+
+            assertThat(facts.notes()).isEmpty();
+            assertThat(facts.life()).contains(new BootFacts.Life(new Incarnation(1, boot), true));
+            assertThat(facts.promisesIntact()).isTrue();
+            assertThat(facts.endPromised()).isTrue();
+            assertThat(state.loadRecord().orElseThrow().claims())
+                    .singleElement()
+                    .matches(claim -> claim.isProven());
+        }
+    }
 
     @Test
     void anUpgradedAgentFindsWhatTheReleasedOneLeft(@TempDir(factory = InMemoryTempDir.class) Path run)
