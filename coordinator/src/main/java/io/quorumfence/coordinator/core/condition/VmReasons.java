@@ -15,6 +15,7 @@ import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
 import java.util.List;
@@ -88,6 +89,7 @@ final class VmReasons {
         }
         return entry(outlook)
                 .flatMap(VmEntry::lastFailure)
+                .filter(failure -> failure.kind() != VmFailure.Kind.MIGRATION)
                 .map(failure -> new Why(
                         RecoveryRefusal.START_FAILED.code(),
                         failure.reason() + " (failed on " + failure.host() + "). Recovery tries again.",

@@ -98,7 +98,7 @@ final class Drains {
     static VmOutlook staying(Pass pass, VmEntry entry, VmOutlook running) {
         return pass.placer.vitals(entry.at().host()).faults(entry).stream()
                 .filter(check -> running.code().isEmpty() && !check.subject().equals(Vitals.AVOID))
-                .map(check -> Restarts.outlook(
+                .map(check -> Restarts.withLastFailure(
                         entry,
                         Phase.RUNNING,
                         RecoveryRefusal.HOST_DEGRADED.code(),
@@ -223,7 +223,7 @@ final class Drains {
                 && endedNs.putIfAbsent(permit.id(), pass.nowNs) == null) {
             pass.commands.add(new RecoveryCommand.EndReservation(permit.destination(), permit.id()));
         }
-        return Restarts.outlook(
+        return Restarts.withLastFailure(
                 entry,
                 Phase.WAITING,
                 RecoveryRefusal.PERMIT_OPEN.code(),

@@ -263,8 +263,17 @@ final class Restarts {
         pass.commands.add(attempt.request);
     }
 
-    /** Adds the latest failure to what the VM waits for. */
+    /** For a restart, about which a migration that failed earlier says nothing. */
     static VmOutlook outlook(VmEntry entry, Phase phase, String code, String detail) {
+        return entry.lastFailure()
+                        .filter(failure -> failure.kind() == VmFailure.Kind.MIGRATION)
+                        .isPresent()
+                ? VmOutlook.of(entry, phase, code, detail)
+                : withLastFailure(entry, phase, code, detail);
+    }
+
+    /** Adds the latest failure to what the VM waits for. */
+    static VmOutlook withLastFailure(VmEntry entry, Phase phase, String code, String detail) {
         return entry.lastFailure()
                 .map(failure -> failure.kind() == VmFailure.Kind.IMAGE_LOCK
                         ? VmOutlook.of(

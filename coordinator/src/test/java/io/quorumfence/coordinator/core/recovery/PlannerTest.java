@@ -151,6 +151,14 @@ class PlannerTest {
     }
 
     @Test
+    void anEarlierFailedMigrationIsNotGivenAsTheReasonOfARestart() {
+        VmEntry vm = rig.vm(H1);
+        rig.fail(vm, H3, Kind.MIGRATION, 1);
+        assertThat(rig.destinations(2)).hasSize(1);
+        assertThat(rig.outlook(vm).detail()).doesNotContain("libvirt's reason");
+    }
+
+    @Test
     void waitsOutAnImageLock() {
         VmEntry vm = rig.vm(H1);
         rig.fail(vm, H3, Kind.IMAGE_LOCK, 20);
