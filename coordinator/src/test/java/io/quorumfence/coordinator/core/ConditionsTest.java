@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.notify.CellReport;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.status.AgentPhase;
 import io.quorumfence.coordinator.core.status.AgentStatus;
@@ -97,6 +98,7 @@ class ConditionsTest {
         Incident incident = picture().status().incidents().get(0);
         assertThat(incident.planned()).isTrue();
         assertThat(incident.headline()).startsWith("h1 was shut down");
+        assertThat(CellReport.of(picture()).shuttingDown()).containsExactly("h1");
     }
 
     @Test

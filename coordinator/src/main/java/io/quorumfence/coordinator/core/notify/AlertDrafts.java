@@ -68,7 +68,7 @@ final class AlertDrafts {
     /** All that a coordinator says while it does not see the cell. */
     static List<Draft> unreachable(String coordinator, Moment now) {
         List<String> silent = now.cell().silent();
-        if (now.cell().isOnHold() || silent.isEmpty()) {
+        if (now.cell().isOnHold() || silent.isEmpty() || now.cell().isPoweredDown()) {
             return List.of();
         }
         List<String> lines = List.of(
@@ -93,6 +93,7 @@ final class AlertDrafts {
             Topic topic = told.topic();
             if (topic.incident().isEmpty()
                     && !topic.equals(VmDrafts.DOWN)
+                    && !topic.equals(RestartDrafts.RESTARTED)
                     && !byCode.containsKey(topic.code())
                     && isKnownOver(told.content().hosts(), now.cell())) {
                 drafts.add(now.over(
@@ -135,7 +136,7 @@ final class AlertDrafts {
         Content content = now.log()
                 .open(topic)
                 .map(Notice::content)
-                .filter(told -> told.vms().containsAll(vms))
+                .filter(told -> Set.copyOf(told.vms()).containsAll(vms))
                 .filter(told -> hosts.stream()
                         .allMatch(host ->
                                 Collections.frequency(hosts, host) <= Collections.frequency(told.hosts(), host)))

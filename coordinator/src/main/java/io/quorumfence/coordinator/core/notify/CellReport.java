@@ -25,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param answering the hosts whose agents have answered lately and know the cell record
  * @param alerts with those that the status shows elsewhere: the hold, and VMs at risk
+ * @param shuttingDown the hosts whose last answer announced a shutdown
  */
 public record CellReport(
         List<Incident> incidents,
         List<HostCondition> hosts,
         Set<String> answering,
         List<VmCondition> vms,
-        List<Alert> alerts) {
+        List<Alert> alerts,
+        Set<String> shuttingDown) {
     public static CellReport of(CellPicture picture) {
         List<Alert> alerts = new ArrayList<>(picture.status().alerts());
         Set<String> answering = new HashSet<>();
@@ -58,12 +60,19 @@ public record CellReport(
                     vm.name() + ": " + Phrases.ended(vm.detail()),
                     List.of(new VmRef(vm.vm(), vm.name()))));
         }
+        Set<String> shuttingDown = new HashSet<>();
+        picture.view().state().agents().forEach((host, track) -> {
+            if (track.lastAnswer() != null && track.lastAnswer().status().shuttingDown()) {
+                shuttingDown.add(host.value());
+            }
+        });
         return new CellReport(
                 picture.status().incidents(),
                 picture.status().hosts(),
                 answering,
                 List.copyOf(picture.vms().values()),
-                alerts);
+                alerts,
+                shuttingDown);
     }
 
     private static Alert alert(AlertCode code, String text, List<VmRef> vms) {
@@ -83,6 +92,11 @@ public record CellReport(
                 .map(HostCondition::host)
                 .filter(host -> !answering.contains(host))
                 .toList();
+    }
+
+    /** When hosts shut down together, no agent may be left to show that in the record. */
+    boolean isPoweredDown() {
+        return shuttingDown.containsAll(silent()) && vms.stream().allMatch(VmDrafts::runs);
     }
 
     Optional<HostCondition> host(String name) {

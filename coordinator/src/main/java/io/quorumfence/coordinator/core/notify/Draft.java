@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.view.Notice.Content;
 import io.quorumfence.coordinator.view.Notice.Topic;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,15 @@ record Draft(Topic topic, Content content, Duration delay) {
 
     static String nextStep(String step) {
         return step.isEmpty() ? "" : "Next step: " + step;
+    }
+
+    /** Whether its only news is that some of the VMs are well again. A cloud may restart a hundred, one by one. */
+    boolean isProgressSince(Content told) {
+        return content.phase() == told.phase()
+                && content.hosts().equals(told.hosts())
+                && !content.vms().isEmpty()
+                && content.vms().size() < told.vms().size()
+                && Set.copyOf(told.vms()).containsAll(content.vms());
     }
 
     /** The names of VMs come from their owners, and may hold line ends and invisible characters. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Drafts the messages about hosts that have failed or were shut down. It remembers how long their VMs were down. */
 final class IncidentDrafts {
@@ -31,8 +32,8 @@ final class IncidentDrafts {
     /** At a shutdown, an older agent gives up its lease some storage writes before the record says why. */
     private static final Duration MAY_BE_SHUTDOWN = Duration.ofSeconds(20);
 
-    /** By topic, when this coordinator last saw a VM on its way. */
-    private final Map<Topic, Long> underWayMs = new HashMap<>();
+    /** By topic and VM, when this coordinator last saw that the VM did not run. */
+    private final Map<Topic, Map<String, Long>> downMs = new HashMap<>();
 
     List<Draft> of(Moment now) {
         Map<Topic, Draft> drafts = new LinkedHashMap<>();
@@ -54,7 +55,7 @@ final class IncidentDrafts {
                 drafts.put(told.topic(), afterwards(told, now));
             }
         }
-        underWayMs.keySet().retainAll(drafts.keySet());
+        downMs.keySet().retainAll(drafts.keySet());
         return List.copyOf(drafts.values());
     }
 
@@ -95,9 +96,7 @@ final class IncidentDrafts {
         boolean isSettled = !Set.of(HostState.SUSPECTED, HostState.FENCING, HostState.LEASE_LOST)
                         .contains(state)
                 && down.stream().noneMatch(VmDrafts::isUnderWay);
-        if (!isSettled) {
-            underWayMs.put(topic, now.wallMs());
-        }
+        down.forEach(vm -> downMs.computeIfAbsent(topic, any -> new HashMap<>()).put(vm.vm(), now.wallMs()));
         long sinceMs = sinceMs(topic, incident, now);
         List<String> lines = new ArrayList<>(List.of(Phrases.joined(
                 host + " failed" + when(incident, sinceMs, now) + ".",
@@ -111,8 +110,8 @@ final class IncidentDrafts {
                     new Content(Phase.BEGUN, sinceMs, List.of(host), VmDrafts.ids(vms), title, lines),
                     mayBeShutdown(host, now.cell()) ? MAY_BE_SHUTDOWN : BRIEF);
         }
-        lines.add(
-                VmDrafts.running(vms, " again" + (isSettled && incident.agoMs() != null ? took(topic, sinceMs) : "")));
+        lines.add(VmDrafts.running(
+                vms, " again" + (isSettled && incident.agoMs() != null ? took(topic, vms, sinceMs) : "")));
         told.ifPresent(content -> lines.add(VmDrafts.givenUp(content.vms(), now.cell())));
         lines.addAll(VmDrafts.reasons(down));
         lines.add(Draft.nextStep(incident.nextStep()));
@@ -158,9 +157,14 @@ final class IncidentDrafts {
         return vms.isEmpty() ? "no VM needs a restart" : VmDrafts.areRunning(vms.size()) + " again";
     }
 
-    private String took(Topic topic, long sinceMs) {
-        Long lastMs = underWayMs.get(topic);
-        return lastMs == null ? "" : " after " + Phrases.roughly(lastMs - sinceMs);
+    private String took(Topic topic, List<VmCondition> vms, long sinceMs) {
+        Map<String, Long> seenMs = downMs.getOrDefault(topic, Map.of());
+        return vms.stream()
+                .filter(VmDrafts::runs)
+                .flatMap(vm -> Stream.ofNullable(seenMs.get(vm.vm())))
+                .max(Long::compare)
+                .map(lastMs -> " after " + Phrases.roughly(lastMs - sinceMs))
+                .orElse("");
     }
 
     /** The status no longer has the incident. Its topic stays open until the host answers and its VMs run. */
@@ -188,7 +192,8 @@ final class IncidentDrafts {
         lines.addAll(VmDrafts.reasons(down));
         now.cell().host(host).ifPresent(condition -> lines.add(Draft.nextStep(condition.nextStep())));
         if (down.stream().allMatch(CellConditions::isLeftAlone)) {
-            return now.over(told, title, lines, BRIEF);
+            int stopped = before.vms().size() - vms.size() + down.size();
+            return now.over(told, stopped == 0 ? title : title + ", " + VmDrafts.stayStopped(stopped), lines, BRIEF);
         }
         return new Draft(
                 told.topic(),

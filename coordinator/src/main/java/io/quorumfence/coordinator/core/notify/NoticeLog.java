@@ -66,7 +66,13 @@ final class NoticeLog {
     }
 
     /** Whether the receivers have been told this, or will be. */
-    boolean says(Draft draft) {
+    boolean says(Draft draft, List<String> receivers) {
+        return hasFacts(draft)
+                && open(draft.topic()).stream()
+                        .allMatch(told -> addressees(told).containsAll(receivers));
+    }
+
+    private boolean hasFacts(Draft draft) {
         List<Notice> ends = ends(draft.topic());
         return !ends.isEmpty()
                 && ends.stream()
@@ -98,17 +104,22 @@ final class NoticeLog {
         int number = ends.isEmpty() ? 1 : last(ends).number() + 1;
         String digest = UUID.nameUUIDFromBytes((follows + draft.content().facts()).getBytes(StandardCharsets.UTF_8))
                 .toString();
+        // Known facts are written again only for a receiver that was added since.
+        Optional<Notice> same = open(draft.topic()).filter(told -> hasFacts(draft));
+        List<String> informed = same.map(Notice::delivered).orElse(List.of());
         Notice notice = new Notice(
                 String.join(".", cell, draft.topic().key(), String.valueOf(number), digest.substring(0, 6)),
                 number,
                 follows,
                 wallMs,
                 draft.topic(),
-                draft.printable(),
+                same.map(Notice::content).orElseGet(draft::printable),
                 draft.content().phase() == Phase.OVER
                         ? ends.stream().flatMap(end -> addressees(end).stream()).toList()
-                        : receivers,
-                List.of(),
+                        : receivers.stream()
+                                .filter(name -> !informed.contains(name))
+                                .toList(),
+                informed,
                 List.of());
         // Merging a topic also drops its old messages.
         merge(Stream.concat(latest().stream(), Stream.of(notice)).toList(), wallMs);

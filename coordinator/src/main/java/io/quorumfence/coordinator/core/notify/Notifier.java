@@ -70,6 +70,7 @@ public final class Notifier {
     private final LongFunction<String> clock;
     private final NoticeLog log;
     private final IncidentDrafts incidents = new IncidentDrafts();
+    private final RestartDrafts restarts = new RestartDrafts();
     private final Map<String, Outbox> outboxes = new LinkedHashMap<>();
     private final Map<String, Heard> others = new TreeMap<>();
     private final Map<String, Long> refreshedNs = new HashMap<>();
@@ -147,8 +148,9 @@ public final class Notifier {
         boolean writes = isFirst(senders(), Comparator.comparing(sender -> !sender.seesCell()));
         Map<Wait, Long> waiting = new HashMap<>();
         for (Draft draft : drafts(new Moment(cell, log, clock, wallMs))) {
-            if (!log.says(draft) && isDue(draft, waiting) && writes) {
-                writtenNs.put(log.append(draft, receiversOf(draft.topic()), wallMs), awakeNs);
+            List<String> receivers = receiversOf(draft.topic());
+            if (!log.says(draft, receivers) && isDue(draft, waiting) && writes) {
+                writtenNs.put(log.append(draft, receivers, wallMs), awakeNs);
             }
         }
         waits = waiting;
@@ -159,12 +161,11 @@ public final class Notifier {
     /** A VM that alternates between down and restarting changes its draft's delay, so a second wait spans both. */
     private boolean isDue(Draft draft, Map<Wait, Long> waiting) {
         boolean isDue = false;
-        for (Duration delay : List.of(draft.delay(), Collections.max(List.of(draft.delay(), VmDrafts.OVERDUE)))) {
-            Wait wait = new Wait(
-                    draft.topic(),
-                    draft.content().phase() == Phase.OVER,
-                    delay,
-                    log.open(draft.topic()).map(Notice::id));
+        Optional<Notice> told = log.open(draft.topic());
+        Duration least =
+                told.map(Notice::content).filter(draft::isProgressSince).isPresent() ? VmDrafts.OVERDUE : draft.delay();
+        for (Duration delay : List.of(least, Collections.max(List.of(draft.delay(), VmDrafts.OVERDUE)))) {
+            Wait wait = new Wait(draft.topic(), draft.content().phase() == Phase.OVER, delay, told.map(Notice::id));
             long sinceNs = waits.getOrDefault(wait, awakeNs);
             waiting.put(wait, sinceNs);
             isDue |= awakeNs - sinceNs >= delay.toNanos();
@@ -173,6 +174,7 @@ public final class Notifier {
     }
 
     private List<Draft> drafts(Moment now) {
+        restarts.observe(now, awakeNs);
         if (!seesCell()) {
             return AlertDrafts.unreachable(self.coordinator(), now);
         }
@@ -180,6 +182,7 @@ public final class Notifier {
         Set<String> covered =
                 drafts.stream().flatMap(draft -> draft.content().vms().stream()).collect(Collectors.toSet());
         VmDrafts.of(now, covered).ifPresent(drafts::add);
+        restarts.of(now).ifPresent(drafts::add);
         drafts.addAll(AlertDrafts.of(now));
         return drafts;
     }

@@ -36,7 +36,8 @@ final class VmDrafts {
     /** @param elsewhere the VMs that the messages about failed hosts cover */
     static Optional<Draft> of(Moment now, Set<String> elsewhere) {
         Optional<Notice> told = now.log().open(DOWN);
-        List<String> known = told.map(notice -> notice.content().vms()).orElse(List.of());
+        Set<String> known =
+                told.map(notice -> Set.copyOf(notice.content().vms())).orElse(Set.of());
         List<VmCondition> vms = now.cell().vms().stream()
                 .filter(vm ->
                         known.contains(vm.vm()) ? !runs(vm) : isMissed(vm, now.cell()) && !elsewhere.contains(vm.vm()))
@@ -51,7 +52,7 @@ final class VmDrafts {
         }
         List<VmCondition> down =
                 vms.stream().filter(vm -> isDown(vm) || known.contains(vm.vm())).toList();
-        boolean isUrgent = !down.isEmpty() && !Set.copyOf(ids(down)).equals(Set.copyOf(known));
+        boolean isUrgent = !down.isEmpty() && !Set.copyOf(ids(down)).equals(known);
         List<VmCondition> named = isUrgent ? down : vms;
         return Optional.of(new Draft(
                 DOWN,
@@ -105,9 +106,13 @@ final class VmDrafts {
     }
 
     /** Accounts for VMs that were reported as down, and that have left the picture without running. */
-    static String givenUp(List<String> reported, CellReport cell) {
+    static String givenUp(Collection<String> reported, CellReport cell) {
         int vms = reported.size() - among(reported, cell).size();
-        return vms == 0 ? "" : Phrases.count(vms, "VM") + Phrases.agreeing(vms, " stays", " stay") + " stopped.";
+        return vms == 0 ? "" : stayStopped(vms) + ".";
+    }
+
+    static String stayStopped(int vms) {
+        return Phrases.count(vms, "VM") + Phrases.agreeing(vms, " stays", " stay") + " stopped";
     }
 
     static String areRunning(int vms) {

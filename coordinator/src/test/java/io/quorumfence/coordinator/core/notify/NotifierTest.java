@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.model.message.Severity;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -221,6 +222,103 @@ class NotifierTest {
         sender.start();
         world.pass(60);
         assertThat(pages()).containsExactly("h3 failed, 1 VM is running again");
+    }
+
+    private void startNinetyVmsOneByOne(boolean planned) {
+        for (int i = 0; i < 90; i++) {
+            world.guests.add("guest" + i);
+            other.vm("guest" + i, VmState.DOWN, other.host);
+        }
+        other.fail(planned);
+        world.pass(8);
+        other.fence(VmState.RUNNING);
+        world.pass(20);
+        for (String guest : world.guests) {
+            other.vm(guest, VmState.RUNNING, "h1");
+            world.pass(3);
+        }
+        world.pass(20);
+    }
+
+    @Test
+    void aCloudThatRestartsVmsOneByOneCausesFewUpdatesAndATrueDowntime() {
+        startNinetyVmsOneByOne(false);
+        assertThat(pages()).hasSize(4);
+        assertThat(world.inbox(NotifierWorld.PAGER).get(3).content().lines().get(1))
+                .containsPattern("running again after [45] min");
+    }
+
+    @Test
+    void vmsThatReturnOneByOneAfterAShutdownCauseFewUpdates() {
+        startNinetyVmsOneByOne(true);
+        assertThat(pages()).hasSize(3).endsWith("vms-down is over");
+    }
+
+    @Test
+    void aHostThatIsBackWithoutItsVmsSaysSoInTheTitle() {
+        other.fail(false);
+        world.pass(10);
+        other.boot();
+        other.forgetVm();
+        world.pass(10);
+        assertThat(pages()).endsWith("h3 is back, 1 VM stays stopped");
+    }
+
+    @Test
+    void restartsAfterABlackoutAreToldOnce() {
+        world.nodes.forEach(node -> node.vm(VmState.RESTARTING, node.host));
+        world.nodes.forEach(NotifierWorld.Node::start);
+        for (NotifierWorld.Node node : world.nodes) {
+            world.pass(3);
+            node.vm(VmState.RUNNING, node.host);
+        }
+        world.pass(90);
+        sender.kill();
+        world.pass(450);
+        assertThat(pages()).containsExactly("5 VMs were restarted", "no further VM was restarted");
+    }
+
+    @Test
+    void aRestartThatOtherMessagesExplainIsNotToldAgain() {
+        sender.vm(VmState.DOWN, sender.host);
+        other.fail(true);
+        world.pass(20);
+        sender.vm(VmState.RESTARTING, sender.host);
+        other.boot();
+        world.pass(10);
+        world.nodes.forEach(node -> node.vm(VmState.RUNNING, node.host));
+        world.pass(100);
+        assertThat(pages()).containsExactly("vm-h0 is down", "vms-down is over");
+    }
+
+    @Test
+    void aNewReceiverAloneIsToldWhatIsOpen() {
+        world.pagerLeast = Severity.CRITICAL;
+        world.nodes.forEach(NotifierWorld.Node::start);
+        world.raise(AlertCode.STORAGE_LOST, null);
+        world.pass(80);
+        world.pagerLeast = Severity.WARNING;
+        world.nodes.forEach(NotifierWorld.Node::start);
+        world.pass(80);
+        world.alerts.clear();
+        world.pass(40);
+        assertThat(pages())
+                .containsExactly("storage-lost", "storage-lost is over")
+                .isEqualTo(world.titles(NotifierWorld.CHAT));
+    }
+
+    @Test
+    void hostsThatShutDownTogetherPageOnlyIfTheyHadAVm() {
+        for (NotifierWorld.Node node : world.nodes) {
+            node.forgetVm();
+            node.state = HostState.UNREACHABLE;
+            world.shuttingDown.add(node.host);
+        }
+        world.pass(200);
+        assertThat(pages()).isEmpty();
+        other.vm(VmState.UNKNOWN, other.host);
+        world.pass(200);
+        assertThat(pages()).containsExactly("most hosts do not answer");
     }
 
     @Test

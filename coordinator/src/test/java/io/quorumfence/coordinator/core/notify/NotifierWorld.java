@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Five hosts with a VM and a coordinator each, and two receivers, in steps of one second. */
@@ -37,8 +38,13 @@ final class NotifierWorld {
 
     final Map<String, List<Notice>> inboxes = Map.of(PAGER, new ArrayList<>(), CHAT, new ArrayList<>());
     final Set<String> receiversDown = new HashSet<>();
+    final Set<String> shuttingDown = new HashSet<>();
     final List<Alert> alerts = new ArrayList<>();
     final List<Node> nodes = IntStream.range(0, SIZE).mapToObj(Node::new).toList();
+
+    Severity pagerLeast = Severity.WARNING;
+    /** Further VMs that fail with a host, by name. */
+    final List<String> guests = new ArrayList<>();
 
     private final Random random;
     private final Map<String, Incident> incidents = new TreeMap<>();
@@ -74,7 +80,7 @@ final class NotifierWorld {
             notifier = new Notifier(
                     new Notifier.Self("c", host, host + "@" + nowS, wallMs()),
                     List.of(
-                            new Notifier.Route(PAGER, Severity.WARNING, false),
+                            new Notifier.Route(PAGER, pagerLeast, false),
                             new Notifier.Route(CHAT, Severity.INFO, false)),
                     ms -> "T",
                     TimeUnit.SECONDS.toNanos(nowS));
@@ -113,7 +119,8 @@ final class NotifierWorld {
                             "Look after " + host + ".",
                             host + "-" + incarnation++,
                             planned,
-                            List.of("vm-" + host)));
+                            Stream.concat(Stream.of("vm-" + host), guests.stream())
+                                    .toList()));
         }
 
         void fence(VmState outcome) {
@@ -128,12 +135,20 @@ final class NotifierWorld {
         }
 
         void vm(VmState now, String on) {
+            vm("vm-" + host, now, on);
+        }
+
+        void forgetVm() {
+            vms.remove("vm-" + host);
+        }
+
+        void vm(String name, VmState now, String on) {
             boolean isDown = now == VmState.DOWN;
             vms.put(
-                    host,
+                    name,
                     new VmCondition(
-                            "vm-" + host,
-                            "vm-" + host,
+                            name,
+                            name,
                             now,
                             on,
                             null,
@@ -153,10 +168,11 @@ final class NotifierWorld {
             inFlight.clear();
             CellReport all = pictures.get(Math.max(0, pictures.size() - 1 - lagS));
             if (missesAlerts) {
-                all = new CellReport(all.incidents(), all.hosts(), all.answering(), all.vms(), List.of());
+                all = new CellReport(all.incidents(), all.hosts(), all.answering(), all.vms(), List.of(), Set.of());
             }
-            CellReport seen =
-                    isBlind ? new CellReport(all.incidents(), all.hosts(), Set.of(host), List.of(), List.of()) : all;
+            CellReport seen = isBlind
+                    ? new CellReport(all.incidents(), all.hosts(), Set.of(host), List.of(), List.of(), Set.of())
+                    : all;
             for (Notifier.Send send : own.step(seen, wallMs(), TimeUnit.SECONDS.toNanos(nowS))) {
                 boolean ok = !isFirewalled && !receiversDown.contains(send.receiver());
                 inFlight.put(send, ok);
@@ -201,7 +217,8 @@ final class NotifierWorld {
                         .map(node -> node.host)
                         .collect(Collectors.toSet()),
                 List.copyOf(vms.values()),
-                List.copyOf(alerts));
+                List.copyOf(alerts),
+                Set.copyOf(shuttingDown));
         for (int i = 0; i < seconds; i++) {
             nowS++;
             pictures.add(picture);
