@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.effect.alert.AlertDelivery;
 import io.quorumfence.agent.effect.alert.AlertSpec;
+import io.quorumfence.agent.effect.alert.RaisedAlertsFile;
 import io.quorumfence.agent.effect.alert.StandingAlerts;
 import io.quorumfence.agent.effect.local.HostActions;
 import io.quorumfence.agent.effect.local.SelfFenceFile;
@@ -24,7 +25,7 @@ final class SelfFenceEffects {
     private final SelfFenceFile memory;
     private final HostActions actions;
     private final StandingAlerts standing;
-    private final Optional<AlertDelivery> alerts;
+    private final Optional<RaisedAlertsFile> alerts;
 
     SelfFenceEffects(
             AgentConfig config,
@@ -55,7 +56,11 @@ final class SelfFenceEffects {
                 told.timeout(),
                 told.retryFor(),
                 FIRST_PAUSE);
-        alerts = receiver ? Optional.of(new AlertDelivery(spec, names, meters, inbox, clockNs)) : Optional.empty();
+        alerts = receiver
+                ? Optional.of(new RaisedAlertsFile(
+                        config.journal(), new AlertDelivery(spec, names, meters, inbox, clockNs)::deliver))
+                : Optional.empty();
+        alerts.ifPresent(file -> file.start(clockNs));
     }
 
     /** Whether it was one of its commands. */

@@ -32,7 +32,7 @@ public final class AlertLedger {
     private static final Logger LOG = LoggerFactory.getLogger(AlertLedger.class);
     private static final long PERIOD_MS = 500;
 
-    private record Key(String code, AlertSubject subject) {
+    record Key(String code, AlertSubject subject) {
         static Key of(Alert alert) {
             List<VmId> vms = Stream.ofNullable(alert.vms())
                     .flatMap(List::stream)
