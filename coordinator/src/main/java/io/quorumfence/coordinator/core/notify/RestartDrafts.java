@@ -23,7 +23,7 @@ final class RestartDrafts {
     static final Topic RESTARTED = new Topic("vms-restarted", "", Severity.WARNING.word());
 
     /** Longer than any delay of the draft. */
-    private static final long KEPT_NS = TimeUnit.MINUTES.toNanos(5);
+    private static final long KEPT_NS = TimeUnit.MINUTES.toNanos(4);
 
     /** @param host where the VM had stopped */
     private record Stop(String host, long seenNs) {}
@@ -61,7 +61,7 @@ final class RestartDrafts {
         Optional<Notice> told = now.log().open(RESTARTED);
         if (back.isEmpty()) {
             return told.map(notice ->
-                    now.over(notice, "no further VM was restarted", List.of(now.ending(notice)), VmDrafts.OVERDUE));
+                    now.over(notice, "no further VM was restarted", List.of(now.ending(notice)), VmDrafts.STAYS_DOWN));
         }
         String title = back.size() == 1 ? back.get(0).name() + " was restarted" : back.size() + " VMs were restarted";
         List<String> lines = List.of(
