@@ -120,7 +120,7 @@ final class Explanations {
                     + host.seenBy().size() + " peers.");
         }
         suspension(condition).or(() -> selfFencing(host)).ifPresent(lines::add);
-        detail.claims().forEach(claim -> lines.add(claim(claim)));
+        detail.claims().forEach(claim -> lines.add(claim(claim, detail)));
         return lines;
     }
 
@@ -165,6 +165,15 @@ final class Explanations {
     private static String cannotFenceItself(String host, String why) {
         return host + " cannot fence itself" + why
                 + ". A failover needs SSH fencing, power fencing or qf host confirm-dead.";
+    }
+
+    /** The proof of an earlier failure must not suggest that the host is fenced now. */
+    static String claim(Claim claim, HostDetail host) {
+        return host.life() != null
+                        && claim.counter() < host.life().counter()
+                        && claim.stage().equals("PROVEN")
+                ? "Fence claim " + claim.token() + " is from before " + claim.suspect() + " last joined."
+                : claim(claim);
     }
 
     static String claim(Claim claim) {

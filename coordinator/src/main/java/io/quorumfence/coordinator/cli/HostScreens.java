@@ -146,7 +146,7 @@ final class HostScreens {
         lines.addAll(vmLines(detail));
         lines.add("As its peers see it:");
         host.seenBy().forEach(seen -> lines.add("  " + sighting(seen)));
-        detail.claims().forEach(claim -> lines.add(Explanations.claim(claim)));
+        detail.claims().forEach(claim -> lines.add(Explanations.claim(claim, detail)));
         lines.addAll(unusedPermits(detail.permits(), List.of(host)));
         return lines;
     }

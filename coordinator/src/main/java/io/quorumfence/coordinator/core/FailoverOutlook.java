@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.SelfFenceAction;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,6 +52,9 @@ public record FailoverOutlook(
             return new FailoverOutlook(
                     0, 0, expectedMs, roundMs, "no host reaches a majority of the storages", List.of());
         }
+        if (isInShadowMode(view)) {
+            return new FailoverOutlook(0, 0, expectedMs, roundMs, "shadow mode fences no host", List.of());
+        }
         Voters voters = Voters.of(view, view.record().get());
         List<String> warnings = voters.blockers().stream()
                 .map(host -> warning(host, view.record().get()))
@@ -58,6 +62,12 @@ public record FailoverOutlook(
         String limit = voters.survivesInTurn() == 0 ? longLease(view).orElseGet(voters::limit) : voters.limit();
         return new FailoverOutlook(
                 voters.survivesInTurn(), voters.survivesAtOnce(), expectedMs, roundMs, limit, warnings);
+    }
+
+    private static boolean isInShadowMode(CellView view) {
+        return view.hosts().stream()
+                .flatMap(host -> view.recent(host).stream())
+                .allMatch(own -> own.terms() != null && own.terms().action().equals(SelfFenceAction.SHADOW.word()));
     }
 
     /** Without a hold, only the lease of a lone host outlasts its ordinary terms. */
@@ -108,6 +118,6 @@ public record FailoverOutlook(
                 : "qf host confirm-dead " + host + " --why TEXT";
         return host
                 + " is silent but still counts as a voter, so no further host could be fenced. Boot it, or make sure"
-                + " that it is off and run " + command + " --why TEXT.";
+                + " that it is off and run " + command + ".";
     }
 }

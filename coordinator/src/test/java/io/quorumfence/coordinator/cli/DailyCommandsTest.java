@@ -87,6 +87,18 @@ class DailyCommandsTest {
     }
 
     @Test
+    void theProofOfAnEarlierFailureIsNotShownAsCurrent() {
+        rig.cell.powerLoss("h1");
+        rig.cell.provenByTime("h1", "h2");
+        shows("is proven", "explain", "host", "h1");
+
+        rig.cell.boot("h1");
+        shows("is from before h1 last joined", "explain", "host", "h1");
+        assertThat(qf.out).doesNotContain("is proven");
+        shows("is from before h1 last joined", "host", "show", "h1");
+    }
+
+    @Test
     void statusShowsASplitClusterAndTheLockHolder() {
         cluster("h1", List.of("h1"), List.of());
         cluster("h2", List.of("h2", "h3"), List.of("h1"));

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.HostTerms;
 import io.quorumfence.model.ClaimStage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,15 @@ class FailoverOutlookTest {
         assertThat(outlook())
                 .extracting(FailoverOutlook::survives, FailoverOutlook::survivesAtOnce)
                 .containsExactly(2, 1);
+    }
+
+    @Test
+    void aCellInShadowModeSurvivesNoFailure() {
+        HostTerms shadow = new HostTerms("shadow", 6_000, 1_000, 2_000, "fifo-lab", false, 2_000);
+        bench.hosts.values().forEach(host -> host.ownTerms = shadow);
+
+        assertThat(outlook().survives()).isZero();
+        assertThat(outlook().limit()).isEqualTo("shadow mode fences no host");
     }
 
     @Test
@@ -45,7 +55,7 @@ class FailoverOutlookTest {
         bench.silent.add(bench.h3.id);
         unprovable(bench.h3).forEach(HostDouble.View::suspected);
         assertThat(outlook().survives()).isZero();
-        assertThat(CellHealth.of(view()).problems().get(0)).contains("qf host confirm-dead h3");
+        assertThat(CellHealth.of(view()).problems().get(0)).contains("run qf host confirm-dead h3 --why TEXT.");
     }
 
     @Test

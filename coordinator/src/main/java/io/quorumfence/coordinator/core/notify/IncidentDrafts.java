@@ -115,7 +115,8 @@ final class IncidentDrafts {
         told.ifPresent(content -> lines.add(VmDrafts.givenUp(content.vms(), now.cell())));
         lines.addAll(VmDrafts.reasons(down));
         lines.add(Draft.nextStep(incident.nextStep()));
-        String title = host + " failed, " + outcome(vms, down, isSettled);
+        int reported = told.map(content -> content.vms().size()).orElse(0);
+        String title = host + " failed, " + outcome(vms, down, reported, isSettled);
         return new Draft(
                 topic,
                 new Content(
@@ -147,14 +148,17 @@ final class IncidentDrafts {
                 "The outcome follows in another message.");
     }
 
-    private static String outcome(List<VmCondition> vms, List<VmCondition> down, boolean isSettled) {
+    private static String outcome(List<VmCondition> vms, List<VmCondition> down, int reported, boolean isSettled) {
         if (!down.isEmpty()) {
             return VmDrafts.areDown(down);
         }
         if (!isSettled) {
             return "fencing has not finished";
         }
-        return vms.isEmpty() ? "no VM needs a restart" : VmDrafts.areRunning(vms.size()) + " again";
+        if (vms.isEmpty()) {
+            return reported == 0 ? "no VM needs a restart" : VmDrafts.stayStopped(reported);
+        }
+        return VmDrafts.areRunning(vms.size()) + " again";
     }
 
     private String took(Topic topic, List<VmCondition> vms, long sinceMs) {

@@ -49,6 +49,17 @@ class NotifierTest {
     }
 
     @Test
+    void aForgottenVmIsToldAsStopped() {
+        other.fail(false);
+        world.pass(20);
+        other.fence(VmState.DOWN);
+        world.pass(60);
+        other.forgetVm();
+        world.pass(20);
+        assertThat(pages()).endsWith("h3 failed, vm-h3 is down", "h3 failed, 1 VM stays stopped");
+    }
+
+    @Test
     void aFailoverThatDoesNotFinishIsReported() {
         other.fail(false);
         world.pass(600);
