@@ -121,10 +121,11 @@ alerts:
   # URL's scheme, host and port. Default: none.
   # Each receiver gets the alerts in order. An alert whose text changes is raised again, with the same code and subject.
   # A cleared alert has the alarm's words in raisedText.
+  # An alert that ended while the agent was down is cleared two minutes after the agent's start.
   # webhook: {url: "https://alerts.example.org/hook", tokenFile: /etc/quorumfence/alert.token}
   # Runs a program with the same JSON on standard input. Exit code 0 counts as delivered. Default: none.
   # Do not use mail or sendmail: under the unit's NoNewPrivileges the message stays in the queue, although the program
-  # exits with 0. To send mail, see docs/notifications.md.
+  # exits with 0. To send mail, see docs/guide/notifications.md.
   # command: [/usr/local/sbin/tell-operators]
   # Limit for one attempt, 100ms to 1m; the program is then killed. Too low: a slow receiver gets the alert twice.
   # Default: 5s.

@@ -36,8 +36,8 @@ cells:
     # Tells CloudStack of dead and returned hosts (docs/integrations/cloudstack.md). Off without this section.
     # cloudstack: {urls: ["https://cloud.example.org:8443/client/api"], apiKeyFile: FILE, secretKeyFile: FILE}
     # Optional: ca (PEM; default Java's authorities), and dryRun: true, which records the calls without making them.
-    # Who is told of failures and alerts (docs/notifications.md). None by default. Give all coordinators of a cell the
-    # same list, as qf cell apply does. The files are read for each message, as the user quorumfence.
+    # Who is told of failures and alerts (docs/guide/notifications.md). None by default. Give all coordinators of a
+    # cell the same list, as qf cell apply does. The files are read for each message, as the user quorumfence.
     # receivers:                 # each has a name and a type: mail, chat or alertmanager
     #   - name: ops
     #     type: mail

@@ -36,7 +36,7 @@ manual() { # NAME SECTION WHAT MODULE MAIN ARGUMENT...
     printf '.TH %s %s "%s" "Quorumfence %s"\n.SH NAME\n%s \\- %s\n.SH SYNOPSIS\n.nf\n' \
       "$(tr a-z A-Z <<<"$1")" "$2" "$(date -d "@$SOURCE_DATE_EPOCH" +%F)" "$version" "$1" "$3"
     java_of "${@:4}" | sed -e 's/\\/\\e/g' -e 's/-/\\-/g' -e "s/^[.']/\\\\\&&/" -e 's/^## \(.*\)/.SS "\1"\n.nf/'
-    printf '.fi\n.SH SEE ALSO\n/usr/share/doc/%s/docs/install.md\n' "$package"
+    printf '.fi\n.SH SEE ALSO\n/usr/share/doc/%s/docs/guide/install.md\n' "$package"
   } | gzip -9n >"$page.gz"
 }
 

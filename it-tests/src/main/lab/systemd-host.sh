@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What box.sh lacks for hosts with systemd (systemd-init.sh).
 #
-#   systemd-host.sh prepare LAB                 the lab's directory, with kvm1 to kvm4 switched off
+#   systemd-host.sh prepare LAB [SUITE]         the lab's directory, with kvm1 to kvm4 switched off
 #   systemd-host.sh kernels LAB                 then gives them kernels of their own, and adds the machine "nas"
 #   systemd-host.sh link LAB HOST PLANE up|down silently drops the host's traffic on that plane, or ends that
 #   systemd-host.sh run LAB HOST COMMAND...     runs a command on a host, as root; 255 if its systemd does not run
@@ -14,9 +14,9 @@ set -euo pipefail
 VERB=$1 LAB=$2
 SCRIPTS=$(dirname "$(readlink -f "$0")")
 
-prepare() {
+prepare() { # [SUITE]
     local root cgroups index
-    root=$(bash "$SCRIPTS/systemd-root.sh")
+    root=$(bash "$SCRIPTS/systemd-root.sh" "$@")
     cgroups=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET)
     mkdir -p "$LAB/shared/current"
     chmod 700 "$LAB"

@@ -1,11 +1,12 @@
 #!/bin/bash
 # Prints the path of a Debian 12 root file system with systemd, libvirt and Java. The first run makes it.
-# The packages come from the Debian mirror that this machine's apt uses. QF_SYSTEMD_SUITE names another Debian.
+# The packages come from the Debian mirror that this machine's apt uses.
+# An argument, or else QF_SYSTEMD_SUITE, names another suite of Debian.
 set -euo pipefail
 packages=(systemd-sysv dbus ifupdown iproute2 openssh-server openssh-client libpam-systemd procps curl jq
     default-jre-headless libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils)
 cache=/var/tmp/qf-systemd
-suite=${QF_SYSTEMD_SUITE:-bookworm}
+suite=${1:-${QF_SYSTEMD_SUITE:-bookworm}}
 root=$cache/root${suite#bookworm}-$(md5sum <<<"${packages[*]}" | cut -c1-8)
 
 make_root() {

@@ -16,9 +16,9 @@ final class Guide {
 
     private Guide() {}
 
-    /** @param settings further lines for the page's cell file */
+    /** @param settings lines for the page's cell file, in place of its line about recovery */
     static List<Block> blocks(String path, String settings) throws IOException {
-        return BLOCK.matcher(page(path).replace("\nstorages: ", "\n" + SystemdCell.AGENT + settings + "storages: "))
+        return BLOCK.matcher(page(path).replaceFirst("(?m)^recovery: .*\n", SystemdCell.AGENT + settings))
                 .results()
                 .map(found -> new Block(found.group(1), found.group(2)))
                 .toList();

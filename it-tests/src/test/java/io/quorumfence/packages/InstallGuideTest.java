@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * Runs the commands of docs/install.md as they stand there, on three hosts with systemd that run VMs and have nothing
- * of ours. The tests share that cell, and each can run alone.
+ * Runs the commands of docs/guide/install.md as they stand there, on three hosts with systemd that run VMs and have
+ * nothing of ours. The tests share that cell, and each can run alone.
  */
 @Nightly
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -30,7 +30,7 @@ class InstallGuideTest {
 
     @BeforeAll
     static void followTheGuide() throws IOException {
-        List<Guide.Block> guide = Guide.blocks("docs/install.md", "");
+        List<Guide.Block> guide = Guide.blocks("docs/guide/install.md", "");
         assertThat(guide).filteredOn(block -> block.script().startsWith("qf ")).hasSizeGreaterThanOrEqualTo(3);
         cell = SystemdCell.bare("install-guide");
         vms = cell.qemuPids();

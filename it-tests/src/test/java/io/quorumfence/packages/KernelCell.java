@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A cell on real kernels, installed by docs/install.md, which all tests of a run share. A test makes its own VMs, and
- * {@link #repair} takes them and its faults away.
+ * A cell on real kernels, installed by docs/guide/install.md, which all tests of a run share. A test makes its own VMs,
+ * and {@link #repair} takes them and its faults away.
  *
  * <p>The machine nas exports /srv/vms and two quorum storages by NFS 4, and a third by NFS 3, on the storage plane. It
  * offers two iSCSI LUNs on that plane and the third one: {@link #LUN}, and the volume group {@code san}. Each host has
@@ -187,8 +187,8 @@ final class KernelCell {
     }
 
     private void followTheGuide() throws IOException {
-        String guide = Files.readString(Checkout.find().home().resolve("docs/install.md"))
-                .replace("\nstorages: ", "\n" + SETTINGS + "storages: ");
+        String guide = Files.readString(Checkout.find().home().resolve("docs/guide/install.md"))
+                .replaceFirst("(?m)^recovery: .*\n", SETTINGS);
         STEP.matcher(guide).results().forEach(step -> {
             if (step.group(1).equals("kvm1")) {
                 host(1).run(step.group(2));

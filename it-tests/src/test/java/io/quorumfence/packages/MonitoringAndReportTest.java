@@ -27,7 +27,7 @@ class MonitoringAndReportTest {
 
     @Test
     void anOperatorSeesLostRedundancyAndReportsIt() throws IOException {
-        List<Guide.Block> guide = Guide.blocks("docs/install.md", "recovery: {mode: restart}\n").stream()
+        List<Guide.Block> guide = Guide.blocks("docs/guide/install.md", "recovery: {mode: restart}\n").stream()
                 .filter(block -> !block.script().contains("--reinstall"))
                 .toList();
         try (SystemdCell cell = SystemdCell.madeBy("monitoring", "guide", bare -> Guide.follow(guide, bare))) {

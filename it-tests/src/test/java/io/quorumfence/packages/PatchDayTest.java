@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * Maintenance in a cell that was made by docs/install.md alone, with guests that count their boots. The tests share
- * that cell, and each can run alone.
+ * Maintenance in a cell that was made by docs/guide/install.md alone, with guests that count their boots. The tests
+ * share that cell, and each can run alone.
  */
 @Nightly
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -29,7 +29,7 @@ class PatchDayTest {
 
     @BeforeAll
     static void followTheGuide() throws IOException {
-        List<Guide.Block> guide = Guide.blocks("docs/install.md", RECOVERY).stream()
+        List<Guide.Block> guide = Guide.blocks("docs/guide/install.md", RECOVERY).stream()
                 .filter(block -> !block.script().contains("--reinstall"))
                 .toList();
         cell = SystemdCell.madeBy("patch-day", "guide", bare -> Guide.follow(guide, bare));

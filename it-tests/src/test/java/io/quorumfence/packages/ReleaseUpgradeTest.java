@@ -7,7 +7,7 @@ import io.quorumfence.testkit.Nightly;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a cell from the latest release's packages under real systemd, as docs/install.md says. */
+/** Upgrades a cell from the latest release's packages under real systemd, as docs/guide/install.md says. */
 @Nightly
 class ReleaseUpgradeTest {
     @Test

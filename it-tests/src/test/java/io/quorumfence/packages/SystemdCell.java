@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Debian 12 hosts with real systemd and libvirt, in systemd-nspawn, named and addressed as in docs/install.md. Each
- * mounts /srv/quorum1 to /srv/quorum4 and /srv/vms, and root logs in from each to each. kvm1 to kvm3 are on; kvm4 is a
- * spare. Closing it leaves the journals and all commands in it-tests/target/systemd/NAME.
+ * Debian 12 hosts with real systemd and libvirt, in systemd-nspawn, named and addressed as in docs/guide/install.md.
+ * Each mounts /srv/quorum1 to /srv/quorum4 and /srv/vms, and root logs in from each to each. kvm1 to kvm3 are on; kvm4
+ * is a spare. Closing it leaves the journals and all commands in it-tests/target/systemd/NAME.
  */
 final class SystemdCell implements AutoCloseable {
     /** Where the hosts find this checkout's packages. */
@@ -44,14 +44,14 @@ final class SystemdCell implements AutoCloseable {
     private final Process guard;
 
     private SystemdCell(String name) {
-        this(name, BASE.resolve(Labs.freshId()));
+        this(name, BASE.resolve(Labs.freshId()), "");
     }
 
-    private SystemdCell(String name, Path lab) {
+    private SystemdCell(String name, Path lab, String suite) {
         this.lab = lab;
         logs = HOME.resolve("it-tests/target/systemd").resolve(name);
         if (!Files.exists(lab)) {
-            script("systemd-host.sh", "prepare", lab).check("cannot prepare the hosts");
+            script("systemd-host.sh", "prepare", lab, suite).check("cannot prepare the hosts");
             script("box.sh", "switch-on", lab).check("cannot build the switch");
         }
         try {
@@ -68,7 +68,12 @@ final class SystemdCell implements AutoCloseable {
 
     /** Three hosts that have nothing of ours. kvm1 runs the VM vm1, and so on. */
     static SystemdCell bare(String name) {
-        return new SystemdCell(name)
+        return bare(name, "");
+    }
+
+    /** @param suite a suite of Debian, such as trixie; empty for the default */
+    static SystemdCell bare(String name, String suite) {
+        return new SystemdCell(name, BASE.resolve(Labs.freshId()), suite)
                 .closedOnFailure(cell -> cell.boot(host -> {
                     host.define(vmOf(host));
                     host.run("virsh start " + vmOf(host));
@@ -104,7 +109,7 @@ final class SystemdCell implements AutoCloseable {
      * @param kept if not empty, the name of a lab that stays on after this process, and that later runs use as it is
      */
     static SystemdCell onOwnKernels(String name, String kept) throws IOException {
-        SystemdCell cell = kept.isEmpty() ? new SystemdCell(name) : new SystemdCell(name, BASE.resolve(kept));
+        SystemdCell cell = kept.isEmpty() ? new SystemdCell(name) : new SystemdCell(name, BASE.resolve(kept), "");
         if (!kept.isEmpty()) {
             cell.guard.outputWriter().append("keep\n").flush();
         }
