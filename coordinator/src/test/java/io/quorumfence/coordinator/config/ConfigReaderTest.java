@@ -133,7 +133,7 @@ class ConfigReaderTest {
     @ValueSource(ints = {-2, 2})
     void aCertificateThatIsWrongByTheCalendarOnlyIsTaken(int days) throws IOException {
         TlsFiles files = new TestAuthority(directory, Instant.now().plus(days, ChronoUnit.DAYS)).files("coordinator");
-        CoordinatorConfig config = read(shipped.replaceFirst("ca: .*", "ca: " + files.ca())
+        CoordinatorConfig config = read(shipped.replaceFirst("(?m)^    ca: .*", "    ca: " + files.ca())
                 .replaceFirst("certificate: .*", "certificate: " + files.certificate())
                 .replaceFirst("key: .*", "key: " + files.key()));
         assertThat(config.tls()).isEqualTo(files);
