@@ -14,7 +14,7 @@ from kvmagent import kvmagent
 
 MYPY = False
 if MYPY:
-    from typing import Any, Callable, Dict, List
+    from typing import Any, Callable, Dict, List  # noqa: F401 (used in type comments)
     Json = Dict[str, Any]
     Handler = Callable[[Json], str]
 

@@ -14,7 +14,7 @@ import sys
 import threading
 import uuid
 from pathlib import Path
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict, List, Optional, Tuple  # noqa: F401 (used in type comments)
 
 from kvmagent.kvmagent import post
 from kvmagent.plugins.ha_plugin import running_vms

@@ -21,7 +21,7 @@ else:
 
 MYPY = False
 if MYPY:
-    from typing import Any, Dict, List
+    from typing import Any, Dict, List  # noqa: F401 (used in type comments)
 
 logger = logging.getLogger('kvmagent')
 

@@ -8,7 +8,7 @@ from kvmagent import kvmagent
 
 MYPY = False
 if MYPY:
-    from typing import Any, Dict, List, Optional, Tuple
+    from typing import Any, Dict, List, Optional, Tuple  # noqa: F401 (used in type comments)
     Json = Dict[str, Any]
 
 
