@@ -16,6 +16,7 @@ steps:
       - hang: {host: h1, storage: all}
   - hold: {writing: {vm: v1, on: h1}, for: 18s}
   - await: {delivered: {host: h1, code: no-lease}, within: 5s}
+  - shell: {on: h1, run: "cat /var/lib/quorumfence/journal/raised-alerts.json", mentions: [no-lease]}
   - ask:
       vm: v1
       lastHost: h1
