@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sees everything, and compares what the cores believe with what is. One line for every broken promise. */
@@ -388,8 +389,9 @@ public final class Oracle {
 
     /** The last one of its cell is its own majority (rule 15). */
     private boolean isAlone(SimHost host) {
-        CellRecord known = host.tmpfs.record;
-        boolean alone = known != null && known.counted().equals(Set.of(host.id));
+        // The stand-in follows a record that the agent has applied, even if the agent dies before it saves that record.
+        boolean alone = Stream.of(host.tmpfs.record, host.tmpfs.applied)
+                .anyMatch(known -> known != null && known.counted().equals(Set.of(host.id)));
         if (alone) {
             excuses.use(Limit.LAST_HOST, host.id + " keeps its VMs unseen");
         }
