@@ -47,6 +47,8 @@ public final class Oracle {
     private final Set<SimHost> armsLater = new HashSet<>();
     /** When a host with such VMs was first seen with an expiry: nothing was promised for the time before. */
     private final Map<SimHost, Long> armedLateNs = new HashMap<>();
+    /** When a host last counted alone. A lease that it renewed then still runs when it reads of a peer's return. */
+    private final Map<SimHost, Long> aloneNs = new HashMap<>();
 
     /** When a running VM was last seen to be one that its host leaves alone. */
     private final Map<Place, Long> sparedNs = new HashMap<>();
@@ -379,7 +381,15 @@ public final class Oracle {
         }
         long sign = sightings.any(host.index);
         long last = Math.max(sign, armedLateNs.getOrDefault(host, Sightings.NEVER));
-        if (sign > Sightings.NEVER && cell.time.nowNs() - last > cell.endNs(host) && !isAlone(host)) {
+        if (isAlone(host)) {
+            aloneNs.put(host, cell.time.nowNs());
+        }
+        if (sign <= Sightings.NEVER || cell.time.nowNs() - last <= cell.endNs(host)) {
+            return;
+        }
+        if (cell.time.nowNs() - aloneNs.getOrDefault(host, Sightings.NEVER) <= cell.endNs(host)) {
+            excuses.use(Limit.LAST_HOST, host.id + " keeps its VMs unseen");
+        } else {
             broken(
                     "I3",
                     host.vms.all() + " on " + host.id + " " + (cell.time.nowNs() - last) / SimCell.MILLI
@@ -388,14 +398,10 @@ public final class Oracle {
     }
 
     /** The last one of its cell is its own majority (rule 15). */
-    private boolean isAlone(SimHost host) {
+    private static boolean isAlone(SimHost host) {
         // The stand-in follows a record that the agent has applied, even if the agent dies before it saves that record.
-        boolean alone = Stream.of(host.tmpfs.record, host.tmpfs.applied)
+        return Stream.of(host.tmpfs.record, host.tmpfs.applied)
                 .anyMatch(known -> known != null && known.counted().equals(Set.of(host.id)));
-        if (alone) {
-            excuses.use(Limit.LAST_HOST, host.id + " keeps its VMs unseen");
-        }
-        return alone;
     }
 
     /** No permit exists for a VM that becomes protected again before each host has said that it knows. */
