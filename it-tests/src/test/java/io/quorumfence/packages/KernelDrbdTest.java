@@ -73,13 +73,15 @@ class KernelDrbdTest {
         onBoth(recipe("Live migration").replace("NAME", "r0"));
         cell.awaitWriting(third, "mover");
         second.await("drbdadm role r0 | grep Secondary/Primary");
-        onBoth("drbdadm adjust r0");
         cell.host(1).run("qf host resume kvm2");
+        cell.awaitWriting(second, "mover");
+        third.await("drbdadm role r0 | grep Secondary/Primary");
+        onBoth("drbdadm adjust r0");
         cell.awaitProtected("mover");
 
-        long written = cell.counts(third, DISK).writes();
-        cell.failOver(third, second, "mover");
-        assertThat(cell.counts(second, DISK)).matches(now -> now.writes() > written && now.boots() == 2);
+        long written = cell.counts(second, DISK).writes();
+        cell.failOver(second, third, "mover");
+        assertThat(cell.counts(third, DISK)).matches(now -> now.writes() > written && now.boots() == 2);
     }
 
     @Test
