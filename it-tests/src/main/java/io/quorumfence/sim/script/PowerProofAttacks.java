@@ -139,7 +139,8 @@ final class PowerProofAttacks {
         cell.mustMove(1, 10_000);
         stage.cell.bootFloorNs = 300 * SimCell.MILLI;
         cell.h(1).powerOn();
-        stage.must(stage.await(8_000, () -> stage.cell.power.cuts == 1), "SCRIPT", "the off does not land late");
+        long latestMs = 8_000 + holder.config.ladder().powerFlight().toMillis();
+        stage.must(stage.await(latestMs, () -> stage.cell.power.cuts == 1), "SCRIPT", "the off does not land late");
         stage.must(stage.record().isBarred(cell.h(1).id), "BARRIER", "h1 could start VMs before the off landed");
     }
 }
