@@ -4,7 +4,6 @@ import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
-import io.quorumfence.quorum.Quorum;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -54,9 +53,9 @@ final class Compaction {
         return dropOldest(permits, ended, ENDED_PERMITS);
     }
 
-    /** The hosts of a rack may be proven gone one after the other, all of them silent since the same epoch. */
+    /** Half of the hosts may fall silent in one epoch. Each starts an epoch with its proof, and one when it rejoins. */
     static int epochs(int members) {
-        return Math.min(EPOCHS_MAX, Math.max(EPOCHS, Quorum.stormShare(members) + 2));
+        return Math.min(EPOCHS_MAX, Math.max(EPOCHS, members));
     }
 
     static List<GoneSet> extend(List<GoneSet> history, Set<HostId> gone, int members) {

@@ -113,7 +113,7 @@ final class ProofMutants {
                                 + " Optional.ofNullable(p.lastAcked())).map(")
                 .coveredBecause(
                         "who has heard nothing of a life knows no epoch of it, and without one nothing is blocked")
-                .core("Promises.java", "newestEpoch() >= record.goneHistory().get(0).epoch() && ", "")
+                .core("Promises.java", "isEpochKept() && ", "")
                 .shownBy("TERMS");
     }
 

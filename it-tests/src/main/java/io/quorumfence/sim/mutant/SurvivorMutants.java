@@ -108,10 +108,7 @@ final class SurvivorMutants {
 
     private static Mutant fewEpochsInALargeCell() {
         return Mutant.of("few-epochs-in-a-large-cell", "15")
-                .shared(
-                        "record/Compaction.java",
-                        "Math.min(EPOCHS_MAX, Math.max(EPOCHS, Quorum.stormShare(members) + 2))",
-                        "EPOCHS")
+                .shared("record/Compaction.java", "Math.min(EPOCHS_MAX, Math.max(EPOCHS, members))", "EPOCHS")
                 .shownBy("RACK");
     }
 

@@ -4,6 +4,7 @@ import static io.quorumfence.model.SelfFenceAction.REBOOT;
 import static io.quorumfence.model.SelfFenceAction.STOP_VMS;
 
 import io.quorumfence.config.CellConfig;
+import io.quorumfence.config.Deadlines;
 import io.quorumfence.config.FenceLadder;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.HostId;
@@ -11,8 +12,10 @@ import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.quorum.Quorum;
 import io.quorumfence.sim.schedule.Schedule;
+import io.quorumfence.sim.world.ConfigChange;
 import io.quorumfence.sim.world.SimCell;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -41,7 +44,8 @@ final class SurvivorAttacks {
                         "TOGETHER-STOP",
                         "the same, and time proves an end of their VMs only",
                         () -> together(STOP_VMS)),
-                new Attack("RACK", "a third of a larger cell loses its power at once", SurvivorAttacks::rack),
+                new Attack("RACK", "nearly half of a larger cell loses its power at once", SurvivorAttacks::rack),
+                new Attack("epoch-dropped", "the record drops the epoch of a dead host", SurvivorAttacks::dropped),
                 new Attack("EPOCHLOST", "an agent ends before it has kept the count it shows", SurvivorAttacks::epoch),
                 new Attack("POWERPAIR", "the same, and their devices say off", SurvivorAttacks::poweredPair),
                 new Attack("BLINDTHIRD", "one of three lost its storages, and another dies", SurvivorAttacks::blind),
@@ -98,8 +102,8 @@ final class SurvivorAttacks {
 
     /** All of them counted with the epoch before the first was gone, and each that is gone begins another one. */
     private static String rack() {
-        int hosts = 27;
-        int dead = Quorum.stormShare(hosts); // as many as the storm guard lets through by itself
+        int hosts = 21;
+        int dead = hosts - Quorum.majority(hosts);
         Stage stage = new Stage(Schedule.configs(hosts, 1, 1, Profile.FAST.deadlines(), REBOOT, 0, false), 42);
         for (int host = 1; host <= dead; host++) {
             stage.h(host).adopt(new VmId(new UUID(8, host)));
@@ -111,6 +115,31 @@ final class SurvivorAttacks {
         stage.await(40_000, () -> stage.record().gone().size() == dead);
         int gone = stage.record().gone().size();
         stage.must(gone == dead, "I7", gone + " of " + dead + " hosts without power are proven gone");
+        return stage.verdict();
+    }
+
+    /** A peer fails and rejoins five times during the long lease of h1. Then an operator must confirm h1 dead. */
+    private static String dropped() {
+        Deadlines fast = Profile.FAST.deadlines();
+        Deadlines slow = new Deadlines(
+                fast.beat(), fast.suspect(), Duration.ofSeconds(150), fast.act(), fast.watchdog(), fast.margin());
+        List<CellConfig> configs = new ArrayList<>(Schedule.configs(5, 1, 1, fast, REBOOT, 0, false));
+        configs.set(0, ConfigChange.with(configs.get(0), slow, REBOOT));
+        Stage stage = new Stage(configs, 42).vmOn(1);
+        stage.powerOff(1);
+        for (int failure = 0; failure < 5; failure++) {
+            stage.h(5).adopt(new VmId(new UUID(8, failure)));
+            stage.run(2_000);
+            stage.powerOff(5);
+            stage.must(stage.await(30_000, () -> stage.isGone(5)), "I7", "h5 is not proven");
+            stage.h(5).powerOn();
+            stage.must(stage.await(30_000, () -> stage.leaseLives(5)), "I7", "h5 does not rejoin");
+        }
+        stage.must(!stage.await(170_000, () -> stage.isProven(1)), "PROOF", "time proves h1 without its epoch");
+        for (int agent = 2; agent <= 5; agent++) {
+            OperatorAttacks.told(stage, agent, 1, OperatorAttacks.life(stage, 1), false);
+        }
+        stage.must(stage.await(45_000, () -> stage.isProven(1)), "I7", "the confirmation does not prove h1");
         return stage.verdict();
     }
 

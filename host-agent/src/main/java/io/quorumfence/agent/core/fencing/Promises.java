@@ -96,8 +96,12 @@ final class Promises {
      * the one in force, so the promised hosts must block under each of them.
      */
     boolean isBlocked() {
-        CellRecord record = s.record().orElseThrow();
-        return newestEpoch() >= record.goneHistory().get(0).epoch() && isBlockedBy(promisedOrEnded(record));
+        return isEpochKept() && isBlockedBy(promisedOrEnded(s.record().orElseThrow()));
+    }
+
+    /** Whether the record still has the newest epoch that the suspect is known to have had. */
+    boolean isEpochKept() {
+        return newestEpoch() >= s.record().orElseThrow().goneHistory().get(0).epoch();
     }
 
     /** Whether these hosts block under every epoch that the suspect may use and the record still knows. */

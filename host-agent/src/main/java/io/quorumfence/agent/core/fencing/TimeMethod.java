@@ -103,7 +103,10 @@ final class TimeMethod {
             return WatchdogDeadline.none(missing.get(), terms);
         }
         if (!promises.isBlocked()) {
-            return WatchdogDeadline.none("too few peers have promised to stop renewing its lease", terms);
+            String reason = promises.isEpochKept()
+                    ? "too few peers have promised to stop renewing its lease"
+                    : "too many hosts have left or joined since its last heartbeat";
+            return WatchdogDeadline.none(reason, terms);
         }
         long opensNs = lastSeen(s.record().orElseThrow()) + deadlines.takeoverNs(terms.get());
         return new WatchdogDeadline(true, opensNs, "waiting for its watchdog deadline", terms);
