@@ -49,7 +49,7 @@ final class ConfigMutants {
                         .shownBy("SHADOWCLAIM"),
                 Mutant.of("orphans-stay-claimed", "8")
                         .core("OrphanClaims.java", "seen && !shadow && isLeft(claim, record, nowNs)", "false")
-                        .shownBy("ORPHANED"),
+                        .shownBy("ORPHANED-NO-STORAGE"),
                 Mutant.of("unfit-keeps-its-claim", "8")
                         .core("Declaration.java", "return isUnfitForLong(nowNs)", "return s.config.members().isEmpty()")
                         .shownBy("CLAIMERCUT"),

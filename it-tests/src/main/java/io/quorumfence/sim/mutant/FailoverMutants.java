@@ -65,6 +65,8 @@ final class FailoverMutants {
                         .shownBy("idle-agents-all-stopped"),
                 Mutant.of("idle-stays-claimed", "I7")
                         .core("IdlePromise.java", "Beats.isHeld(s)", "false")
+                        .coveredBecause("a host without a lease withdraws a claim that has no power intent")
+                        .core("SelfDefence.java", "!s.local.isJoined()", "!s.lease.lives(nowNs)")
                         .shownBy("idle-claimer-dies"),
                 Mutant.of("pill-forgets-older-start", "10")
                         .core("Pill.java", "&& !permits.mayOlderStart()", "")

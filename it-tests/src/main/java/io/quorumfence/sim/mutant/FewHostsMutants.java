@@ -23,6 +23,8 @@ final class FewHostsMutants {
                         .shownBy("alone-restart"),
                 Mutant.of("long-lease-is-a-hold", "26")
                         .core("lease/Hold.java", "!heard.terms().isAlone()", "true")
+                        .coveredBecause("the host ends a hold that it took over when the peer's terms show none")
+                        .core("lease/Hold.java", "overstated != null && s.renews(nowNs)", "false")
                         .shownBy("alone-no-more"),
                 Mutant.of("long-lease-hides-the-hold", "26")
                         .core("LongLease.java", "&& !besideHold", "")

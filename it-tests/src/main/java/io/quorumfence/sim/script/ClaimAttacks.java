@@ -38,7 +38,8 @@ final class ClaimAttacks {
                 new Attack("BACK", "the suspect beats again before the mail is raised", ClaimAttacks::back),
                 new Attack("AGAIN", "the suspect beats again behind the raised mail", ClaimAttacks::again),
                 new Attack("DAMAGED", "the suspect's block cannot be read where it beats", ClaimAttacks::damaged),
-                new Attack("ORPHANED", "the claimer of a host that lives on dies", ClaimAttacks::orphaned),
+                new Attack("ORPHANED", "the claimer of a host that lives on dies", () -> orphaned(true)),
+                new Attack("ORPHANED-NO-STORAGE", "the same, and only its network returns", () -> orphaned(false)),
                 new Attack("SHELL", "the suspect is back while a shell is on it", ClaimAttacks::shell));
     }
 
@@ -207,15 +208,18 @@ final class ClaimAttacks {
         return stage.verdict();
     }
 
-    /** Decision 0191: the claimed host cannot renew its lease, so it neither withdraws the claim nor judges anybody. */
-    private static String orphaned() {
+    /** The claimed host withdraws the claim if its storage returns. Otherwise a peer that sees it has to. */
+    private static String orphaned(boolean storageReturns) {
         Stage stage = Stage.of(3, 1, LOG_ONLY).vmOn(1);
         stage.cell.lock.hold(stage.h(3), stage.h(1).id);
         stage.isolate(1, 1);
         stage.must(stage.await(8_000, () -> stage.workOn(1, 3).equals("CLIMBING")), "I7", "h3 does not claim h1");
         stage.run(6_000);
         stage.powerOff(3);
-        stage.isolate(1, -1);
+        stage.cell.cutAll(stage.h(1), -1);
+        if (storageReturns) {
+            stage.hangStorages(1, -1);
+        }
         stage.run(10_000);
         stage.must(
                 !stage.isClaimed(1) && stage.leaseLives(1),

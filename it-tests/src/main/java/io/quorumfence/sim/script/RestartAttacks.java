@@ -132,7 +132,7 @@ final class RestartAttacks {
     /** h3 has no VM and has promised nothing; its new agent takes it for armed until it has a list. */
     private static String firstStep() {
         Stage stage = Stage.of(3, 1, SelfFenceAction.REBOOT);
-        beginsLate(stage.h(3), 8_000);
+        stage.h(3).agent.restartPaused(8_000 * SimCell.MILLI);
         stage.run(30_000);
         stage.must(stage.cell.resets == 0, "I5", "h3 had promised nothing, and is reset");
         stage.must(stage.leaseLives(3), "I7", "h3 waits for a reset of which its keeper knows nothing");
@@ -142,17 +142,10 @@ final class RestartAttacks {
     /** Behind the end of its lease, and before its keeper would latch. */
     private static String firstStepArmed() {
         Stage stage = Stage.of(3, 1, STOP_VMS).vmOn(3);
-        beginsLate(stage.h(3), 6_100);
+        stage.h(3).agent.restartPaused(6_100 * SimCell.MILLI);
         stage.run(9_000);
         stage.must(!stage.vmRunsOn(3), "I3", "the lease of h3 had ended, and lives again");
         return stage.verdict();
-    }
-
-    private static void beginsLate(SimHost host, long ms) {
-        host.agent.stop();
-        host.freeze(ms * SimCell.MILLI, false);
-        host.keeper.resume();
-        host.agent.start();
     }
 
     /** There is room again long before the next agent begins: it has to go on with the life that its VM runs in. */

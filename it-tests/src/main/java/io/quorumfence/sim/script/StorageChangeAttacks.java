@@ -205,13 +205,13 @@ final class StorageChangeAttacks {
         return stage.verdict();
     }
 
-    /** One of two hosts is shut down, and still counts. */
+    /** One of two hosts is shut down. The change stays unfinished for longer than a lone host's lease. */
     private static String noMajority() {
         Stage stage = StorageChangePlay.hooked(2, 1).vmOn(1);
         stage.h(2).shutDown(600_000 * SimCell.MILLI);
         stage.run(15_000);
         new StorageChangePlay(stage, 2).close(1);
-        stage.run(20_000);
+        stage.run(stage.h(1).config.deadlines().alone().toMillis() + 20_000);
         stage.must(stage.vmRunsOn(1), "I5", "the change costs h1 its only way to renew");
         return stage.verdict();
     }

@@ -129,11 +129,17 @@ public final class SimAgent {
         }
         startWaits = state == null && stuck != 0;
         if (host.up && state == null && !startWaits) {
-            startProcess();
+            startProcess(0);
         }
     }
 
-    private void startProcess() {
+    /** Replaces the process by one that pauses before its first step. */
+    public void restartPaused(long pauseNs) {
+        stop();
+        startProcess(pauseNs);
+    }
+
+    private void startProcess(long pauseNs) {
         host.standIn.agentStarts();
         SimTmpfs left = host.tmpfs;
         left.find(host.bootId, host.keeper.counter());
@@ -163,6 +169,9 @@ public final class SimAgent {
             tap.started(host, facts);
         }
         host.note("agent starts, process " + process);
+        if (pauseNs > 0) {
+            pause(pauseNs, 0);
+        }
         host.cell.ceph.agentStarted(host);
         host.cell.disks.agentStarted(host);
         if (host.freezer.isMarked()) {

@@ -43,8 +43,8 @@ final class OrphanClaims {
     /**
      * Claims that nobody goes on with. One of an earlier process of this host is taken back: on a host that is seen
      * well, or since this one runs in mode shadow. One of a claimer that is silent or gone, on a host that is seen, is
-     * taken over, to be taken back next: the claimed host cannot renew its lease, and so neither do it itself nor
-     * judge its claimer (decision 0191).
+     * taken over, to be taken back next: the claimed host cannot renew its lease, and without its storages it cannot
+     * withdraw the claim itself.
      */
     void progress(Predicate<HostId> workedOn, long nowNs) {
         if (!s.lease.lives(nowNs)) {

@@ -101,7 +101,7 @@ final class IdlePromise {
         }
     }
 
-    /** Without a lease it cannot withdraw a claim whose claimer has died. A new incarnation costs it nothing. */
+    /** The claimer may be dead, and the host cannot withdraw a power intent. A new incarnation costs it nothing. */
     static boolean isClaimed(LeaseState s, long nowNs) {
         return s.local.isJoined() && !s.leaseLives(nowNs) && isPublished(s) && Beats.isHeld(s);
     }
