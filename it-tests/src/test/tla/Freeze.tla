@@ -64,8 +64,12 @@ SendAckRequest(h) == /\ h \in Askers /\ state[h] = "frozen" /\ UNCHANGED <<knowe
 Vouches(o, h) == /\ Said(o) <= known[h] \/ Off("NoNewerRecord")
                  /\ state[o] = "live" \/ claimedAt[o] \notin 1..known[h] \/ Off("NoClaimOnFrozen")
 
+(* Also an assumption: the answers of a host that may have been confirmed dead reach no frozen peer. Later proofs trust
+   the operator that it is silent, and neither host can learn of the confirmation while both are cut off. *)
+Unheard(o) == ~Off("ConfirmedIsUnheard") /\ o \in proven /\ \E c \in Confirmers : o \in bound[c]
+
 AckArrived(h, o) ==
-    /\ state[h] \in {"asking", "warned"} /\ o # h
+    /\ state[h] \in {"asking", "warned"} /\ o # h /\ ~Unheard(o)
     /\ (h \notin bound[o] \/ (state[o] # "live" /\ Off("FrozenKeepsPromises")))
     /\ acks' = [acks EXCEPT ![h] = IF state[o] = "live" THEN @ \cup {o} ELSE @]
     /\ vouchers' = [vouchers EXCEPT ![h] = IF Vouches(o, h) THEN @ \cup {o} ELSE @]
@@ -103,18 +107,22 @@ PromiseReceived(s, o) ==
     /\ claimedAt[s] > 0 /\ s \notin proven /\ o # s /\ bound' = [bound EXCEPT ![o] = @ \cup {s}]
     /\ UNCHANGED <<record, known, rounds>>
 
-AbsenceProven(s) ==
-    /\ claimedAt[s] > 0 /\ s \notin proven /\ s \notin knowers[s]
-    /\ LET silent == ({o \in Hosts : s \in bound[o]} \ knowers[s]) \cup (proven \ since[s])
-       IN \A version \in known[s]..Version : ~Majority(Hosts \ silent, version)
+(* By whichever method a host is proven, it may have acknowledged its peers until then. *)
+Prove(s) ==
     /\ proven' = proven \cup {s}
     /\ since' = [h \in Hosts |-> IF state[h] = "frozen" \/ h \in knowers[h] \cup {s} THEN {} ELSE since[h] \cup {s}]
     /\ UNCHANGED <<claimedAt, goneAt, known, bound, state, acks, vouchers, knowers>>
 
+AbsenceProven(s) ==
+    /\ claimedAt[s] > 0 /\ s \notin proven /\ s \notin knowers[s]
+    /\ LET silent == ({o \in Hosts : s \in bound[o]} \ knowers[s]) \cup (proven \ since[s])
+       IN \A version \in known[s]..Version : ~Majority(Hosts \ silent, version)
+    /\ Prove(s)
+
 (* The confirmation waives the promises of all other hosts, so a stand-in may go on acknowledging. *)
 ConfirmDeadAsked(s) ==
     /\ state[s] = "frozen" /\ \E o \in Confirmers : s \in bound[o]
-    /\ proven' = proven \cup {s} /\ UNCHANGED <<claimedAt, goneAt, known, bound, rounds>>
+    /\ s \notin proven /\ Prove(s)
 
 HostLeft(s) == /\ s \in Leavers \cap proven /\ goneAt[s] = 0 /\ goneAt' = [goneAt EXCEPT ![s] = Version + 1]
                /\ UNCHANGED <<claimedAt, proven, known, bound, rounds>>

@@ -204,6 +204,7 @@ class ModelTest {
                 arguments("FreezeThreeHosts", Set.of("VersionOfPromises"), "ProvenStaysFrozen"),
                 arguments("FreezeConfirmed", Set.of("FencedVetoes"), "ProvenStaysFrozen"),
                 arguments("FreezeConfirmed", Set.of("ProbeReachesConfirmer"), "ProvenStaysFrozen"),
+                arguments("FreezeConfirmed", Set.of("ConfirmedIsUnheard"), "ProvenStaysFrozen"),
                 arguments("FreezeFourHosts", Set.of("NoNewerRecord"), "ProvenStaysFrozen"),
                 arguments("FreezeThreeHosts", Set.of("NoRule"), "NeverResumes"));
     }
