@@ -16,12 +16,15 @@ class EventLoopGuardTest {
 
     @Test
     void namesThePlaceThatHeldTheEventLoop() throws Exception {
+        // The checker can still report the task after the test has ended, so the registered guard must not see it.
+        EventLoopGuard guard = new EventLoopGuard();
+        guard.watch(loops.vertx());
+
         await(onLoop(() -> holdForNs(TimeUnit.MILLISECONDS.toNanos(400))));
 
-        assertThat(loops.hits()).isNotEmpty().allSatisfy(hit -> assertThat(hit).contains("vert.x-eventloop-thread"));
-        assertThat(String.join("\n", loops.hits())).contains("EventLoopGuardTest.holdForNs");
-        assertThatThrownBy(loops::failIfHeld).hasMessageContaining("event loop held for more than");
-        loops.forget();
+        assertThat(guard.hits()).isNotEmpty().allSatisfy(hit -> assertThat(hit).contains("vert.x-eventloop-thread"));
+        assertThat(String.join("\n", guard.hits())).contains("EventLoopGuardTest.holdForNs");
+        assertThatThrownBy(guard::failIfHeld).hasMessageContaining("event loop held for more than");
     }
 
     @Test
