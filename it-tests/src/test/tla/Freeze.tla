@@ -19,6 +19,7 @@ VARIABLES
     claimedAt, \* record: per host, the version that opened the claim on it; 0 for none
     goneAt,    \* record: per host, the version that took it out of the majorities; 0 for none
     proven,    \* record: the hosts that are proven, by time or by an operator
+    confirmed, \* record: those among them that an operator confirmed dead
     known,     \* per host: the version that it has
     bound,     \* per host: the suspects that it has promised not to acknowledge
     state,     \* per host: "live", "frozen", "asking" while a round is open, or "warned" if its probe met FENCED
@@ -27,7 +28,7 @@ VARIABLES
     knowers,   \* per host: who noted the time of its lease or round; itself stands for the storages
     since      \* per host: who was proven after that round was sent
 
-record == <<claimedAt, goneAt, proven>>
+record == <<claimedAt, goneAt, proven, confirmed>>
 rounds == <<state, acks, vouchers, knowers, since>>
 vars == <<record, known, bound, rounds>>
 
@@ -42,7 +43,7 @@ Said(h) == Highest({known[h]} \cup IF Off("VersionOfPromises") THEN {} ELSE {cla
 Each(value) == [h \in Hosts |-> value]
 Init == /\ claimedAt = Each(0) /\ goneAt = Each(0) /\ proven = {} /\ known = Each(0) /\ bound = Each({})
         /\ state = Each("live") /\ acks = Each({}) /\ vouchers = Each({}) /\ since = Each({})
-        /\ knowers = [h \in Hosts |-> {h}]
+        /\ knowers = [h \in Hosts |-> {h}] /\ confirmed = {}
 
 ---------------------------------------------------------------------------
 Enter(h, next) ==
@@ -64,9 +65,9 @@ SendAckRequest(h) == /\ h \in Askers /\ state[h] = "frozen" /\ UNCHANGED <<knowe
 Vouches(o, h) == /\ Said(o) <= known[h] \/ Off("NoNewerRecord")
                  /\ state[o] = "live" \/ claimedAt[o] \notin 1..known[h] \/ Off("NoClaimOnFrozen")
 
-(* Also an assumption: the answers of a host that may have been confirmed dead reach no frozen peer. Later proofs trust
+(* Also an assumption: the answers of a host that was confirmed dead reach no frozen peer. Later proofs trust
    the operator that it is silent, and neither host can learn of the confirmation while both are cut off. *)
-Unheard(o) == ~Off("ConfirmedIsUnheard") /\ o \in proven /\ \E c \in Confirmers : o \in bound[c]
+Unheard(o) == ~Off("ConfirmedIsUnheard") /\ o \in confirmed
 
 AckArrived(h, o) ==
     /\ state[h] \in {"asking", "warned"} /\ o # h /\ ~Unheard(o)
@@ -100,7 +101,7 @@ EmptyHostReads(h) ==
 BallotsRead(h) == LiveHostReads(h) \/ EmptyHostReads(h)
 
 ClaimDecided(s) == /\ s \in Suspects /\ claimedAt[s] = 0 /\ claimedAt' = [claimedAt EXCEPT ![s] = Version + 1]
-                   /\ UNCHANGED <<goneAt, proven, known, bound, rounds>>
+                   /\ UNCHANGED <<goneAt, proven, confirmed, known, bound, rounds>>
 
 (* The promiser has the claim's record, but its agent's successor may find only the promise on tmpfs. *)
 PromiseReceived(s, o) ==
@@ -117,15 +118,15 @@ AbsenceProven(s) ==
     /\ claimedAt[s] > 0 /\ s \notin proven /\ s \notin knowers[s]
     /\ LET silent == ({o \in Hosts : s \in bound[o]} \ knowers[s]) \cup (proven \ since[s])
        IN \A version \in known[s]..Version : ~Majority(Hosts \ silent, version)
-    /\ Prove(s)
+    /\ Prove(s) /\ UNCHANGED confirmed
 
 (* The confirmation waives the promises of all other hosts, so a stand-in may go on acknowledging. *)
 ConfirmDeadAsked(s) ==
     /\ state[s] = "frozen" /\ \E o \in Confirmers : s \in bound[o]
-    /\ s \notin proven /\ Prove(s)
+    /\ s \notin proven /\ Prove(s) /\ confirmed' = confirmed \cup {s}
 
 HostLeft(s) == /\ s \in Leavers \cap proven /\ goneAt[s] = 0 /\ goneAt' = [goneAt EXCEPT ![s] = Version + 1]
-               /\ UNCHANGED <<claimedAt, proven, known, bound, rounds>>
+               /\ UNCHANGED <<claimedAt, proven, confirmed, known, bound, rounds>>
 
 Next == \E h \in Hosts : \/ FreezeVms(h) \/ SendAckRequest(h) \/ ResumeVms(h) \/ BallotsRead(h) \/ ClaimDecided(h)
                          \/ AbsenceProven(h) \/ ConfirmDeadAsked(h) \/ HostLeft(h)
