@@ -69,11 +69,6 @@ public final class EventLoopGuard implements BeforeEachCallback, AfterEachCallba
         return List.copyOf(blocked.values());
     }
 
-    /** Forgets what was seen, for a test that blocks on purpose and has asserted on it. */
-    public void forget() {
-        blocked.clear();
-    }
-
     @Override
     public void beforeEach(ExtensionContext context) {
         blocked.clear();

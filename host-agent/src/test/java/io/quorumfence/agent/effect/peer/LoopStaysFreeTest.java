@@ -69,14 +69,15 @@ class LoopStaysFreeTest {
         for (int round = 2; round <= ROUNDS && !blamed.isEmpty(); round++) {
             blamed.retainAll(roundOf());
         }
-        loops.forget();
         assertThat(blamed).isEmpty();
     }
 
     private Set<String> roundOf() throws Exception {
-        loops.forget();
+        // A guard for this round alone: the registered one would fail the test on a single sighting.
+        EventLoopGuard guard = new EventLoopGuard();
+        guard.watch(loops.vertx());
         callsOf(loops.vertx());
-        return loops.hits().stream().flatMap(LoopStaysFreeTest::ourLine).collect(Collectors.toCollection(HashSet::new));
+        return guard.hits().stream().flatMap(LoopStaysFreeTest::ourLine).collect(Collectors.toCollection(HashSet::new));
     }
 
     /** The innermost line of ours in one sighting; none when a loop was held by nothing we called. */
