@@ -55,6 +55,7 @@ class MutantsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"without-stand-in", "without-hold", "without-freeze"})
+    @Nightly
     void theDefaultCampaignFindsANeedlessStop(String name) {
         assertThat(MutantCore.judge(Mutants.named(name), ROOT).broken()).startsWith("STOP seed");
     }

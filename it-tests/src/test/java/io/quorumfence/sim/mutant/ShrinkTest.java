@@ -2,6 +2,7 @@ package io.quorumfence.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.Nightly;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ class ShrinkTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     @Test
+    @Nightly
     void whatDoesNotMatterIsLeftOutAndTheSamePromiseBreaks() {
         List<String> told = MutantCore.shrunk(Mutants.named("storage-not-asked"), ROOT, 300);
         assertThat(told).as("a seed of 300 that fails").hasSize(4);
