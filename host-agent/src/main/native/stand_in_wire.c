@@ -3,8 +3,10 @@
 #include "hmac.h"
 
 #define TAG_BYTES 16
+#define FLAGS_OFFSET 7
 #define FROM_STAND_IN 1
 #define NO_VMS 2
+#define ROUNDED_LEASE 4
 #define PHASE_JOINED 2
 #define PHASES 3
 #define ACTIONS 9
@@ -96,15 +98,29 @@ static size_t seal(const struct brief *brief, const uint8_t *start, uint8_t *end
     return (size_t)(put_fixed(end, (struct span){digest, TAG_BYTES}) - start);
 }
 
-/* Copies the fields behind the echo, as Terms.withHold would change them. */
-static uint8_t *put_with_hold(uint8_t *at, struct span fields, int64_t left_ns) {
+/* Whether the terms after the lease have the mark of Terms.markedAlone. */
+static bool is_marked_alone(struct reader from) {
+    (void)take_any(&from);      /* time to act */
+    (void)take_any(&from);      /* watchdog timeout */
+    (void)take_fixed(&from, 2); /* kind of watchdog, armed */
+    return take_any(&from) % 2 == 1;
+}
+
+/* Copies the fields behind the echo, as Terms.withHold and DatagramCodec.encode would change them. */
+static uint8_t *put_with_hold(uint8_t *at, struct span fields, int64_t left_ns, uint8_t *flags) {
     struct reader from = {fields, false};
     at = put_number(at, take_any(&from));           /* record version */
     at = put_number(at, take_any(&from));           /* membership */
     at = put_number(at, take_any(&from));           /* epoch */
     *at++ = (uint8_t)take_octet(&from, 1, ACTIONS); /* action */
     int64_t lease_ns = (int64_t)take_number(&from, 1, INT64_MAX);
-    return put_fixed(put_number(at, (uint64_t)(left_ns > lease_ns ? left_ns | 1 : lease_ns)), from.rest);
+    if (left_ns > lease_ns)
+        lease_ns = left_ns | 1;
+    if (lease_ns % 2 == 1 && lease_ns < INT64_MAX && is_marked_alone(from)) {
+        *flags |= ROUNDED_LEASE;
+        lease_ns++;
+    }
+    return put_fixed(put_number(at, (uint64_t)lease_ns), from.rest);
 }
 
 size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequence, uint64_t echo, int64_t left_ns,
@@ -112,7 +128,7 @@ size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequenc
     uint8_t flags = no_vms ? FROM_STAND_IN | NO_VMS : FROM_STAND_IN;
     uint8_t *at = put_fixed(begin(brief, peer, DATAGRAM_REQUEST, flags, to), brief->before_sequence);
     at = put_number(put_number(at, sequence), echo);
-    return seal(brief, to, put_with_hold(at, brief->behind_echo, left_ns));
+    return seal(brief, to, put_with_hold(at, brief->behind_echo, left_ns, &to[FLAGS_OFFSET]));
 }
 
 size_t datagram_answer(const struct brief *brief, size_t peer, const struct datagram *answer, uint8_t *to) {

@@ -4,6 +4,7 @@ import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Terms;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -27,6 +28,11 @@ public final class DatagramCodec {
     private static final int FROM_STAND_IN = 1;
 
     private static final int NO_VMS = 2;
+    /**
+     * The lease of a lone host was rounded up to an even length. A joining agent of 0.3 would take the odd length for
+     * an operator's hold, and suspend failover for that long.
+     */
+    private static final int ROUNDED_LEASE = 4;
 
     private final Seals seals;
     private final long cell;
@@ -65,8 +71,14 @@ public final class DatagramCodec {
         to.number(request.recordVersion());
         to.number(request.membership());
         to.number(request.epoch());
-        TermsCodec.write(to, request.terms());
-        return seal(REQUEST, (request.standIn() ? FROM_STAND_IN : 0) | (request.noVms() ? NO_VMS : 0), to.toBytes());
+        int flags = (request.standIn() ? FROM_STAND_IN : 0) | (request.noVms() ? NO_VMS : 0);
+        Terms terms = request.terms();
+        if (terms.isAlone() && terms.selfNs() < Long.MAX_VALUE) {
+            flags |= ROUNDED_LEASE;
+            terms = withLease(terms, terms.selfNs() + 1);
+        }
+        TermsCodec.write(to, terms);
+        return seal(REQUEST, flags, to.toBytes());
     }
 
     public byte[] encode(Ack ack) {
@@ -145,9 +157,26 @@ public final class DatagramCodec {
                 from.number(),
                 from.small(),
                 from.number(),
-                TermsCodec.read(from),
+                readTerms(from, flags),
                 (flags & FROM_STAND_IN) != 0,
                 (flags & NO_VMS) != 0);
+    }
+
+    private static Terms readTerms(Payload.Reader from, int flags) {
+        Terms terms = TermsCodec.read(from);
+        return (flags & ROUNDED_LEASE) == 0 ? terms : withLease(terms, (terms.selfNs() - 1) | 1);
+    }
+
+    private static Terms withLease(Terms terms, long selfNs) {
+        return new Terms(
+                terms.action(),
+                selfNs,
+                terms.actNs(),
+                terms.watchdogNs(),
+                terms.watchdog(),
+                terms.armed(),
+                terms.suspectNs(),
+                terms.marginNs());
     }
 
     private static Ack readAck(Payload.Reader from) {

@@ -123,9 +123,15 @@ class FormatPageTest {
         DatagramCodec codec = new DatagramCodec(Samples.KEY, Samples.CELL);
         byte[] bytes = value instanceof Ack ack ? codec.encode(ack) : codec.encode((AckRequest) value);
         byte[] payload = Arrays.copyOfRange(bytes, 20, bytes.length - MacKey.TAG_BYTES);
-        Map<?, ?> expected = (Map<?, ?>) Plain.of(value);
+        Map<Object, Object> expected = new LinkedHashMap<>((Map<?, ?>) Plain.of(value));
         int flags = (Boolean.TRUE.equals(expected.remove("stand in")) ? 1 : 0)
                 | (Boolean.TRUE.equals(expected.remove("no vms")) ? 2 : 0);
+        if (value instanceof AckRequest request && request.terms().isAlone()) {
+            Map<Object, Object> terms = new LinkedHashMap<>((Map<?, ?>) Plain.of(request.terms()));
+            terms.put("self ns", request.terms().selfNs() + 1);
+            expected.put("terms", terms);
+            flags |= 4;
+        }
         assertThat((int) bytes[7]).as("the header's flags").isEqualTo(flags);
         assertThat(new PageReader(page, payload).read(structure))
                 .as("seed %d", seed)

@@ -27,6 +27,8 @@ import java.util.UUID;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The stand-in's datagram codec in C agrees with the agent's. */
 class StandInCoreTest {
@@ -49,11 +51,16 @@ class StandInCoreTest {
     private final MacKeys keys = new MacKeys(MacKey.ofHex(WRITING), List.of(MacKey.ofHex(ACCEPTED)));
     private final DatagramCodec codec = new DatagramCodec(keys, CELL.cell());
     private final StandInCore core = new StandInCore();
-    private final byte[] brief = new StandInCodec(CELL, keys, 1, address -> new byte[0])
-            .encode(new StandInBrief(LIFE, 1, 4, CELL.hosts(), Set.of(), TERMS, TERMS.selfNs(), 3, 0, true, List.of()));
+    private final byte[] brief = briefWith(TERMS);
 
     StandInCoreTest() {
         core.brief(brief);
+    }
+
+    private byte[] briefWith(Terms terms) {
+        StandInBrief content =
+                new StandInBrief(LIFE, 1, 4, CELL.hosts(), Set.of(), terms, terms.selfNs(), 3, 0, true, List.of());
+        return new StandInCodec(CELL, keys, 1, address -> new byte[0]).encode(content);
     }
 
     private static AckRequest request(long sequence) {
@@ -71,6 +78,21 @@ class StandInCoreTest {
         StandInCore.Orders orders = core.step(ALONE, 0, codec.encode(ack));
         assertThat(orders.leaseEndNs()).isEqualTo(NOW_NS + TERMS.selfNs());
         assertThat(orders.expiryNs()).isEqualTo(orders.leaseEndNs() + 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 200", "false, 200", "true, 1"})
+    void itWritesALongLeaseAndAHoldAsTheAgentDoes(boolean lone, long leftSeconds) {
+        Terms terms = lone ? TERMS.markedAlone() : TERMS;
+        long endNs = NOW_NS + leftSeconds * 1_000_000_000L;
+        core.brief(briefWith(terms));
+        StandInCore.View view = new StandInCore.View(
+                NOW_NS, 0, true, LIFE.counter(), 0, endNs + 3, endNs, 0, false, 0, 0, StandInCore.NO_LIST);
+        assertThat(core.step(view, 0, new byte[0]).round()).isTrue();
+
+        Terms sent = terms.withHold(endNs - NOW_NS);
+        AckRequest expected = new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, sent, true);
+        assertThat(core.request(0)).isEqualTo(codec.encode(expected));
     }
 
     @Test
