@@ -33,13 +33,6 @@ public record Mutant(
     static final String NATIVE = "host-agent/src/main/native/";
     private static final String MODEL = "it-tests/src/main/java/io/quorumfence/sim/";
 
-    /** So many seeds die in the time an ordinary test run has for one mutant. */
-    private static final long QUICK_SEEDS = 300;
-
-    boolean isQuick() {
-        return !attack.isEmpty() || seeds <= QUICK_SEEDS;
-    }
-
     /** Whether it takes out two guards that cover the same place. */
     public boolean isPair() {
         return !second.isEmpty();

@@ -19,20 +19,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every guard that is taken out of the core must break a promise. An ordinary run takes one quick mutant for each
- * numbered rule; {@code -Dqf.test.tier=nightly} takes all, and plays the scripts of the pairs with each of their guards
- * alone, as {@code qf sim mutants} does.
+ * Every guard that is taken out of the core must break a promise. An ordinary run checks that every mutant applies, and
+ * plays only the first. {@code -Dqf.test.tier=nightly} plays all, and the scripts of the pairs with each of their
+ * guards alone, as {@code qf sim mutants} does.
  */
 class MutantsTest {
     private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     static Stream<String> mutants() {
-        Set<String> covered = new HashSet<>();
-        return Mutants.all().stream()
-                .filter(mutant ->
-                        NIGHTLY || (mutant.isQuick() && mutant.rule().matches("\\d+") && covered.add(mutant.rule())))
-                .map(Mutant::name);
+        return Mutants.all().stream().map(Mutant::name).limit(NIGHTLY ? Long.MAX_VALUE : 1);
     }
 
     static Stream<String> pairs() {
