@@ -91,6 +91,7 @@ public final class RecoveryCalls {
      * @param direct true if the agent takes {@link #isDirect direct} requests; null from an older one
      * @param obstacles null from an older agent
      * @param shutdown null unless the host shuts down
+     * @param migration null from an older agent, which does not supervise its migrations
      */
     public record Survey(
             List<Finding> findings,
@@ -98,7 +99,18 @@ public final class RecoveryCalls {
             @Nullable Vitals vitals,
             @Nullable Boolean direct,
             @Nullable List<Obstacle> obstacles,
-            @Nullable Shutdown shutdown) {
+            @Nullable Shutdown shutdown,
+            @Nullable MigrationReport migration) {
+        public Survey(
+                List<Finding> findings,
+                List<String> shutOff,
+                @Nullable Vitals vitals,
+                @Nullable Boolean direct,
+                @Nullable List<Obstacle> obstacles,
+                @Nullable Shutdown shutdown) {
+            this(findings, shutOff, vitals, direct, obstacles, shutdown, null);
+        }
+
         public Survey(
                 List<Finding> findings,
                 List<String> shutOff,
@@ -121,7 +133,11 @@ public final class RecoveryCalls {
         }
 
         public Survey with(List<Obstacle> found) {
-            return new Survey(findings, shutOff, vitals, direct, found, shutdown);
+            return new Survey(findings, shutOff, vitals, direct, found, shutdown, migration);
+        }
+
+        public Survey with(MigrationReport report) {
+            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, report);
         }
     }
 
@@ -185,8 +201,41 @@ public final class RecoveryCalls {
      *
      * @param plane the network to use; empty for the first one
      * @param unsafe skip libvirt's check that the disks are shared and uncached
+     * @param limits null for an agent that reports no {@link Survey#migration}, because it refuses the field
      */
-    public record Migrate(VmId vm, HostId destination, Transport transport, String plane, boolean unsafe) {}
+    public record Migrate(
+            VmId vm,
+            HostId destination,
+            Transport transport,
+            String plane,
+            boolean unsafe,
+            @Nullable Limits limits) {
+        public Migrate(VmId vm, HostId destination, Transport transport, String plane, boolean unsafe) {
+            this(vm, destination, transport, plane, unsafe, null);
+        }
+
+        public Limits limitsOrDefault() {
+            return limits == null ? Limits.DRAIN : limits;
+        }
+
+        /**
+         * How far the agent goes to complete a migration. No limit lets it throttle a guest above 80 % for a minute.
+         *
+         * @param maxPauseMs the longest pause of the guest that the agent allows for the switch-over
+         * @param stallMs the agent aborts the migration after this time without progress. It raises the allowed pause
+         *     stepwise, and reaches the longest one after half of this time
+         */
+        public record Limits(long maxPauseMs, long stallMs) {
+            /** For a VM that has to leave its host. */
+            public static final Limits DRAIN = new Limits(2_000, 60_000);
+
+            public Limits {
+                if (maxPauseMs < 1 || stallMs < 1) {
+                    throw new IllegalArgumentException("the limits maxPauseMs and stallMs must be positive");
+                }
+            }
+        }
+    }
 
     /** How one libvirt daemon reaches another. */
     public enum Transport {

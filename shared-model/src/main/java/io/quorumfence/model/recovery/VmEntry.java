@@ -145,13 +145,22 @@ public record VmEntry(
     }
 
     public VmEntry failed(HostId destination, VmFailure.Kind kind, String reason) {
+        return failed(destination, kind, reason, 1);
+    }
+
+    /** Records a migration that was aborted, as {@link VmFailure.Abort} describes. */
+    public VmEntry aborted(HostId destination, VmFailure.Abort by, String why) {
+        return failed(destination, VmFailure.Kind.MIGRATION, by.reason(why), VmFailure.Abort.TRIES);
+    }
+
+    private VmEntry failed(HostId destination, VmFailure.Kind kind, String reason, int tries) {
         List<VmFailure> next = new ArrayList<>(failures);
         next.removeIf(failure -> failure.host().equals(destination) && failure.kind() == kind);
         String line = reason.replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
         next.add(new VmFailure(
                 destination,
                 kind,
-                failuresOn(destination, kind) + 1,
+                failuresOn(destination, kind) + tries,
                 line.substring(0, Math.min(line.length(), REASON_MAX))));
         return new VmEntry(vm, run, edit + 1, at, state, profile, crashes, next, machine);
     }

@@ -29,6 +29,7 @@ public final class Messages {
             .addMixIn(StorageId.class, AsItsValue.class)
             .addMixIn(VmId.class, AsItsValue.class)
             .addMixIn(RecoveryCalls.Start.class, WithoutNulls.class)
+            .addMixIn(RecoveryCalls.Migrate.class, WithoutNulls.class)
             .addMixIn(RecoveryCalls.Edit.class, WithoutNulls.class)
             .addMixIn(VmPolicy.class, WithoutNulls.class)
             .addMixIn(Catalog.Policy.class, WithoutNulls.class)
