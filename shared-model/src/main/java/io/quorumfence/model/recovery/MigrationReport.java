@@ -30,7 +30,7 @@ public record MigrationReport(List<Transfer> transfers, List<Link> links, List<S
      * @param dirtyBytesPerSecond how fast the guest changes its memory; 0 until all memory has been sent once
      * @param throttlePercent the share of CPU time that qemu takes from the guest
      * @param allowedPauseMs for how long the guest may now be paused for the switch-over
-     * @param sinceProgressMs the agent aborts the migration when this reaches the order's limit
+     * @param sinceProgressMs since it last sent memory in a pass that was smaller than all earlier ones
      * @param leftMs the estimated time left; null if the migration does not converge, or the rate is not known yet
      */
     public record Transfer(
@@ -50,7 +50,7 @@ public record MigrationReport(List<Transfer> transfers, List<Link> links, List<S
      * One network of the host.
      *
      * @param speedMbit in Mbit/s; null if the device does not report it
-     * @param measuredBytesPerSecond the last rate of all outgoing migrations on it together; null before the first one
+     * @param measuredBytesPerSecond the best total rate of the latest outgoing migrations on it; null before the first
      */
     public record Link(
             String plane,

@@ -269,6 +269,7 @@ public final class RecoveryCore {
                 guests.vitals(checks.all(nowNs), nowNs),
                 hookEnforces,
                 List.of(),
-                shutdown.polled(nowNs));
+                shutdown.polled(nowNs),
+                mover.report(nowNs));
     }
 }

@@ -1,17 +1,28 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.agent.recovery.host.MigrationJob;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
+import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
- * Admits the migrations of a drain. libvirt migrates neither autostart nor snapshot metadata, so they travel in the
+ * Admits and supervises migrations. libvirt migrates neither autostart nor snapshot metadata, so they travel in the
  * catalog, and whichever host has the VM afterwards applies them: the destination, or this one after a failure.
  */
 public final class VmMover {
+    /** No guest stays throttled by more than this for a minute. */
+    public static final int THROTTLE_LIMIT_PERCENT = 80;
+
     private static final int JOBS_MAX = 2;
 
     private final HostCatalog catalog;
@@ -19,6 +30,9 @@ public final class VmMover {
     private final Jobs jobs;
     private final HostChecks checks;
     private final HostShutdown shutdown;
+    private final Map<VmId, MigrationSupervisor> supervisors = new TreeMap<>();
+    private final LinkRates rates = new LinkRates();
+    private MigrationReport surveyed = MigrationReport.EMPTY;
 
     VmMover(HostCatalog catalog, VmTracker tracker, Jobs jobs, HostChecks checks, HostShutdown shutdown) {
         this.shutdown = shutdown;
@@ -32,7 +46,10 @@ public final class VmMover {
         return List.copyOf(jobs.migrating.values());
     }
 
-    /** After an accepted order the adapter calls {@link #send} with a fresh description, and at last {@link #ended}. */
+    /**
+     * After an accepted order the adapter calls {@link #send} with a fresh description, {@link #supervise} while libvirt
+     * migrates, and at last {@link #ended} or {@link #aborted}.
+     */
     public Receipt order(Migrate order) {
         if (here(order).isEmpty()) {
             return new Receipt(false, "the VM does not run here");
@@ -73,22 +90,101 @@ public final class VmMover {
                 || (!extras.hasHistory() && catalog.isOlder(order.destination()));
     }
 
-    /** Ends the migration, with the reason if it failed. */
+    /**
+     * Takes over a migration that an earlier agent process began, and that libvirt may still carry out. Call it before
+     * the first scan, and then {@link #supervise}.
+     *
+     * @param supervisedNs when that process last supervised it. A job that began later is somebody else's
+     */
+    public void adopt(Migrate order, long supervisedNs, long nowNs) {
+        jobs.migrating.put(order.vm(), order);
+        tracker.leaves(order.vm(), order.destination());
+        supervisors.put(order.vm(), new MigrationSupervisor(order, true, millis(supervisedNs), millis(nowNs)));
+    }
+
+    /** Takes the statistics of the VM's migration. Call it each second, also when libvirt has not answered. */
+    public Optional<MigrationStep> supervise(VmId vm, MigrationJob job, long nowNs) {
+        Migrate order = jobs.migrating.get(vm);
+        if (order == null) {
+            return Optional.empty();
+        }
+        long nowMs = millis(nowNs);
+        Optional<MigrationStep> step = supervisors
+                .computeIfAbsent(vm, id -> new MigrationSupervisor(order, false, nowMs, nowMs))
+                .step(job, nowMs);
+        rates.measure(
+                order.plane(),
+                transfers(nowMs).stream()
+                        .filter(transfer -> underWay().stream()
+                                .anyMatch(other -> other.vm().equals(transfer.vm())
+                                        && other.plane().equals(order.plane())))
+                        .toList(),
+                nowMs);
+        return step;
+    }
+
+    /** Takes the host's link speeds and its VMs' sizes, for {@link #report}. */
+    public void surveyed(List<MigrationReport.Link> links, List<MigrationReport.Size> sizes) {
+        surveyed = new MigrationReport(List.of(), links, sizes);
+    }
+
+    MigrationReport report(long nowNs) {
+        return new MigrationReport(transfers(millis(nowNs)), rates.addTo(surveyed.links()), surveyed.sizes());
+    }
+
+    /** Why this agent has aborted the VM's migration, if it has. */
+    public Optional<String> abortReason(VmId vm) {
+        return Optional.ofNullable(supervisors.get(vm)).flatMap(MigrationSupervisor::abortReason);
+    }
+
+    /** Ends the migration, with the reason if it failed. A failure after the agent's own abort counts as that abort. */
     public void ended(Migrate order, Optional<String> failure, long nowNs) {
-        failure.ifPresent(reason -> here(order)
+        if (failure.isPresent()) {
+            stays(order, entry -> entry.failed(order.destination(), VmFailure.Kind.MIGRATION, failure.get()), nowNs);
+            return;
+        }
+        catalog.find(order.vm())
+                .ifPresent(known -> checks.left(known.entry().profile().needs(), nowNs));
+        supervisors.remove(order.vm());
+        jobs.ended(order.vm(), nowNs);
+    }
+
+    /** Ends a migration that was aborted. If {@link #supervise} asked for that, its reason counts instead. */
+    public void aborted(Migrate order, VmFailure.Abort by, String why, long nowNs) {
+        stays(order, entry -> entry.aborted(order.destination(), by, why), nowNs);
+    }
+
+    private void stays(Migrate order, UnaryOperator<VmEntry> failure, long nowNs) {
+        Optional<String> ownAbort = abortReason(order.vm());
+        here(order)
                 .ifPresent(known -> catalog.count(
                         known.entry(),
-                        current -> current.failed(order.destination(), VmFailure.Kind.MIGRATION, reason))));
-        if (failure.isEmpty()) {
-            catalog.find(order.vm())
-                    .ifPresent(known -> checks.left(known.entry().profile().needs(), nowNs));
-        } else {
-            tracker.stays(order.vm());
-            here(order)
-                    .map(Bundle.Vm::entry)
-                    .ifPresent(entry -> catalog.noteMove(entry, entry.at().host(), shutdown.hasBegun()));
-        }
+                        entry -> ownAbort.map(why -> entry.aborted(order.destination(), VmFailure.Abort.AGENT, why))
+                                .orElseGet(() -> failure.apply(entry))));
+        tracker.stays(order.vm());
+        here(order)
+                .map(Bundle.Vm::entry)
+                .ifPresent(entry -> catalog.noteMove(entry, entry.at().host(), shutdown.hasBegun()));
+        supervisors.remove(order.vm());
         jobs.ended(order.vm(), nowNs);
+    }
+
+    private List<MigrationReport.Transfer> transfers(long nowMs) {
+        return supervisors.entrySet().stream()
+                .flatMap(vm -> vm.getValue().transfer(usedBytes(vm.getKey()), nowMs).stream())
+                .toList();
+    }
+
+    /** 0 if unknown. */
+    private long usedBytes(VmId vm) {
+        return surveyed.sizes().stream()
+                .filter(size -> size.vm().equals(vm))
+                .mapToLong(size -> size.sendMiB() << 20)
+                .sum();
+    }
+
+    private static long millis(long ns) {
+        return TimeUnit.NANOSECONDS.toMillis(ns);
     }
 
     private Optional<Bundle.Vm> here(Migrate order) {

@@ -1,0 +1,303 @@
+package io.quorumfence.agent.recovery.core;
+
+import static io.quorumfence.agent.recovery.core.CoreHost.H2;
+import static io.quorumfence.agent.recovery.core.CoreHost.VM;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.agent.recovery.host.MigrationJob;
+import io.quorumfence.agent.recovery.host.MigrationJob.State;
+import io.quorumfence.model.recovery.MigrationReport;
+import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
+import io.quorumfence.model.recovery.RecoveryCalls.Transport;
+import io.quorumfence.model.recovery.VmFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** The supervision of one migration, against a model of qemu's passes and auto-converge. */
+class MigrationSupervisorTest {
+    private static final long MIB = 1 << 20;
+    private static final long GIB = 1 << 30;
+    private static final long GIGABIT = 112 * MIB;
+    private static final Migrate DRAIN = new Migrate(VM, H2, Transport.TLS, "", false);
+
+    private final CoreHost host = CoreHost.runningTheVm();
+    private final VmMover mover = host.core.mover();
+    private final List<Long> pauses = new ArrayList<>();
+    private long seconds;
+
+    /** A guest that rewrites its working set in turn, and the qemu that sends it. */
+    private static final class Qemu {
+        final long total;
+        final long workingSet;
+        final long dirtyRate;
+        long linkRate;
+        long remaining;
+        long sent;
+        long dirty;
+        long lastDirtyRate;
+        long pass = 1;
+        long pauseMs = MigrationJob.DEFAULT_PAUSE_MS;
+        long nowMs;
+        long passBegunMs;
+        long throttledMs;
+        int throttle;
+        int busyPasses;
+        boolean isDone;
+
+        Qemu(long total, long workingSet, long dirtyRate, long linkRate) {
+            this.total = total;
+            this.workingSet = workingSet;
+            this.dirtyRate = dirtyRate;
+            this.linkRate = linkRate;
+            remaining = total;
+        }
+
+        MigrationJob afterASecond() {
+            for (int tick = 0; tick < 10 && !isDone; tick++) {
+                nowMs += 100;
+                throttledMs += throttle > 80 ? 100 : 0;
+                long chunk = Math.min(remaining, linkRate / 10);
+                remaining -= chunk;
+                sent += chunk;
+                dirty = Math.min(workingSet, dirty + dirtyRate / 10 * (100 - throttle) / 100);
+                if (remaining == 0) {
+                    beginPass();
+                }
+            }
+            return new MigrationJob(
+                    State.COPYING, total, remaining, sent, lastDirtyRate, pass, throttle, pauseMs, nowMs);
+        }
+
+        private void beginPass() {
+            lastDirtyRate = dirty * 1000 / (nowMs - passBegunMs);
+            if (2 * lastDirtyRate > linkRate && ++busyPasses % 2 == 0) {
+                throttle = throttle == 0 ? 20 : Math.min(99, throttle + 10);
+            }
+            isDone = dirty <= linkRate * pauseMs / 1000;
+            remaining = dirty;
+            dirty = 0;
+            passBegunMs = nowMs;
+            pass++;
+        }
+    }
+
+    private Optional<MigrationStep> look(MigrationJob job) {
+        return mover.supervise(VM, job, TimeUnit.SECONDS.toNanos(++seconds));
+    }
+
+    /** Returns why it was aborted; empty if it finished or the time is over. */
+    private Optional<String> run(Qemu qemu, long limitSeconds) {
+        for (long second = 0; second < limitSeconds; second++) {
+            MigrationJob job = qemu.afterASecond();
+            if (qemu.isDone) {
+                break;
+            }
+            MigrationStep step = look(job).orElse(null);
+            if (step instanceof MigrationStep.AllowPause allow) {
+                qemu.pauseMs = allow.pauseMs();
+                pauses.add(allow.pauseMs());
+            } else if (step instanceof MigrationStep.Abort abort) {
+                return Optional.of(abort.why());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> migrate(Migrate order, Qemu qemu) {
+        assertThat(mover.order(order).accepted()).isTrue();
+        return run(qemu, TimeUnit.DAYS.toSeconds(1));
+    }
+
+    /** The second at which the same answer of libvirt leads to the next step. */
+    private long secondsUntilAStep(MigrationJob job) {
+        long from = seconds;
+        while (look(job)
+                .filter(step -> !(step instanceof MigrationStep.AllowPause))
+                .isEmpty()) {
+            assertThat(seconds - from).isLessThan(3_600);
+        }
+        return seconds - from;
+    }
+
+    private MigrationReport report() {
+        return Objects.requireNonNull(
+                host.core.survey(List.of(), TimeUnit.SECONDS.toNanos(seconds)).migration());
+    }
+
+    private static Qemu hopeless() {
+        return new Qemu(8 * GIB, 4 * GIB, 100 * GIB, GIGABIT);
+    }
+
+    private static MigrationJob throttled(int percent, long elapsedMs) {
+        return new MigrationJob(State.COPYING, GIB, MIB, GIB, MIB, 20, percent, 2_000, elapsedMs);
+    }
+
+    @Test
+    void aLargeGuestWhosePassesShrinkIsNeverAbortedNorPausedForLonger() {
+        Qemu qemu = new Qemu(256 * GIB, 200 * GIB, 50 * MIB, GIGABIT);
+        assertThat(migrate(new Migrate(VM, H2, Transport.TLS, "", false, new Migrate.Limits(2_000, 10_000)), qemu))
+                .isEmpty();
+        assertThat(qemu.isDone).isTrue();
+        assertThat(seconds).isGreaterThan(3_600);
+        assertThat(pauses).isEmpty();
+    }
+
+    @Test
+    void aLargeGuestWithLongPassesGetsTheTimeThatTheThrottleNeeds() {
+        Qemu qemu = new Qemu(256 * GIB, 20 * GIB, 200 * MIB, GIGABIT);
+        assertThat(migrate(DRAIN, qemu)).isEmpty();
+        assertThat(qemu.isDone).isTrue();
+        assertThat(qemu.throttle).isBetween(50, 80);
+    }
+
+    @Test
+    void raisesThePauseStepwiseUntilTheWorkingSetFits() {
+        Qemu qemu = new Qemu(GIB, 200 * MIB, 100 * GIB, GIGABIT);
+        assertThat(migrate(DRAIN, qemu)).isEmpty();
+        assertThat(qemu.isDone).isTrue();
+        assertThat(pauses).containsExactly(725L, 1_150L, 1_575L, 2_000L);
+    }
+
+    @Test
+    void aShortStallLimitGivesUpSoonerAndSaysWhy() {
+        Migrate order = new Migrate(VM, H2, Transport.TLS, "", false, new Migrate.Limits(500, 15_000));
+        Qemu qemu = hopeless();
+        assertThat(migrate(order, qemu)).get().asString().contains("no progress", "112.0 MiB/s", "500 ms");
+        assertThat(qemu.throttle).isLessThanOrEqualTo(20);
+        assertThat(pauses).last().isEqualTo(500L);
+    }
+
+    @Test
+    void everyMigrationEndsAndNoneThrottlesItsGuestHardForAMinute() {
+        Random random = new Random(72);
+        for (int round = 0; round < 150; round++) {
+            long total = GIB << random.nextInt(9);
+            Qemu qemu = new Qemu(
+                    total, total >> random.nextInt(7), 8 * MIB << random.nextInt(12), GIGABIT * random.nextInt(1, 26));
+            pauses.clear();
+            Optional<String> abort = migrate(DRAIN, qemu);
+            assertThat(abort.isPresent() || qemu.isDone).as("round %d", round).isTrue();
+            assertThat(qemu.throttledMs).as("round %d", round).isLessThan(45_000);
+            assertThat(pauses).isSorted().allMatch(pause -> pause <= 2_000);
+            assertThat(abort.filter(why -> 2 * qemu.dirtyRate < qemu.linkRate)).isEmpty();
+            mover.ended(DRAIN, Optional.empty(), 0);
+        }
+    }
+
+    @Test
+    void abortsWhenNothingIsSentAndClosesTheConnectionsIfThatDoesNotHelp() {
+        Qemu qemu = new Qemu(256 * GIB, GIB, MIB, GIGABIT);
+        mover.order(DRAIN);
+        run(qemu, 100);
+        qemu.linkRate = 0;
+        assertThat(run(qemu, 100)).contains("no memory reached h2 for 60 s");
+        assertThat(seconds).isEqualTo(160);
+        for (int second = 1; second < 5; second++) {
+            assertThat(look(qemu.afterASecond())).isEmpty();
+        }
+        assertThat(look(qemu.afterASecond())).contains(new MigrationStep.Abort("no memory reached h2 for 60 s", true));
+    }
+
+    @Test
+    void abortsWhenLibvirtStaysSilent() {
+        mover.order(DRAIN);
+        run(hopeless(), 10);
+        assertThat(secondsUntilAStep(MigrationJob.of(State.UNKNOWN))).isEqualTo(30);
+        assertThat(mover.abortReason(VM)).contains("libvirt did not report its progress for 30 s");
+    }
+
+    @Test
+    void givesTheDestinationTenMinutesToPrepare() {
+        mover.order(DRAIN);
+        assertThat(secondsUntilAStep(MigrationJob.of(State.COPYING))).isEqualTo(601);
+    }
+
+    @Test
+    void leavesASwitchOverAloneUnlessItHangs() {
+        mover.order(DRAIN);
+        look(throttled(99, 0));
+        assertThat(secondsUntilAStep(MigrationJob.of(State.SWITCHING))).isEqualTo(65);
+        assertThat(mover.abortReason(VM)).get().asString().startsWith("the switch-over hung");
+    }
+
+    @Test
+    void leavesAnOwnersMigrationAlone() {
+        mover.order(DRAIN);
+        for (int second = 0; second < 100; second++) {
+            assertThat(look(throttled(99, 20_000 + second * 1_000L))).isEmpty();
+        }
+    }
+
+    @Test
+    void aNewAgentAbortsAtOnceWhatItFindsThrottledHard() {
+        mover.adopt(DRAIN, 0, 0);
+        assertThat(mover.underWay()).containsExactly(DRAIN);
+        assertThat(look(throttled(90, 50_000))).get().isInstanceOf(MigrationStep.Abort.class);
+    }
+
+    @Test
+    void aNewAgentLetsASoundMigrationFinish() {
+        Qemu qemu = new Qemu(64 * GIB, 32 * GIB, 50 * MIB, GIGABIT);
+        while (qemu.pass < 2) {
+            qemu.afterASecond();
+        }
+        mover.adopt(DRAIN, 0, 0);
+        assertThat(run(qemu, 3_600)).isEmpty();
+        assertThat(qemu.isDone).isTrue();
+    }
+
+    @Test
+    void aNewAgentDoesNotAdoptAJobThatBeganAfterItsPredecessorEnded() {
+        seconds = 100;
+        mover.adopt(DRAIN, 0, TimeUnit.SECONDS.toNanos(seconds));
+        assertThat(look(throttled(99, 50_000))).contains(new MigrationStep.Ended());
+    }
+
+    @Test
+    void recordsItsOwnAbortWhateverLibvirtCallsIt() {
+        String why = migrate(DRAIN, hopeless()).orElseThrow();
+        mover.aborted(DRAIN, VmFailure.Abort.OPERATOR, "canceled by client", 0);
+        VmFailure failure = host.entry().lastFailure().orElseThrow();
+        assertThat(failure.abort()).contains(VmFailure.Abort.AGENT);
+        assertThat(failure.reason()).endsWith(why);
+        assertThat(report().transfers()).isEmpty();
+    }
+
+    @Test
+    void anOperatorsAbortCountsAsAllTriesOfAnOlderCoordinator() {
+        mover.order(DRAIN);
+        mover.aborted(DRAIN, VmFailure.Abort.OPERATOR, "by hand", 0);
+        assertThat(host.entry().failures())
+                .containsExactly(new VmFailure(H2, VmFailure.Kind.MIGRATION, 2, "aborted by an operator: by hand"));
+    }
+
+    @Test
+    void reportsRatesAndTheTimeLeftForTheMemoryInUse() {
+        mover.surveyed(
+                List.of(new MigrationReport.Link("a", 1_000L, null), new MigrationReport.Link("b", null, null)),
+                List.of(new MigrationReport.Size(VM, 112 * 30)));
+        mover.order(DRAIN);
+        run(new Qemu(64 * GIB, GIB, MIB, GIGABIT), 10);
+        MigrationReport.Transfer transfer = report().transfer(VM).orElseThrow();
+        assertThat(transfer.bytesPerSecond()).isBetween(GIGABIT - 100, GIGABIT);
+        assertThat(transfer.leftMs()).isBetween(19_900L, 20_100L);
+        assertThat(report().links())
+                .containsExactly(
+                        new MigrationReport.Link("a", 1_000L, transfer.bytesPerSecond()),
+                        new MigrationReport.Link("b", null, null));
+    }
+
+    @Test
+    void reportsNoTimeLeftWithoutProgress() {
+        mover.order(DRAIN);
+        run(hopeless(), 130);
+        MigrationReport.Transfer transfer = report().transfer(VM).orElseThrow();
+        assertThat(transfer.leftMs()).isNull();
+        assertThat(transfer.sinceProgressMs()).isGreaterThan(10_000);
+    }
+}
