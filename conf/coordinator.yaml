@@ -28,6 +28,8 @@ cells:
       slowStorage: 500ms         # starts are spaced out while a storage is this slow
       migrationTransport: ssh    # between libvirt daemons in a drain: ssh, tls or tcp
       migrationUnsafe: false     # true for a shared file system that libvirt does not recognise (virsh --unsafe)
+      migrationMaxPause: 2s      # the longest pause of a guest at the end of its migration, 100ms to 1m.
+                                 # Too low: busy VMs do not migrate. Too high: their clients time out
       # qf cell init gives a new cell migrateAtShutdown: true and returnVms: maintenance.
       migrateAtShutdown: false   # true: a reboot or poweroff first migrates the host's VMs away
       returnVms: never           # maintenance: VMs return after a drain or shutdown. always: also after a failure

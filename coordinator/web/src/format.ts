@@ -4,6 +4,11 @@ export function duration(ms: number): string {
     return ms < 7_200_000 ? `${Math.round(ms / 60_000)} min` : `${Math.round(ms / 3_600_000)} h`;
 }
 
+export function bytes(n: number): string {
+    const mib = n / 2 ** 20;
+    return mib < 1_024 ? `${mib.toFixed(1)} MiB` : `${(mib / 1_024).toFixed(1)} GiB`;
+}
+
 /** In the browser's time zone, with the date unless it is today. */
 export function time(at: number | string): string {
     const date = new Date(at);

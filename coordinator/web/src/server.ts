@@ -80,6 +80,20 @@ export interface CellStatus {
     alerts: Alert[];
     failover: Failover;
     risks: RiskSummary;
+    migrations?: MigrationProgress[];
+}
+
+export interface MigrationProgress {
+    vm: string;
+    name: string;
+    host: string;
+    destination: string;
+    totalBytes: number;
+    remainingBytes: number;
+    bytesPerSecond: number;
+    dirtyBytesPerSecond: number;
+    throttlePercent: number;
+    timeLeftMs?: number;
 }
 
 export interface Incident {

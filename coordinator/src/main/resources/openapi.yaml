@@ -1116,6 +1116,8 @@ components:
                       description: |
                         Names of the shut-off VMs that stay behind. Absent until the host's agent knows of the drain,
                         and for an older or a silent agent.
+                    estimate: {$ref: "#/components/schemas/MigrationEstimate"}
+              migrations: {type: array, items: {$ref: "#/components/schemas/MigrationProgress"}}
               vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
               away:
                 type: array
@@ -1137,6 +1139,39 @@ components:
         lose: {$ref: "#/components/schemas/HostId"}
         fits: {type: boolean, description: "About all VMs, also those whose risk is accepted"}
         vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
+        estimate: {$ref: "#/components/schemas/MigrationEstimate"}
+    MigrationEstimate:
+      description: How long the migrations from one host take if their guests are idle. Absent if no VM is to migrate.
+      type: object
+      required: [durationMs, bytes, bytesPerSecond, basis]
+      properties:
+        durationMs: {type: integer}
+        bytes: {type: integer, description: The memory that is still to be sent}
+        bytesPerSecond: {type: integer}
+        basis:
+          type: string
+          enum: [measured, link, assumed]
+          description: The rate is that of the host's latest migration, the speed of its link, or 1 Gbit/s
+    MigrationProgress:
+      description: A migration that recovery has ordered and that is sending memory. Agents of 0.4 report none.
+      type: object
+      required: [vm, name, host, destination, totalBytes, remainingBytes, bytesPerSecond, dirtyBytesPerSecond,
+                 throttlePercent, elapsedMs, sinceProgressMs]
+      properties:
+        vm: {$ref: "#/components/schemas/VmId"}
+        name: {type: string}
+        host: {$ref: "#/components/schemas/HostId"}
+        destination: {$ref: "#/components/schemas/HostId"}
+        totalBytes: {type: integer, description: The guest's memory}
+        remainingBytes: {type: integer, description: "Memory that is not sent yet, or that the guest has changed since"}
+        bytesPerSecond: {type: integer}
+        dirtyBytesPerSecond:
+          type: integer
+          description: How fast the guest changes its memory; 0 until all memory has been sent once
+        throttlePercent: {type: integer, description: The share of CPU time that qemu takes from the guest}
+        elapsedMs: {type: integer}
+        sinceProgressMs: {type: integer}
+        timeLeftMs: {type: integer, description: "Absent while the migration does not converge, or its rate is not known"}
     DrainChange:
       type: object
       additionalProperties: false
@@ -1738,6 +1773,7 @@ components:
       required: [cell, verdict, summary, incidents, vmCounts, vms, hosts, alerts, failover, risks]
       properties:
         recovery: {type: string, enum: ["off", manual, restart], description: "The mode of automatic recovery"}
+        migrations: {type: array, items: {$ref: "#/components/schemas/MigrationProgress"}}
         cell: {type: string}
         verdict: {$ref: "#/components/schemas/Health"}
         summary:

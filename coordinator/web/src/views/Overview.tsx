@@ -6,6 +6,7 @@ import { Alerts } from "./Alerts";
 import { Attention } from "./Attention";
 import { Hosts, HostSummary } from "./Hosts";
 import { Latency } from "./Latency";
+import { Migrations } from "./Migrations";
 import { Risks } from "./Risks";
 import { Timeline } from "./Timeline";
 import { Visibility } from "./Visibility";
@@ -23,6 +24,7 @@ export function Overview(props: Props) {
     return (
         <>
             <Attention {...props} />
+            <Migrations cell={cell} />
             <Alerts alerts={cell.status.alerts} />
             <Risks risks={cell.status.risks} />
             <div class="columns">
@@ -44,6 +46,7 @@ export function HostsView({ host, ...props }: Props & { host: string | null }) {
             {host && (
                 <>
                     <Attention {...props} host={host} />
+                    <Migrations cell={cell} host={host} />
                     <Alerts alerts={cell.status.alerts.filter((alert) => alert.host === host)} />
                     <LatestEvents cell={cell} host={host} />
                 </>

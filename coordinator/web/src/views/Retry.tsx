@@ -9,7 +9,8 @@ const ADVISES_RETRY = /qf vm retry (?!\S+ --force)/;
 
 /** Offered wherever the coordinator advises a retry. For other VMs, a retry would change nothing. */
 export function Retry({ cell, viewer, vm }: { cell: Cell; viewer: Viewer; vm: VmCondition }) {
-    return viewer.mayOperate && vm.state === "down" && ADVISES_RETRY.test(vm.nextStep) ? (
+    const waits = vm.state === "down" || vm.code === "migration-aborted";
+    return viewer.mayOperate && waits && ADVISES_RETRY.test(vm.nextStep) ? (
         <RetryButton key={vm.vm} cell={cell} vm={vm} />
     ) : null;
 }

@@ -5,6 +5,7 @@ import { Badge, HostLink, Listing, Next, Panel, Table } from "../parts";
 import type { FailedStart, VmStory as Story } from "../server";
 import { HostBadge, VmBadge } from "../states";
 import { Alerts } from "./Alerts";
+import { Migrations } from "./Migrations";
 import { Retry } from "./Retry";
 import { KindBadge, Timeline } from "./Timeline";
 
@@ -20,6 +21,7 @@ export function VmStory({ cell, viewer, vm }: { cell: Cell; viewer: Viewer; vm: 
                 story && (
                     <>
                         <Condition cell={cell} viewer={viewer} story={story} />
+                        <Migrations cell={cell} vm={story.condition.vm} />
                         <FailedStarts
                             starts={story.failedStarts.filter(({ reason }) => !story.condition.reason.includes(reason))}
                         />

@@ -114,7 +114,8 @@ public final class RecoveryApi {
                         new Recovery.LossPlan(
                                 lost.value(),
                                 fits,
-                                PlannedVms.of(plan, loop.planner().catalog())))
+                                PlannedVms.of(plan, loop.planner().catalog()),
+                                event.equals("lose") ? null : RecoveryViews.estimate(loop.planner(), lost, plan)))
                 .send(request);
     }
 

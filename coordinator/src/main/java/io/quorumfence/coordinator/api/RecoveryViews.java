@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.condition.PlannedVms;
+import io.quorumfence.coordinator.core.recovery.MigrationEstimate;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
@@ -48,12 +49,26 @@ public final class RecoveryViews {
                                 drain.host().value(),
                                 drain.by(),
                                 drain.why(),
-                                planner.shutOff(drain.host()).orElse(null)))
+                                planner.shutOff(drain.host()).orElse(null),
+                                estimate(planner, drain.host(), outlooks)))
                         .toList(),
                 PlannedVms.of(outlooks, planner.catalog()).stream()
                         .map(vm -> byEvidence(vm, away))
                         .toList(),
-                planner.returns().stream().map(RecoveryViews::away).toList());
+                planner.returns().stream().map(RecoveryViews::away).toList(),
+                PlannedVms.migrations(planner));
+    }
+
+    /** Null if none of the host's VMs is to migrate. */
+    static Recovery.@Nullable Estimate estimate(Planner planner, HostId host, List<VmOutlook> outlooks) {
+        MigrationEstimate estimate = planner.estimate(host, outlooks);
+        return estimate.durationMs() == 0
+                ? null
+                : new Recovery.Estimate(
+                        estimate.durationMs(),
+                        estimate.bytes(),
+                        estimate.bytesPerSecond(),
+                        estimate.basis().name().toLowerCase(Locale.ROOT));
     }
 
     /** The catalog keeps a VM as running until its host's agent says otherwise. */

@@ -71,6 +71,7 @@ final class DrainCommands {
             long endNs = wait.endNs();
             Received<Receipts.DrainState> answer = change.send(qf, "/drain", null);
             String host = answer.value().host();
+            ProgressPace progress = new ProgressPace();
             for (int stuck = 0; ; Thread.sleep(MoveWait.LOOK_MS)) {
                 Recovery.CellRecovery cell = MoveWait.look(qf, answer.value().cell());
                 List<PlannedVm> left =
@@ -81,6 +82,8 @@ final class DrainCommands {
                 Optional<List<String>> shutOff = shutOff(cell, host);
                 if ((empty && shutOff.isPresent()) || stuck >= STUCK_LOOKS || System.nanoTime() >= endNs) {
                     List<String> lines = new ArrayList<>(RecoveryScreens.table(left));
+                    lines.addAll(RecoveryScreens.afterAbort(left));
+                    lines.addAll(MigrationLines.ofHost(cell, host));
                     lines.addAll(shutOffLines(shutOff, host));
                     lines.add((empty ? "DRAINED" : "NOT EMPTY") + ": host " + host
                             + " takes no VM until qf host resume " + host);
@@ -89,6 +92,7 @@ final class DrainCommands {
                     answer.print(qf, lines);
                     return empty ? Exit.OK : stuck >= STUCK_LOOKS ? Exit.REFUSED : Exit.PENDING;
                 }
+                progress.show(qf, MigrationLines.ofHost(cell, host));
             }
         }
 
@@ -201,6 +205,7 @@ final class DrainCommands {
             lines.add("RETURNED to " + host + ": " + String.join(", ", back));
         }
         lines.addAll(RecoveryScreens.away(away));
+        lines.addAll(MoveWait.progress(result.cell(), result.open()));
         answer.json()
                 .put("returned", back)
                 .put("away", away.stream().map(ApiJson::object).toList());

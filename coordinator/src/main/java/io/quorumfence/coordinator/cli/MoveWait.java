@@ -42,8 +42,14 @@ final class MoveWait {
                 .get(0);
     }
 
+    static List<String> progress(Recovery.CellRecovery cell, List<Recovery.AwayVm> open) {
+        return MigrationLines.among(
+                cell, moving -> open.stream().anyMatch(vm -> vm.vm().equals(moving.vm())));
+    }
+
     static Result await(Qf qf, @Nullable String cellId, Predicate<Recovery.AwayVm> which, long endNs)
             throws InterruptedException {
+        ProgressPace progress = new ProgressPace();
         for (int blocked = 0; ; Thread.sleep(LOOK_MS)) {
             Recovery.CellRecovery cell = look(qf, cellId);
             List<Recovery.AwayVm> open =
@@ -55,6 +61,7 @@ final class MoveWait {
             if (blocked >= BLOCKED_LOOKS || System.nanoTime() >= endNs) {
                 return new Result(cell, open, blocked >= BLOCKED_LOOKS ? Exit.REFUSED : Exit.PENDING);
             }
+            progress.show(qf, progress(cell, open));
         }
     }
 }

@@ -54,6 +54,10 @@ final class PlanCommand implements Callable<Integer> {
                 + vms.stream().filter(vm -> vm.destination() != null).count()
                 + (lost == null ? " would migrate, " : " would restart, ")
                 + vms.stream().filter(PlannedVm::isStuck).count() + " would not fit");
+        Recovery.Estimate estimate = plan.value().estimate();
+        if (estimate != null) {
+            lines.add("the drain takes " + MigrationLines.estimate(estimate) + "; busy guests take longer");
+        }
         plan.print(qf, lines);
         return plan.value().fits() ? Exit.OK : Exit.DEGRADED;
     }

@@ -150,4 +150,9 @@ public final class Qf implements Runnable {
     PrintWriter out() {
         return spec.commandLine().getOut();
     }
+
+    /** Where progress goes. */
+    PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
 }

@@ -3,7 +3,6 @@ package io.quorumfence.coordinator.cli;
 import io.quorumfence.coordinator.core.reboot.RebootRound;
 import io.quorumfence.coordinator.core.reboot.RebootSight;
 import io.quorumfence.coordinator.view.HostDetail;
-import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
@@ -45,10 +44,9 @@ record RebootApi(Qf qf, String cell) {
     }
 
     /** Where the host's VMs would migrate. */
-    List<PlannedVm> plan(String host) {
+    Recovery.LossPlan plan(String host) {
         return Received.get(qf, "/v1/plan" + Text.inCell(cell) + "&drain=" + host, Recovery.LossPlan.class)
-                .value()
-                .vms();
+                .value();
     }
 
     /** Of the host's newest incarnation; empty if it has none. */

@@ -77,7 +77,7 @@ final class RebootCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "limit for one migration, the command or a boot; default 30m")
+            description = "limit for the command, a boot, or migrations without progress; default 30m")
     private String wait = "30m";
 
     @Option(names = "--dry-run", description = "show the plan and change nothing")

@@ -24,12 +24,14 @@ record RebootPlan(List<String> lines, List<String> stuck) {
 
     /** @param moves where the VMs of a host would migrate */
     static RebootPlan of(
-            RebootRound round, List<String> order, RebootSight cell, Function<String, List<PlannedVm>> moves) {
+            RebootRound round, List<String> order, RebootSight cell, Function<String, Recovery.LossPlan> moves) {
         List<String> lines = new ArrayList<>();
         List<String> stuck = new ArrayList<>();
+        long migratingMs = 0;
         for (String host : order) {
+            Recovery.LossPlan drain = moves.apply(host);
             Map<String, PlannedVm> planned = new HashMap<>();
-            moves.apply(host).forEach(vm -> planned.put(vm.vm(), vm));
+            drain.vms().forEach(vm -> planned.put(vm.vm(), vm));
             Map<String, List<String>> byDestination = new TreeMap<>();
             List<String> staying = new ArrayList<>();
             for (VmCondition vm : inItsTurn(host, cell)) {
@@ -52,8 +54,15 @@ record RebootPlan(List<String> lines, List<String> stuck) {
             String going = byDestination.entrySet().stream()
                     .map(to -> Phrases.some(to.getValue()) + " to " + to.getKey())
                     .collect(Collectors.joining("; "));
-            lines.add("  " + host + ": " + (going.isEmpty() ? "no VM migrates" : going));
+            Recovery.Estimate estimate = going.isEmpty() ? null : drain.estimate();
+            lines.add("  " + host + ": " + (going.isEmpty() ? "no VM migrates" : going)
+                    + (estimate == null ? "" : ", in " + MigrationLines.estimate(estimate)));
             lines.addAll(staying);
+            migratingMs += estimate == null ? 0 : 2 * estimate.durationMs();
+        }
+        if (migratingMs > 0) {
+            lines.add("The migrations, out and back, take about " + MigrationLines.duration(migratingMs)
+                    + " in all. Busy guests take longer.");
         }
         return new RebootPlan(lines, stuck);
     }

@@ -64,6 +64,7 @@ final class RebootRun {
     /** Returns FINISH, HALT, or REBOOT if this very host is going down. */
     private Action take(String host, List<String> later) throws InterruptedException {
         HostReboot core = new HostReboot(host, round, patience.toNanos());
+        ProgressPace progress = new ProgressPace();
         for (int failures = 0; ; Thread.sleep(LOOK_MS)) {
             RebootStage stage = hosts.stage(host, round);
             Optional<RebootSight> cell = look();
@@ -75,6 +76,8 @@ final class RebootRun {
                 return halt(host, step.text(), stage);
             }
             show(host, step.text());
+            cell.ifPresent(seen ->
+                    progress.due(MigrationLines.ofHost(seen.recovery(), host)).forEach(line -> report(host, line)));
             try {
                 carryOut(step.action(), host, cell, later);
                 core.carriedOut(step.action());
@@ -180,14 +183,18 @@ final class RebootRun {
         String gist = host + text.replaceAll("\\b[\\d.]+ m?s\\b", "");
         if (!text.isEmpty() && !gist.equals(shown)) {
             shown = gist;
-            say(
-                    api.qf(),
-                    "progress",
-                    "%tT %s: %s"
-                            .formatted(LocalTime.now(ZoneId.systemDefault()), host, text)
-                            .lines()
-                            .toList());
+            report(host, text);
         }
+    }
+
+    private void report(String host, String text) {
+        say(
+                api.qf(),
+                "progress",
+                "%tT %s: %s"
+                        .formatted(LocalTime.now(ZoneId.systemDefault()), host, text)
+                        .lines()
+                        .toList());
     }
 
     static void say(Qf qf, String event, List<String> lines) {

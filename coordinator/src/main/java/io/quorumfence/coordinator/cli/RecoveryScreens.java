@@ -1,7 +1,9 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.coordinator.core.Remedies;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +30,16 @@ final class RecoveryScreens {
                 Objects.requireNonNullElse(vm.destination(), "-"),
                 reason(vm)));
         return vms.isEmpty() ? List.of() : table.lines();
+    }
+
+    /** The next step, if a migration of one of these VMs was aborted. */
+    static List<String> afterAbort(List<PlannedVm> vms) {
+        RecoveryRefusal aborted = RecoveryRefusal.MIGRATION_ABORTED;
+        List<VmRef> stuck = vms.stream()
+                .filter(vm -> aborted.is(vm.code()))
+                .map(vm -> new VmRef(vm.vm(), vm.name()))
+                .toList();
+        return stuck.isEmpty() ? List.of() : List.of("Next: " + Remedies.filled(aborted.remedy(), null, stuck));
     }
 
     static List<String> away(List<Recovery.AwayVm> vms) {

@@ -38,9 +38,18 @@ final class RecoveryStatusCommand implements Callable<Integer> {
         lines.add("cell " + cell.cell() + ": recovery mode " + cell.mode()
                 + (cell.current() ? "" : "; waiting for the agents, so this may be out of date"));
         cell.drained()
-                .forEach(host -> lines.add(
-                        "host " + host.host() + " is drained by " + host.by() + Text.after(": ", host.why())));
+                .forEach(host ->
+                        lines.add("host " + host.host() + " is drained by " + host.by() + Text.after(": ", host.why())
+                                + (host.estimate() == null
+                                        ? ""
+                                        : "; its VMs leave in " + MigrationLines.estimate(host.estimate()))));
         lines.addAll(RecoveryScreens.table(cell.vms()));
+        lines.addAll(RecoveryScreens.afterAbort(cell.vms()));
+        List<String> migrations = MigrationLines.of(cell.migrations());
+        if (!migrations.isEmpty()) {
+            lines.addAll(List.of("", "Migrating:"));
+            lines.addAll(Text.indented(migrations));
+        }
         List<String> away = RecoveryScreens.away(Text.orNone(cell.away()));
         if (!away.isEmpty()) {
             lines.add("");

@@ -45,6 +45,7 @@ final class StatusScreen {
         screen.section(
                 "Not restarted yet:", screen.vms(state -> state == VmState.RESTARTING || state == VmState.WAITING));
         screen.section("Other VMs that need attention:", screen.vms(state -> state.compareTo(VmState.UNKNOWN) < 0));
+        screen.section("Migrating:", screen.cut(MigrationLines.of(cell.migrations()), HOSTS_MAX));
         screen.section("Hosts:", screen.hosts());
         screen.section("Alerts:", screen.alerts());
         screen.section("At risk if their host fails:", RiskLines.atRisk(cell.risks(), all));

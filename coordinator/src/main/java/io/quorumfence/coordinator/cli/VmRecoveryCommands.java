@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.wire.api.PolicyField;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -135,7 +136,9 @@ final class VmRecoveryCommands {
             } else {
                 throw withdrawn(qf, result);
             }
-            Text.print(qf, ApiJson.object(now), List.of(line));
+            List<String> lines = new ArrayList<>(MoveWait.progress(result.cell(), result.open()));
+            lines.add(line);
+            Text.print(qf, ApiJson.object(now), lines);
             return result.exit();
         }
 
@@ -160,7 +163,9 @@ final class VmRecoveryCommands {
         }
     }
 
-    @Command(name = "retry", description = "Forgets a VM's crashes and failed starts, so that a held VM is restarted.")
+    @Command(
+            name = "retry",
+            description = "Forgets a VM's crashes, failed starts and aborted migrations, so that recovery tries again.")
     static final class Retry implements Runnable {
         @Spec
         @SuppressWarnings("NullAway.Init")

@@ -35,7 +35,12 @@ final class RecoverySection {
                                 standard.moves().stableFor(),
                                 Duration.ofSeconds(10),
                                 Duration.ofHours(24)),
-                        section.flag("migrateAtShutdown", standard.moves().migrateAtShutdown())));
+                        section.flag("migrateAtShutdown", standard.moves().migrateAtShutdown()),
+                        section.duration(
+                                "migrationMaxPause",
+                                standard.moves().maxPause(),
+                                Duration.ofMillis(100),
+                                Duration.ofMinutes(1))));
         return settings.mode() == Mode.OFF ? Optional.empty() : Optional.of(settings);
     }
 }

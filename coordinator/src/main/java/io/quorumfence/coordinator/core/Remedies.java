@@ -18,7 +18,8 @@ public final class Remedies {
     private static final Pattern HOST = Pattern.compile("\\bHOST\\b");
 
     /** Outside a command, VM is a word. */
-    private static final Pattern VM = Pattern.compile("(qf (?:vm [a-z]+|explain vm)|virsh resume) VM\\b");
+    private static final Pattern VM =
+            Pattern.compile("(qf (?:vm [a-z]+|explain vm)|virsh (?:resume|domjobabort)) VM\\b");
 
     private static final Pattern SAFE_IN_SHELL = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}._-]*");
 

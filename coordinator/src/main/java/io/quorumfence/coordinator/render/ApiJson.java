@@ -17,6 +17,7 @@ import io.quorumfence.coordinator.view.Hosts;
 import io.quorumfence.coordinator.view.IncidentSummary;
 import io.quorumfence.coordinator.view.Live;
 import io.quorumfence.coordinator.view.Liveness;
+import io.quorumfence.coordinator.view.MigrationProgress;
 import io.quorumfence.coordinator.view.Notice;
 import io.quorumfence.coordinator.view.Notifications;
 import io.quorumfence.coordinator.view.Peer;
@@ -71,6 +72,7 @@ public final class ApiJson {
                         Peer.class,
                         Live.class,
                         Liveness.class,
+                        MigrationProgress.class,
                         Notice.class,
                         Notifications.class,
                         Recovery.class,

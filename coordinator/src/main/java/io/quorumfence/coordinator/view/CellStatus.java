@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     hold, which leads the summary
  * @param coordinators null if the answering coordinator has no list of them
  * @param recovery off, manual or restart; null from a coordinator of an earlier release
+ * @param migrations null from a coordinator of an earlier release
  */
 public record CellStatus(
         String cell,
@@ -32,7 +33,37 @@ public record CellStatus(
         Failover failover,
         RiskSummary risks,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoordinatorCount coordinators,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String recovery) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String recovery,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<MigrationProgress> migrations) {
+    public CellStatus(
+            String cell,
+            Health verdict,
+            List<String> summary,
+            List<Incident> incidents,
+            VmCounts vmCounts,
+            List<VmCondition> vms,
+            List<HostCondition> hosts,
+            List<Alert> alerts,
+            Failover failover,
+            RiskSummary risks,
+            @Nullable CoordinatorCount coordinators,
+            @Nullable String recovery) {
+        this(
+                cell,
+                verdict,
+                summary,
+                incidents,
+                vmCounts,
+                vms,
+                hosts,
+                alerts,
+                failover,
+                risks,
+                coordinators,
+                recovery,
+                null);
+    }
+
     public CellStatus(
             String cell,
             Health verdict,

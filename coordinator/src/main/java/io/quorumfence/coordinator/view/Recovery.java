@@ -15,6 +15,7 @@ public record Recovery(List<CellRecovery> cells) {
      * @param mode off, manual or restart
      * @param current false while the planner waits for the agents
      * @param away absent from a coordinator of an earlier release
+     * @param migrations likewise
      */
     public record CellRecovery(
             String cell,
@@ -22,7 +23,18 @@ public record Recovery(List<CellRecovery> cells) {
             boolean current,
             List<DrainedHost> drained,
             List<PlannedVm> vms,
-            @JsonInclude(NON_NULL) @Nullable List<AwayVm> away) {
+            @JsonInclude(NON_NULL) @Nullable List<AwayVm> away,
+            @JsonInclude(NON_NULL) @Nullable List<MigrationProgress> migrations) {
+        public CellRecovery(
+                String cell,
+                String mode,
+                boolean current,
+                List<DrainedHost> drained,
+                List<PlannedVm> vms,
+                @Nullable List<AwayVm> away) {
+            this(cell, mode, current, drained, vms, away, List.of());
+        }
+
         public CellRecovery(String cell, String mode, boolean current, List<DrainedHost> drained, List<PlannedVm> vms) {
             this(cell, mode, current, drained, vms, List.of());
         }
@@ -39,13 +51,39 @@ public record Recovery(List<CellRecovery> cells) {
      * A host that is kept out of placement.
      *
      * @param shutOff names of the shut-off VMs that stay behind; absent until the host's agent has listed them
+     * @param estimate for the VMs that are still to leave; absent if there are none
      */
     public record DrainedHost(
             String host,
             String by,
             String why,
-            @JsonInclude(NON_NULL) @Nullable List<String> shutOff) {}
+            @JsonInclude(NON_NULL) @Nullable List<String> shutOff,
+            @JsonInclude(NON_NULL) @Nullable Estimate estimate) {
+        public DrainedHost(String host, String by, String why, @Nullable List<String> shutOff) {
+            this(host, by, why, shutOff, null);
+        }
+    }
 
-    /** {@code GET /v1/plan}: where the VMs of a host would restart, or would migrate in a drain. */
-    public record LossPlan(String lose, boolean fits, List<PlannedVm> vms) {}
+    /**
+     * How long migrations from one host take if their guests are idle.
+     *
+     * @param bytes the memory that is still to be sent
+     * @param basis where the rate comes from: measured, link or assumed
+     */
+    public record Estimate(long durationMs, long bytes, long bytesPerSecond, String basis) {}
+
+    /**
+     * {@code GET /v1/plan}: where the VMs of a host would restart, or would migrate in a drain.
+     *
+     * @param estimate absent unless VMs would migrate
+     */
+    public record LossPlan(
+            String lose,
+            boolean fits,
+            List<PlannedVm> vms,
+            @JsonInclude(NON_NULL) @Nullable Estimate estimate) {
+        public LossPlan(String lose, boolean fits, List<PlannedVm> vms) {
+            this(lose, fits, vms, null);
+        }
+    }
 }

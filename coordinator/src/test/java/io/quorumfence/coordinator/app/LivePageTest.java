@@ -139,6 +139,26 @@ class LivePageTest {
     }
 
     @Test
+    void followsAMigrationUntilItsAbort() throws Exception {
+        try (Rig rig = new Rig(directory);
+                FakeRecovery cell = new FakeRecovery(rig)) {
+            VmId db = cell.publish("db", "h1", List.of(), vm -> vm);
+            rig.cell.run("h1", db);
+            cell.sending(db, 0, 6_000L);
+            BrowserScript.run(
+                    "migration.js",
+                    Map.of("QF_COORDINATOR", cell.url()),
+                    Map.of("throttle", () -> cell.sending(db, 70, null), "abort", () -> {
+                        rig.send(cell.url(), "POST", "/v1/hosts/h1/drain", "{}", "application/json");
+                        cell.abort(db);
+                    }));
+            assertThat(cell.edits)
+                    .anySatisfy(sent ->
+                            assertThat(sent.body().getJsonArray("retries")).containsExactly(db.toString()));
+        }
+    }
+
+    @Test
     void showsALargeCellAndNoticesASilentConnection() throws Exception {
         try (Rig rig = new Rig(
                 directory,

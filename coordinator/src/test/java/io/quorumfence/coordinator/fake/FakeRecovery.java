@@ -8,9 +8,11 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
+import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.model.recovery.VmProfile;
 import io.quorumfence.wire.api.InvalidMessage;
@@ -25,6 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** FAKE. A real coordinator with recovery, before fake agents that share one catalog and start nothing. */
 public final class FakeRecovery implements AutoCloseable {
@@ -44,6 +48,7 @@ public final class FakeRecovery implements AutoCloseable {
     /** Migrations succeed at once. Otherwise their orders fail. */
     public volatile boolean migrates;
 
+    private final Map<HostId, MigrationReport.Transfer> sending = new ConcurrentHashMap<>();
     private final Catalog catalog = new Catalog();
     private final Rig rig;
     private final Coordinator coordinator;
@@ -104,6 +109,21 @@ public final class FakeRecovery implements AutoCloseable {
         catalog.merge(change.apply(entry(vm)));
     }
 
+    /** The VM's host reports that its migration to h2 has sent 40 % at 100 MiB/s. */
+    public void sending(VmId vm, int throttlePercent, @Nullable Long leftMs) {
+        long dirty = throttlePercent == 0 ? 0 : 150L << 20;
+        sending.put(
+                entry(vm).at().host(),
+                new MigrationReport.Transfer(
+                        vm, 1L << 30, 614L << 20, 410L << 20, 100L << 20, dirty, throttlePercent, 300, 1, 0, leftMs));
+    }
+
+    /** Its agent aborts that migration. */
+    public synchronized void abort(VmId vm) {
+        sending.clear();
+        change(vm, entry -> entry.aborted(new HostId("h2"), VmFailure.Abort.AGENT, "it made no progress for 60 s"));
+    }
+
     public synchronized VmEntry entry(VmId vm) {
         return catalog.vm(vm).orElseThrow();
     }
@@ -112,9 +132,18 @@ public final class FakeRecovery implements AutoCloseable {
         RecoveryCalls.Survey survey = older.contains(host.value())
                 ? null
                 : new RecoveryCalls.Survey(List.of(), catalog.isDrained(host) ? shutOff : List.of());
+        List<MigrationReport.Transfer> transfers =
+                Stream.ofNullable(sending.get(host)).toList();
+        List<RecoveryCalls.Migrate> orders = transfers.stream()
+                .map(one ->
+                        new RecoveryCalls.Migrate(one.vm(), new HostId("h2"), RecoveryCalls.Transport.SSH, "", false))
+                .toList();
+        MigrationReport migration =
+                new MigrationReport(transfers, List.of(new MigrationReport.Link("a", 1_000L, null)), List.of());
         return json(new RecoveryCalls.Report(
                 new RecoveryCalls.Feed(RecoveryCalls.Cursor.START, catalog.since(0)),
-                new RecoveryCalls.Capacity("", 3_584, 3_584, List.of(), List.of(), survey)));
+                new RecoveryCalls.Capacity(
+                        "", 3_584, 3_584, List.of(), orders, survey == null ? null : survey.with(migration))));
     }
 
     private synchronized Optional<JsonObject> edit(String host, JsonObject body) {

@@ -314,13 +314,16 @@ public record CellFile(
         Stream.of("migrateAtShutdown", "migrationUnsafe")
                 .filter(s::has)
                 .forEach(key -> section.put(key, s.flag(key, false)));
-        if (s.has("stableFor")) {
-            section.put(
-                    "stableFor",
-                    DurationText.of(s.duration(
-                            "stableFor", Duration.ofMinutes(10), Duration.ofSeconds(10), Duration.ofDays(1))));
-        }
+        readDuration(s, "stableFor", section, Duration.ofSeconds(10), Duration.ofDays(1));
+        readDuration(s, "migrationMaxPause", section, Duration.ofMillis(100), Duration.ofMinutes(1));
         return section;
+    }
+
+    private static void readDuration(
+            YamlSection s, String key, Map<String, Object> section, Duration least, Duration most) {
+        if (s.has(key)) {
+            section.put(key, DurationText.of(s.duration(key, least, least, most)));
+        }
     }
 
     private static void readWord(YamlSection s, String key, Map<String, Object> section, String... words) {

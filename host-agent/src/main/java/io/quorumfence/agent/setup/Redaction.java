@@ -31,8 +31,8 @@ final class Redaction {
             commandTimeout compact connectTimeout consecutiveFailures cooldown coordinator coordinatorPort coordinators
             datagram deadline deadlines device devices driver early fast file flight health history hook host hosts
             http id journal kind ladder levels libvirt limit listen lostAfter maintenance margin members
-            memoryCommitPercent migrateAtShutdown migrationPlane migrationTransport migrationUnsafe mode mount name
-            normal object parameters path patient perCell perDestination permit planes poll polling pool
+            memoryCommitPercent migrateAtShutdown migrationMaxPause migrationPlane migrationTransport migrationUnsafe
+            mode mount name normal object parameters path patient perCell perDestination permit planes poll polling pool
             port ports power prefix profile profiles program reaction receivers recovery rejoin removed
             requestsPerSecond reserveMemoryMiB rest retryFor returnVms rho role run scope security self selfFence
             severity siblingSsh siblings slowStorage ssh stableFor standIn status storages storm suspect sysrq throttle

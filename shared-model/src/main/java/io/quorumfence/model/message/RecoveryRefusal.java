@@ -115,7 +115,21 @@ public enum RecoveryRefusal implements RefusalCode {
             "The VM may not come back after the loss of its host, which an operator has accepted.",
             "To be warned again, run qf vm policy VM --no-accept-risk."),
     OLDER_AGENT(
-            "older-agent", "The VM's agent is too old to check whether the VM would come back.", "Upgrade that agent.");
+            "older-agent", "The VM's agent is too old to check whether the VM would come back.", "Upgrade that agent."),
+    MIGRATION_ABORTED(
+            "migration-aborted",
+            "The VM's migration was aborted, and recovery does not repeat it by itself.",
+            "Run qf vm retry VM to try again. If the guest was too busy, first reduce its load or raise"
+                    + " recovery.migrationMaxPause."),
+    MIGRATION_THROTTLED(
+            "migration-throttled",
+            "The VM's guest gets less than half of its CPU time, so that its migration can converge.",
+            "Wait: the agent aborts a migration that does not converge. To abort it now, run virsh domjobabort VM on"
+                    + " HOST."),
+    MIGRATION_TOO_LONG(
+            "migration-too-long",
+            "The VM's migration cannot finish before its host shuts down, so the VM shuts down with the host.",
+            "Next time, use qf cell reboot HOST or qf host drain HOST, which have no such limit.");
 
     private final String code;
     private final String sentence;

@@ -27,6 +27,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.VmNames;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -130,7 +131,8 @@ public final class CellConditions {
                 failover(coordinators.limit(outlook.limitedTo(risks.survives())), view),
                 PlannedVms.risks(risks),
                 coordinators.count(outlook).orElse(null),
-                mode(recovery));
+                mode(recovery),
+                recovery.map(PlannedVms::migrations).orElse(List.of()));
         return new CellPicture(view, status, health.problems(), hosts, vms, names);
     }
 
@@ -168,7 +170,18 @@ public final class CellConditions {
         if (!paused.isEmpty()) {
             problems.add(Phrases.count(paused.size(), "VM") + " came back paused: " + Phrases.some(paused) + ".");
         }
+        problems.addAll(having(RecoveryRefusal.MIGRATION_THROTTLED, vms, "Heavily throttled for a migration: "));
+        problems.addAll(having(RecoveryRefusal.MIGRATION_ABORTED, vms, "Not migrated after an abort: "));
         return problems;
+    }
+
+    /** One sentence that names the VMs with this code, or none. */
+    private static List<String> having(RecoveryRefusal code, List<VmCondition> vms, String lead) {
+        List<String> names = vms.stream()
+                .filter(vm -> code.is(vm.code()))
+                .map(VmCondition::name)
+                .toList();
+        return names.isEmpty() ? List.of() : List.of(lead + Phrases.some(names) + ".");
     }
 
     private static Map<HostId, HostCondition> hosts(

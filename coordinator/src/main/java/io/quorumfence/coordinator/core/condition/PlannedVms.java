@@ -1,7 +1,9 @@
 package io.quorumfence.coordinator.core.condition;
 
+import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
+import io.quorumfence.coordinator.view.MigrationProgress;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Policy;
 import io.quorumfence.coordinator.view.RiskSummary;
@@ -49,6 +51,26 @@ public final class PlannedVms {
                 Objects.toString(vm.destination(), null),
                 memoryMiB,
                 policy);
+    }
+
+    /** The migrations that are sending memory. */
+    public static List<MigrationProgress> migrations(Planner planner) {
+        return planner.outlooks().stream()
+                .flatMap(vm -> planner.transfer(vm).stream()
+                        .map(transfer -> new MigrationProgress(
+                                vm.vm().toString(),
+                                vm.name(),
+                                vm.host().value(),
+                                String.valueOf(vm.destination()),
+                                transfer.totalBytes(),
+                                transfer.remainingBytes(),
+                                transfer.bytesPerSecond(),
+                                transfer.dirtyBytesPerSecond(),
+                                transfer.throttlePercent(),
+                                transfer.elapsedMs(),
+                                transfer.sinceProgressMs(),
+                                transfer.leftMs())))
+                .toList();
     }
 
     public static Policy policy(VmPolicy policy, Catalog catalog) {

@@ -244,7 +244,8 @@ final class VmConditions {
         boolean hasTwoWriters = alerts.getOrDefault(vm.vm(), List.of()).stream()
                 .anyMatch(alert -> AlertCode.TWO_WRITERS.is(alert.code()));
         if (destination != null && !destination.equals(place.host()) && !hasTwoWriters) {
-            return condition(vm, VmState.MIGRATING, place.host(), destination, VmReasons.NONE);
+            VmReasons.Why why = outlook == null ? VmReasons.NONE : reasons.whileMigrating(vm, outlook);
+            return condition(vm, VmState.MIGRATING, place.host(), destination, why);
         }
         VmReasons.Why why = outlook != null && outlook.host().equals(place.host())
                 ? reasons.whileListed(vm, outlook)

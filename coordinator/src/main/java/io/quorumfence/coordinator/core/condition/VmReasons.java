@@ -44,6 +44,8 @@ final class VmReasons {
             .flatMap(Function.identity())
             .collect(Collectors.toUnmodifiableSet());
 
+    private static final int HEAVY_THROTTLE_PERCENT = 50;
+
     private final Optional<Planner> recovery;
 
     VmReasons(Optional<Planner> recovery) {
@@ -78,6 +80,17 @@ final class VmReasons {
                 .filter(entry -> entry.state() != VmEntry.State.RUNNING)
                 .isPresent();
         return isRestart || ROUTINE.contains(outlook.code()) ? NONE : of(vm, outlook);
+    }
+
+    Why whileMigrating(VmRef vm, VmOutlook outlook) {
+        String code = RecoveryRefusal.MIGRATION_THROTTLED.code();
+        return recovery.flatMap(planner -> planner.transfer(outlook))
+                .filter(transfer -> transfer.throttlePercent() > HEAVY_THROTTLE_PERCENT)
+                .map(transfer -> new Why(
+                        code,
+                        "Its guest gets less than half of its CPU time, so that its migration can converge.",
+                        Remedies.ofRefusal(code, outlook.host(), vm)))
+                .orElse(NONE);
     }
 
     Why whileRestarting(VmRef vm, VmOutlook outlook) {

@@ -54,7 +54,7 @@ public final class HostReboot {
     /** At first too, because an earlier instance may have rebooted the host. */
     private boolean mayBeDown = true;
 
-    /** @param patienceNs for one migration, for the command, and for the boot */
+    /** @param patienceNs for the command, for the boot, and for migrations that report no progress */
     public HostReboot(String host, RebootRound round, long patienceNs) {
         this.host = host;
         this.round = round;
@@ -124,7 +124,7 @@ public final class HostReboot {
         List<String> moving =
                 left.stream().filter(cell::isMoving).map(VmCondition::name).toList();
         if (!moving.isEmpty()) {
-            return await(Phrases.some(moving) + " to leave", "", patienceNs, nowNs);
+            return awaitMigrations(Phrases.some(moving) + " to leave", cell, nowNs);
         }
         List<String> stuck = left.stream()
                 .filter(vm -> !round.mayStop(vm.vm(), vm.name()))
@@ -166,7 +166,7 @@ public final class HostReboot {
                 .filter(vm -> !(vm.state().equals("blocked") && round.ignored().contains(vm.name())))
                 .toList();
         if (!away.isEmpty()) {
-            return whileReturning(away, nowNs);
+            return whileReturning(cell, away, nowNs);
         }
         List<String> troubles = cell.troubles(round);
         if (!troubles.isEmpty()) {
@@ -177,16 +177,23 @@ public final class HostReboot {
                 : new Step(Action.WAIT, "");
     }
 
-    private Step whileReturning(List<Recovery.AwayVm> away, long nowNs) {
+    private Step whileReturning(RebootSight cell, List<Recovery.AwayVm> away, long nowNs) {
         String names = Phrases.some(away.stream().map(Recovery.AwayVm::name).toList());
         if (away.stream().anyMatch(vm -> !vm.state().equals("blocked"))) {
-            return await(names + " to return", "", patienceNs, nowNs);
+            return awaitMigrations(names + " to return", cell, nowNs);
         }
         String why = away.stream()
                 .map(vm -> "VM " + vm.name() + " runs on " + vm.host() + ": " + vm.detail()
                         + RebootSight.ignoring(vm.name()))
                 .collect(Collectors.joining("\n"));
         return await("it to accept " + names, why, TROUBLE_NS, nowNs);
+    }
+
+    /** The limit counts from the latest progress, because a large VM can take hours on a slow link. */
+    private Step awaitMigrations(String what, RebootSight cell, long nowNs) {
+        cell.sinceProgressMs(host)
+                .ifPresent(ms -> sinceNs = Math.max(sinceNs, nowNs - TimeUnit.MILLISECONDS.toNanos(ms)));
+        return await(what, "", patienceNs, nowNs);
     }
 
     /** Trouble that passes at once, as at the end of a migration, is no news. */

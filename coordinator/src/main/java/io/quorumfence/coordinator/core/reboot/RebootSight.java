@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core.reboot;
 import io.quorumfence.coordinator.view.CellStatus;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.MigrationProgress;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.VmCondition;
@@ -91,6 +92,15 @@ public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.Cel
     /** Whether the planner moves the VM, or is about to. */
     boolean isMoving(VmCondition vm) {
         return vm.destination() != null || planned(vm).equals("waiting");
+    }
+
+    /** The time since a migration from or to the host last made progress. Empty if none reports that. */
+    Optional<Long> sinceProgressMs(String host) {
+        return Stream.ofNullable(recovery.migrations())
+                .flatMap(List::stream)
+                .filter(vm -> vm.host().equals(host) || vm.destination().equals(host))
+                .map(MigrationProgress::sinceProgressMs)
+                .min(Long::compare);
     }
 
     static String ignoring(String word) {

@@ -7,11 +7,14 @@ import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.RecoveryRefusal;
+import io.quorumfence.model.message.StartRefusal;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,20 @@ final class Drains {
 
     /** Later reservations may be those of an owner who migrates the VM by hand. */
     private static final long AFTERMATH_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Why a VM moves, which decides how long its guest is burdened with a migration that makes no progress. */
+    enum Need {
+        /** Its host is being emptied, or its owner has asked for the move. */
+        LEAVE(Migrate.Limits.DRAIN.stallMs()),
+        /** It runs well where it is. */
+        RETURN(20_000);
+
+        private final long stallMs;
+
+        Need(long stallMs) {
+            this.stallMs = stallMs;
+        }
+    }
 
     private record Sent(Migrate order, long atNs) {}
 
@@ -54,19 +71,7 @@ final class Drains {
         endedNs.values().removeIf(atNs -> pass.nowNs - atNs > ORDER_NS);
         List<VmEntry> leaving =
                 pass.inOrder(entry -> pass.isBeingEmptied(entry.at().host()) && pass.runs(entry));
-        ports.observe(leaving.stream()
-                .filter(entry -> pass.reports.containsKey(entry.at().host()))
-                .toList());
-        for (VmEntry entry : leaving) {
-            if (!pass.outlooks.containsKey(entry.vm())) {
-                Optional<HostId> destination = pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of());
-                destination
-                        .flatMap(host -> ports.objection(pass, entry, host))
-                        .ifPresentOrElse(
-                                why -> pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", why)),
-                                () -> move(pass, entry, destination).ifPresent(pass::show));
-            }
-        }
+        empty(pass, leaving);
         endFailedEvacuations(pass);
         if (pass.settings.mode() == RecoverySettings.Mode.RESTART) {
             if (!pass.facts.onHold()) {
@@ -75,9 +80,65 @@ final class Drains {
         }
     }
 
+    /** Gives out the room in the order of rank first, because a small VM may overtake one that waits for the link. */
+    private void empty(Pass pass, List<VmEntry> leaving) {
+        List<VmEntry> open = leaving.stream()
+                .filter(entry -> !pass.outlooks.containsKey(entry.vm()))
+                .toList();
+        List<VmEntry> due = new ArrayList<>(open);
+        pass.shuttingDown.forEach((host, wait) -> {
+            List<VmEntry> movable = open.stream()
+                    .filter(entry -> entry.at().host().equals(host)
+                            && destination(pass, entry).isPresent())
+                    .toList();
+            ShutdownQueue queue = new ShutdownQueue(pass, host, wait, movable);
+            due.removeAll(movable);
+            due.addAll(queue.due());
+            movable.forEach(entry -> queue.deferral(entry).ifPresent(pass::show));
+        });
+        ports.observe(leaving.stream()
+                .filter(entry -> pass.reports.containsKey(entry.at().host())
+                        && abort(entry).isEmpty())
+                .filter(entry -> !pass.outlooks.containsKey(entry.vm()) || pass.isMigrating(entry))
+                .toList());
+        Map<VmId, HostId> destinations = new HashMap<>();
+        for (VmEntry entry : open) {
+            // A VM that a shutdown leaves behind needs the room for its restart.
+            destination(pass, entry).ifPresent(host -> {
+                ports.objection(pass, entry, host).ifPresent(why -> pass.show(queued(entry, why)));
+                pass.placer.reserve(entry, host);
+                destinations.put(entry.vm(), host);
+            });
+        }
+        for (VmEntry entry : due) {
+            if (!pass.outlooks.containsKey(entry.vm())) {
+                move(pass, entry, Optional.ofNullable(destinations.get(entry.vm())), Need.LEAVE)
+                        .ifPresent(pass::show);
+            }
+        }
+    }
+
+    private static Optional<HostId> destination(Pass pass, VmEntry entry) {
+        return abort(entry).isPresent()
+                ? Optional.empty()
+                : pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of());
+    }
+
+    /** The VM's latest migration that was aborted. It would end the same way towards any host, so none is tried. */
+    static Optional<VmFailure> abort(VmEntry entry) {
+        return entry.failures().stream()
+                .filter(failure -> failure.abort().isPresent())
+                .reduce((earlier, later) -> later);
+    }
+
+    static String worded(VmFailure abort) {
+        return "its migration to " + abort.host() + " was " + abort.reason();
+    }
+
     /** Where a drain of the host would put its VMs. */
     static List<VmOutlook> plan(Pass pass, HostId host) {
-        for (VmEntry entry : pass.inOrder(vm -> vm.at().host().equals(host) && pass.runs(vm))) {
+        for (VmEntry entry :
+                pass.inOrder(vm -> vm.at().host().equals(host) && pass.runs(vm) && !pass.isMigrating(vm))) {
             // A drain begins by forgetting failed migrations.
             Optional<HostId> destination = pass.placer.elsewhere(entry.cleared());
             destination.ifPresent(other -> pass.placer.reserve(entry, other));
@@ -86,7 +147,9 @@ final class Drains {
                     .orElseGet(() -> unmoved(pass, entry.cleared())));
         }
         pass.showUnknown(host);
-        return List.copyOf(pass.outlooks.values());
+        return pass.outlooks.values().stream()
+                .filter(vm -> vm.host().equals(host))
+                .toList();
     }
 
     /** Whether a migration of the VM was under way in the last seconds. */
@@ -117,6 +180,9 @@ final class Drains {
         if (pass.facts.onHold()) {
             return "the cell is on hold";
         }
+        if (barsEvacuation(pass, entry)) {
+            return "qf vm retry " + entry.profile().name() + " tries its migration again";
+        }
         return check.grade() == Vitals.Grade.LASTING
                 ? "no host that is known to be better off can take the VM"
                 : "VMs leave once that has lasted 30 s";
@@ -137,12 +203,12 @@ final class Drains {
             for (VmEntry entry : pass.inOrder(entry -> entry.at().host().equals(source) && mayLeave(pass, entry))) {
                 Optional<HostId> refuge = pass.placer.refuge(entry);
                 if (refuge.isPresent() && (leaving.isEmpty() || leaving.contains(source))) {
-                    move(pass, entry, refuge).ifPresent(pass::show);
+                    move(pass, entry, refuge, Need.LEAVE).ifPresent(pass::show);
                     if (sent.containsKey(entry.vm())) {
                         leaving.add(source);
                     }
                 } else if (refuge.isPresent()) {
-                    pass.show(VmOutlook.of(entry, Phase.WAITING, "throttled", "VMs are leaving another degraded host"));
+                    pass.show(queued(entry, "VMs are leaving another degraded host"));
                 }
             }
         }
@@ -166,11 +232,22 @@ final class Drains {
         return pass.runs(entry)
                 && !pass.outlooks.containsKey(entry.vm())
                 && !pass.facts.ignored().contains(entry.vm())
-                && pass.ailing(entry).isEmpty();
+                && pass.ailing(entry).isEmpty()
+                && !barsEvacuation(pass, entry);
+    }
+
+    /** A return gives up early, so the agent's abort of one does not show that the VM cannot leave a degraded host. */
+    private static boolean barsEvacuation(Pass pass, VmEntry entry) {
+        return entry.failures().stream()
+                .anyMatch(failure -> failure.abort()
+                        .filter(by -> by == VmFailure.Abort.OPERATOR
+                                || pass.catalog.origin(entry).awayFrom(entry).stream()
+                                        .noneMatch(home -> home.host().equals(failure.host())))
+                        .isPresent());
     }
 
     /** Orders the migration, or returns why it does not begin now. */
-    Optional<VmOutlook> move(Pass pass, VmEntry entry, Optional<HostId> destination) {
+    Optional<VmOutlook> move(Pass pass, VmEntry entry, Optional<HostId> destination, Need need) {
         HostId source = entry.at().host();
         long moving = pass.outlooks.values().stream()
                 .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(source))
@@ -190,30 +267,44 @@ final class Drains {
         } else if (destination.isEmpty()) {
             return Optional.of(unmoved(pass, entry));
         } else if (moving >= AT_ONCE) {
-            return Optional.of(
-                    VmOutlook.of(entry, Phase.WAITING, "throttled", "other VMs are migrating from " + source));
+            return Optional.of(queued(entry, "other VMs are migrating from " + source));
         } else if (!pass.knows(destination.get(), entry)) {
             return Optional.of(VmOutlook.of(
                     entry,
                     Phase.WAITING,
                     ApiRefusal.AGENT_SILENT.code(),
                     destination.get() + " has not checked the VM yet"));
-        } else {
-            // libvirt must keep refusing a VM whose disk is known to be local.
-            Migrate order = new Migrate(
-                    entry.vm(),
-                    destination.get(),
-                    pass.settings.migrationTransport(),
-                    pass.settings.migrationPlane(),
-                    pass.settings.migrationUnsafe()
-                            && Optional.ofNullable(entry.machine())
-                                    .map(Machine::sharesDisks)
-                                    .orElse(entry.profile().pinned().isEmpty()));
-            sent.put(entry.vm(), new Sent(order, pass.nowNs));
-            pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
-            underWay(pass, entry, destination.get());
-            return Optional.empty();
         }
+        Optional<String> rival = LinkSharing.objection(pass, entry, destination.get());
+        if (rival.isEmpty()) {
+            order(pass, entry, destination.get(), need);
+        }
+        return rival.map(why -> queued(entry, why));
+    }
+
+    private void order(Pass pass, VmEntry entry, HostId destination, Need need) {
+        HostId source = entry.at().host();
+        // libvirt must keep refusing a VM whose disk is known to be local.
+        boolean isUnsafe = pass.settings.migrationUnsafe()
+                && Optional.ofNullable(entry.machine())
+                        .map(Machine::sharesDisks)
+                        .orElse(entry.profile().pinned().isEmpty());
+        Migrate order = new Migrate(
+                entry.vm(),
+                destination,
+                pass.settings.migrationTransport(),
+                pass.settings.migrationPlane(),
+                isUnsafe,
+                pass.times.report(source).isPresent()
+                        ? new Migrate.Limits(pass.settings.moves().maxPause().toMillis(), need.stallMs)
+                        : null);
+        sent.put(entry.vm(), new Sent(order, pass.nowNs));
+        pass.commands.add(new RecoveryCommand.MigrateVm(source, order));
+        underWay(pass, entry, destination);
+    }
+
+    private static VmOutlook queued(VmEntry entry, String why) {
+        return VmOutlook.of(entry, Phase.WAITING, StartRefusal.THROTTLED.code(), why);
     }
 
     /** The hook would refuse every other destination while one that has failed still holds its reservation. */
@@ -237,10 +328,13 @@ final class Drains {
     }
 
     static VmOutlook unmoved(Pass pass, VmEntry entry) {
-        return VmOutlook.of(
-                entry,
-                Phase.BLOCKED,
-                RecoveryRefusal.NOT_MIGRATED.code(),
-                pass.placer.objections(entry, VmFailure.Kind.MIGRATION));
+        return abort(entry)
+                .map(abort ->
+                        VmOutlook.of(entry, Phase.BLOCKED, RecoveryRefusal.MIGRATION_ABORTED.code(), worded(abort)))
+                .orElseGet(() -> VmOutlook.of(
+                        entry,
+                        Phase.BLOCKED,
+                        RecoveryRefusal.NOT_MIGRATED.code(),
+                        pass.placer.objections(entry, VmFailure.Kind.MIGRATION)));
     }
 }

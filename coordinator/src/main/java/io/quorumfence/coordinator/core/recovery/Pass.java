@@ -33,12 +33,13 @@ final class Pass {
     final CellFacts facts;
     final Map<HostId, HostFindings> reports;
     final Placer placer;
+    final MigrationTimes times;
     final long nowNs;
     final List<RecoveryCommand> commands = new ArrayList<>();
     final Map<VmId, VmOutlook> outlooks = new LinkedHashMap<>();
 
     /** Hosts whose shutdown waits for their VMs to migrate away. */
-    final Set<HostId> shuttingDown = new HashSet<>();
+    final Map<HostId, ShutdownQueue.Wait> shuttingDown = new LinkedHashMap<>();
 
     /** Hosts that are off because the whole cell is being powered down. */
     final Set<HostId> poweredDown = new HashSet<>();
@@ -61,6 +62,7 @@ final class Pass {
         this.reports = reports;
         this.nowNs = nowNs;
         placer = new Placer(settings, catalog, facts, reports);
+        times = new MigrationTimes(reports, settings.migrationPlane());
     }
 
     /**
@@ -88,11 +90,15 @@ final class Pass {
     private List<VmEntry> ranked(Predicate<VmEntry> which) {
         return catalog.wanted().stream()
                 .filter(which)
-                .sorted(Comparator.<VmEntry, Boolean>comparing(
-                                entry -> entry.profile().bestEffort())
-                        .thenComparingInt(entry -> -catalog.policy(entry).priorityOrDefault())
+                .sorted(byImportance()
                         .thenComparingLong(entry -> -entry.profile().memoryMiB()))
                 .toList();
+    }
+
+    /** Protected VMs first, then by priority. */
+    Comparator<VmEntry> byImportance() {
+        return Comparator.<VmEntry, Boolean>comparing(entry -> entry.profile().bestEffort())
+                .thenComparingInt(entry -> -catalog.policy(entry).priorityOrDefault());
     }
 
     /** The first outlook of a VM in a pass counts. */
@@ -122,7 +128,12 @@ final class Pass {
     }
 
     boolean isBeingEmptied(HostId host) {
-        return catalog.isDrained(host) || shuttingDown.contains(host);
+        return catalog.isDrained(host) || shuttingDown.containsKey(host);
+    }
+
+    boolean isMigrating(VmEntry entry) {
+        VmOutlook shown = outlooks.get(entry.vm());
+        return shown != null && shown.phase() == Phase.MIGRATING;
     }
 
     boolean runs(VmEntry entry) {

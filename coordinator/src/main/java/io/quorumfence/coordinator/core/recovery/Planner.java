@@ -8,6 +8,7 @@ import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Confirmations;
 import io.quorumfence.model.recovery.Machine;
+import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -137,7 +138,28 @@ public final class Planner {
 
     /** Where a drain of the host would put its VMs. Changes nothing. */
     public List<VmOutlook> planDrain(HostId host, CellFacts facts, long nowNs) {
-        return Drains.plan(pass(facts, nowNs), host);
+        Pass pass = pass(facts, nowNs);
+        drains.reserve(pass);
+        return Drains.plan(pass, host);
+    }
+
+    /** How long it takes until the host's VMs have left that migrate, or wait to, in these outlooks. */
+    public MigrationEstimate estimate(HostId host, List<VmOutlook> planned) {
+        return times().estimate(
+                        host,
+                        planned.stream()
+                                .filter(vm -> vm.host().equals(host))
+                                .filter(vm -> vm.phase() == Phase.MIGRATING || vm.phase() == Phase.WAITING)
+                                .flatMap(vm -> catalog.vm(vm.vm()).stream())
+                                .filter(entry -> entry.state() == VmEntry.State.RUNNING)
+                                .toList());
+    }
+
+    /** What the VM's agent reports of its migration. Empty before it sends memory, and from an older agent. */
+    public Optional<MigrationReport.Transfer> transfer(VmOutlook vm) {
+        return vm.phase() == Phase.MIGRATING
+                ? times().report(vm.host()).flatMap(report -> report.transfer(vm.vm()))
+                : Optional.empty();
     }
 
     /**
@@ -263,6 +285,10 @@ public final class Planner {
 
     private Pass pass(CellFacts facts, long nowNs) {
         return new Pass(settings, catalog, facts, findings(), confirmations, nowNs);
+    }
+
+    private MigrationTimes times() {
+        return new MigrationTimes(findings(), settings.migrationPlane());
     }
 
     private Holds holds() {

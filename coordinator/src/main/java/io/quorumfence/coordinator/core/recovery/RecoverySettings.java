@@ -40,12 +40,21 @@ public record RecoverySettings(
     }
 
     /**
-     * The migrations that no operator has to ask for.
+     * Which migrations no operator has to ask for, and how far any migration may go.
      *
      * @param stableFor how long a host must be sound after a failure before its VMs return
+     * @param maxPause the longest pause of a guest at the end of its migration
      */
-    public record Moves(ReturnVms returnVms, Duration stableFor, boolean migrateAtShutdown) {
+    public record Moves(ReturnVms returnVms, Duration stableFor, boolean migrateAtShutdown, Duration maxPause) {
         public static final Moves NONE = new Moves(ReturnVms.NEVER, Duration.ofMinutes(10), false);
+
+        public Moves(ReturnVms returnVms, Duration stableFor, boolean migrateAtShutdown) {
+            this(
+                    returnVms,
+                    stableFor,
+                    migrateAtShutdown,
+                    Duration.ofMillis(RecoveryCalls.Migrate.Limits.DRAIN.maxPauseMs()));
+        }
     }
 
     /** When VMs return to their hosts by themselves. */

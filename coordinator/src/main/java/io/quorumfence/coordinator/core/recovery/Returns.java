@@ -92,8 +92,7 @@ final class Returns {
         if (notDue.isPresent()) {
             return new ReturnOutlook(entry, home.host(), State.STAYS, notDue.get());
         }
-        VmOutlook shown = pass.outlooks.get(entry.vm());
-        if (entry.state() == VmEntry.State.STOPPED || (shown != null && shown.phase() == VmOutlook.Phase.MIGRATING)) {
+        if (entry.state() == VmEntry.State.STOPPED || pass.isMigrating(entry)) {
             return new ReturnOutlook(entry, home.host(), State.RETURNING, "it is migrating");
         }
         return obstacle(pass, entry, home)
@@ -125,9 +124,17 @@ final class Returns {
 
     private static Optional<String> obstacle(Pass pass, VmEntry entry, Home home) {
         return immobility(pass, entry)
+                .or(() -> Drains.abort(entry)
+                        .map(abort -> Drains.worded(abort) + "; qf host return " + home.host() + " tries again"))
                 .or(() -> pass.placer
                         .objection(entry, VmFailure.Kind.MIGRATION, home.host(), true)
                         .map(why -> worded(entry, home.host(), why)));
+    }
+
+    /** Whether the move was asked for with {@code qf vm migrate}: recovery has not moved this run, or tried to. */
+    private static boolean isOwnersChoice(Pass pass, VmEntry entry) {
+        VmOrigin origin = pass.catalog.origin(entry);
+        return origin.from().equals(entry.at()) && origin.homes().size() == 1;
     }
 
     /** Why no migration of the VM should begin that could as well wait. */
@@ -159,8 +166,9 @@ final class Returns {
         if (arriving.getOrDefault(home, 0) >= Drains.AT_ONCE) {
             return "other VMs are on their way to " + home;
         }
+        Drains.Need need = isOwnersChoice(pass, entry) ? Drains.Need.LEAVE : Drains.Need.RETURN;
         Optional<String> wait = ports.objection(pass, entry, home)
-                .or(() -> drains.move(pass, entry, Optional.of(home)).map(VmOutlook::detail));
+                .or(() -> drains.move(pass, entry, Optional.of(home), need).map(VmOutlook::detail));
         if (wait.isEmpty()) {
             arriving.merge(home, 1, Integer::sum);
         }

@@ -23,6 +23,11 @@ final class Shutdowns {
     /** A destination may be unable to take a VM for a moment. */
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The default of QF_DRAIN_WAIT in quorumfence-drain.service, and the most that the unit allows. */
+    private static final long WAIT_MS = 600_000;
+
+    private static final long WAIT_MAX_MS = 1_400_000;
+
     private static final class Seen {
         final long firstNs;
         final boolean powersOff;
@@ -54,7 +59,8 @@ final class Shutdowns {
         migrates = isEnabled && !isPowerDown;
         seen.forEach((id, host) -> {
             if (migrates && waiting(pass, id).isPresent() && pass.nowNs - host.firstNs >= TOGETHER_NS) {
-                pass.shuttingDown.add(id);
+                long waitedMs = TimeUnit.NANOSECONDS.toMillis(pass.nowNs - host.firstNs);
+                pass.shuttingDown.put(id, new ShutdownQueue.Wait(WAIT_MS - waitedMs, WAIT_MAX_MS - waitedMs));
             }
             if (isEnabled && isPowerDown && host.powersOff && pass.nowNs - host.lastNs < POWER_DOWN_NS) {
                 pass.poweredDown.add(id);

@@ -48,7 +48,11 @@ final class PlannerRig {
     private long nowNs;
 
     PlannerRig(RecoverySettings.Mode mode) {
-        planner = new Planner(new CellId("c"), RecoverySettings.standard(mode), "p", false);
+        this(RecoverySettings.standard(mode));
+    }
+
+    PlannerRig(RecoverySettings settings) {
+        planner = new Planner(new CellId("c"), settings, "p", false);
         for (HostId host : List.of(H1, H2, H3)) {
             set(host, Health.FIT);
             older(host);

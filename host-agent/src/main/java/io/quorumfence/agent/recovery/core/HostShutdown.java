@@ -33,7 +33,19 @@ public final class HostShutdown {
         for (VmEntry entry : catalog.entries().wanted()) {
             if (tracker.runsHere(entry) && !jobs.isMigrating(entry.vm())) {
                 catalog.noteMove(entry, entry.at().host(), true);
+                forgetAborts(entry);
             }
+        }
+    }
+
+    /**
+     * A migration that was aborted weeks ago must not cost the VM a shutdown now. On a drained host the abort belongs
+     * to this maintenance, and another try would only delay it.
+     */
+    private void forgetAborts(VmEntry entry) {
+        if (!catalog.entries().isDrained(entry.at().host())
+                && entry.failures().stream().anyMatch(failure -> failure.abort().isPresent())) {
+            catalog.count(entry, VmEntry::cleared);
         }
     }
 
