@@ -3,13 +3,28 @@ package io.quorumfence.agent.host;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.IntByReference;
+import com.sun.jna.ptr.LongByReference;
+import com.sun.jna.ptr.PointerByReference;
 import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
 /** A domain in a list or an event, valid only during the call that passes it. Its fields cost no call to the daemon. */
 public final class DomainHandle {
     private static final int UUID_TEXT_ROOM = 37;
+
+    /** The layout of virTypedParameter on 64-bit machines, and its types. libvirt-java keeps its own copy private. */
+    private static final long PARAMETER_BYTES = 96;
+
+    private static final long PARAMETER_TYPE = 80;
+    private static final long PARAMETER_VALUE = 88;
+    private static final int INT = 1;
+    private static final int UINT = 2;
+    private static final int LONG = 3;
+    private static final int ULONG = 4;
 
     public final VmId vm;
     public final String name;
@@ -33,6 +48,35 @@ public final class DomainHandle {
         IntByReference reason = new IntByReference(0);
         calls.virDomainGetState(domain, state, reason, 0);
         return new DomainStatus(vm, id, DomainStatus.State.of(state.getValue()), reason.getValue());
+    }
+
+    /** The whole numbers among the statistics of its current job, by libvirt's names. Waits for qemu. */
+    public Map<String, Long> jobStatistics() throws IOException {
+        PointerByReference parameters = new PointerByReference();
+        IntByReference count = new IntByReference();
+        if (calls.virDomainGetJobStats(domain, new IntByReference(), parameters, count, 0) < 0) {
+            throw new IOException(calls.virGetLastErrorMessage());
+        }
+        Map<String, Long> numbers = new HashMap<>();
+        for (int i = 0; i < count.getValue(); i++) {
+            Pointer parameter = parameters.getValue().share(i * PARAMETER_BYTES);
+            switch (parameter.getInt(PARAMETER_TYPE)) {
+                case INT, UINT -> numbers.put(parameter.getString(0), (long) parameter.getInt(PARAMETER_VALUE));
+                case LONG, ULONG -> numbers.put(parameter.getString(0), parameter.getLong(PARAMETER_VALUE));
+                default -> {}
+            }
+        }
+        calls.virTypedParamsFree(parameters.getValue(), count.getValue());
+        return numbers;
+    }
+
+    /** For how long a migration may pause it. Waits for qemu. */
+    public long maxDowntimeMs() throws IOException {
+        LongByReference downtimeMs = new LongByReference();
+        if (calls.virDomainMigrateGetMaxDowntime(domain, downtimeMs, 0) < 0) {
+            throw new IOException(calls.virGetLastErrorMessage());
+        }
+        return downtimeMs.getValue();
     }
 
     /** The live definition; empty if it cannot be read. */

@@ -4,6 +4,7 @@ import com.sun.jna.Callback;
 import com.sun.jna.Library;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.IntByReference;
+import com.sun.jna.ptr.LongByReference;
 import com.sun.jna.ptr.NativeLongByReference;
 import com.sun.jna.ptr.PointerByReference;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,16 @@ interface LibvirtCalls extends Library {
     Pointer virDomainLookupByUUIDString(ConnectionPointer connection, String uuid);
 
     int virDomainFree(Pointer domain);
+
+    int virGetLastErrorCode();
+
+    /** Fills in an array that the caller frees by virTypedParamsFree. */
+    int virDomainGetJobStats(
+            Pointer domain, IntByReference type, PointerByReference parameters, IntByReference count, int flags);
+
+    void virTypedParamsFree(@Nullable Pointer parameters, int count);
+
+    int virDomainMigrateGetMaxDowntime(Pointer domain, LongByReference downtimeMs, int flags);
 
     @Nullable
     Pointer virSecretLookupByUUIDString(ConnectionPointer connection, String uuid);

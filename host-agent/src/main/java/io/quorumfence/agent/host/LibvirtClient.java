@@ -38,6 +38,7 @@ public class LibvirtClient extends Connect {
     private static final int EVENT_LIFECYCLE = 0;
     private static final int EVENT_IO_ERROR_REASON = 6;
     private static final int SECRET_USAGE_CEPH = 2;
+    private static final int NO_DOMAIN = 42;
 
     /** Hears of changes of a domain, with libvirt's numbers for the event and its detail. */
     public interface Lifecycle {
@@ -150,6 +151,19 @@ public class LibvirtClient extends Connect {
         DomainStatus status = new DomainHandle(calls, domain).status();
         calls.virDomainFree(domain);
         return status.id() == id && state.test(status);
+    }
+
+    /** As {@link #with}, for the calls that libvirt-java lacks. */
+    public <T> Optional<T> withHandle(VmId vm, Libvirt.Call<DomainHandle, T> use) throws LibvirtException, IOException {
+        Pointer domain = calls.virDomainLookupByUUIDString(vcp, vm.toString());
+        if (domain != null) {
+            return Optional.of(
+                    Libvirt.using(domain, calls::virDomainFree, found -> use.on(new DomainHandle(calls, found))));
+        }
+        if (calls.virGetLastErrorCode() == NO_DOMAIN) {
+            return Optional.empty();
+        }
+        throw new IOException(calls.virGetLastErrorMessage());
     }
 
     /** Empty if libvirt has no such domain. */

@@ -79,6 +79,7 @@ public final class RecoveryAgent {
     private final Disks hostDisks;
     private final HostSurvey survey;
     private final VmMigrator migrator;
+    private final Optional<MigrationSurvey> estimates;
     private final HostWatch watch;
     private final RecentAlerts ownAlerts = new RecentAlerts();
     private final HealthWatch health;
@@ -133,7 +134,8 @@ public final class RecoveryAgent {
         hostDisks = host.resources().disks();
         survey = new HostSurvey(host);
         watch = new HostWatch(host, survey, events);
-        migrator = new VmMigrator(host, watch, spec.peers().doors());
+        migrator = new VmMigrator(host, watch, spec.peers().doors(), spec.run());
+        estimates = host.hypervisor().migrations().map(access -> new MigrationSurvey(host, access, spec.peers()));
     }
 
     /** Returns at once. */
@@ -317,6 +319,8 @@ public final class RecoveryAgent {
         threads.execute(() -> {
             loaded.completeOnTimeout(false, LOAD_WAIT_MS, TimeUnit.MILLISECONDS).join();
             known.complete(true);
+            migrator.adopt();
+            estimates.ifPresent(threads::execute);
             var unused = PeerFeed.followAll(spec.peers(), replica).thenRun(() -> synced.complete(true));
             // An old catalog would make an old definition look like its owner's edit.
             guard.awaitNews();

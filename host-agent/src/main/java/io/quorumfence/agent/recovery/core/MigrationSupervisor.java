@@ -80,6 +80,10 @@ final class MigrationSupervisor {
         return Optional.ofNullable(abortReason);
     }
 
+    boolean isBlocked(long nowMs) {
+        return progress != null && nowMs - progress.flowedMs() >= ABORT_AGAIN_MS;
+    }
+
     /** Empty until the migration sends memory. */
     Optional<MigrationReport.Transfer> transfer(long usedBytes, long nowMs) {
         return Optional.ofNullable(progress)
@@ -144,8 +148,9 @@ final class MigrationSupervisor {
             return Optional.of(silence()).filter(why -> nowMs - answeredMs >= SILENT_MS);
         }
         long stallMs = order.limitsOrDefault().stallMs();
-        if (nowMs - progress.flowedMs() >= stallMs) {
-            return Optional.of("no memory reached " + order.destination() + " for " + Phrases.roughly(stallMs));
+        long blockedMs = nowMs - progress.flowedMs();
+        if (blockedMs >= Math.min(stallMs, SILENT_MS)) {
+            return Optional.of("no memory reached " + order.destination() + " for " + Phrases.roughly(blockedMs));
         }
         double factor = Math.max(1, Math.min(STALL_FACTOR_MAX, (double) progress.passMs() / PASS_MS));
         return Math.min(stalledMs, nowMs - throttleRaisedMs) >= factor * stallMs

@@ -137,6 +137,15 @@ public final class VmMover {
         return Optional.ofNullable(supervisors.get(vm)).flatMap(MigrationSupervisor::abortReason);
     }
 
+    /**
+     * Whether the VM's migration has sent nothing for some seconds. If libvirt then reports a failure, qemu may still
+     * wait on its connections with the guest throttled.
+     */
+    public boolean isBlocked(VmId vm, long nowNs) {
+        MigrationSupervisor supervisor = supervisors.get(vm);
+        return supervisor != null && supervisor.isBlocked(millis(nowNs));
+    }
+
     /** Ends the migration, with the reason if it failed. A failure after the agent's own abort counts as that abort. */
     public void ended(Migrate order, Optional<String> failure, long nowNs) {
         if (failure.isPresent()) {

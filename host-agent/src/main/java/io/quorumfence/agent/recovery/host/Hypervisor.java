@@ -112,6 +112,15 @@ public interface Hypervisor {
         }
     }
 
+    /** Somebody has aborted a migration, which says nothing about its destination. */
+    final class Aborted extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Aborted(Exception cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
     /** Why a VM ended. */
     enum End {
         /** Shut down or destroyed. */
@@ -216,6 +225,11 @@ public interface Hypervisor {
 
     /** Empty if its VMs have no guests. */
     default Optional<GuestAccess> guests() {
+        return Optional.empty();
+    }
+
+    /** Empty if it cannot migrate. */
+    default Optional<MigrationAccess> migrations() {
         return Optional.empty();
     }
 

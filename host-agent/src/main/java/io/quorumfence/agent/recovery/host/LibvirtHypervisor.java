@@ -227,6 +227,11 @@ public final class LibvirtHypervisor implements Hypervisor {
     }
 
     @Override
+    public Optional<MigrationAccess> migrations() {
+        return Optional.of(new LibvirtMigrations(uri));
+    }
+
+    @Override
     public boolean gatesEveryStart() {
         return hookEnforces.getAsBoolean();
     }

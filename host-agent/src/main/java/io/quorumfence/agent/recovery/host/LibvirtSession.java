@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.libvirt.Domain;
+import org.libvirt.Error.ErrorNumber;
 import org.libvirt.LibvirtException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,12 @@ final class LibvirtSession implements Hypervisor.Session {
     private static final long ABORT_ON_IO_ERROR = 1 << 12;
     private static final long AUTO_CONVERGE = 1 << 13;
     private static final long TLS = 1 << 16;
+
+    /**
+     * Two of qemu's threads share the main TLS channel. GnuTLS changes a channel's keys after about 64 GiB, which can
+     * crash the other thread (qemu issue 1937). Each parallel channel has one thread.
+     */
+    private static final long PARALLEL = 1 << 17;
 
     private final LibvirtClient connection;
     private final Backups backups;
@@ -132,12 +139,17 @@ final class LibvirtSession implements Hypervisor.Session {
 
     @Override
     public void migrate(RecoveryCalls.Migrate order, MigrationRoute route, String address) throws IOException {
-        long options = (order.unsafe() ? UNSAFE : 0) | (route.encryptsMemory() ? TLS : 0);
+        long options = (order.unsafe() ? UNSAFE : 0) | (route.encryptsMemory() ? TLS | PARALLEL : 0);
         with(order.vm(), domain -> {
             try {
+                if (order.limitsOrDefault().maxPauseMs() < MigrationJob.DEFAULT_PAUSE_MS) {
+                    domain.migrateSetMaxDowntime(order.limitsOrDefault().maxPauseMs());
+                }
                 migrate(order.vm(), domain, route.uri(order.destination(), address), address, options);
             } catch (LibvirtException e) {
-                throw new IOException(route.explained(String.valueOf(e.getMessage())), e);
+                throw e.getError().getCode() == ErrorNumber.VIR_ERR_OPERATION_ABORTED
+                        ? new Hypervisor.Aborted(e)
+                        : new IOException(route.explained(String.valueOf(e.getMessage())), e);
             }
             return domain;
         });

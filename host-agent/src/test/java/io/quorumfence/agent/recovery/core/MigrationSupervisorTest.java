@@ -194,13 +194,15 @@ class MigrationSupervisorTest {
         Qemu qemu = new Qemu(256 * GIB, GIB, MIB, GIGABIT);
         mover.order(DRAIN);
         run(qemu, 100);
+        assertThat(mover.isBlocked(VM, TimeUnit.SECONDS.toNanos(seconds))).isFalse();
         qemu.linkRate = 0;
-        assertThat(run(qemu, 100)).contains("no memory reached h2 for 60 s");
-        assertThat(seconds).isEqualTo(160);
+        assertThat(run(qemu, 100)).contains("no memory reached h2 for 30 s");
+        assertThat(seconds).isEqualTo(130);
+        assertThat(mover.isBlocked(VM, TimeUnit.SECONDS.toNanos(seconds))).isTrue();
         for (int second = 1; second < 5; second++) {
             assertThat(look(qemu.afterASecond())).isEmpty();
         }
-        assertThat(look(qemu.afterASecond())).contains(new MigrationStep.Abort("no memory reached h2 for 60 s", true));
+        assertThat(look(qemu.afterASecond())).contains(new MigrationStep.Abort("no memory reached h2 for 30 s", true));
     }
 
     @Test
