@@ -10,6 +10,9 @@
  * With qf.agent=SECONDS it also plays a qemu guest agent on the first virtio serial port, from that long after its
  * boot. Beside what libvirt and the host agent ask, it takes the commands qf-mute (the guest agent hangs), qf-hang (the
  * writer stops too) and qf-quit (the writer stops, and the guest agent closes its port).
+ *
+ * It also changes its memory as the lab's step dirty-memory orders. The order is in page registers of the unused DMA
+ * controller, which qemu's monitor can set, and which migrate with the VM.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -18,6 +21,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/io.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/random.h>
@@ -73,6 +77,23 @@ static const char *own_uuid(void) {
     return uuid;
 }
 
+enum { DIRTY_MIB = 0x82, DIRTY_RATE_LOW = 0x83, DIRTY_RATE_HIGH = 0x87, PAGES_PER_MIB = 256 };
+
+/* Each 20 ms of its own time it does the same work, so that a throttled guest changes less memory. */
+static void dirty_for_ever(void) {
+    volatile char *memory =
+        mmap(NULL, 255 << 20, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    if (memory == MAP_FAILED) say("no memory to change"), _exit(1);
+    for (unsigned long page = 0;; usleep(20000)) {
+        unsigned long pages = inb(DIRTY_MIB) * PAGES_PER_MIB;
+        unsigned long work = (inb(DIRTY_RATE_HIGH) << 8 | inb(DIRTY_RATE_LOW)) * PAGES_PER_MIB / 50;
+        for (work = work < pages ? work : pages; work > 0; work--) {
+            page = (page + 1) % pages;
+            memory[page * 4096] = 1; /* qemu sends no page of zeros */
+        }
+    }
+}
+
 static void write_for_ever(int disk, int slot, const char *host, const char *vm) {
     unsigned char seed[8] = {0};
     void *block = NULL;
@@ -82,7 +103,12 @@ static void write_for_ever(int disk, int slot, const char *host, const char *vm)
         memcpy(seed, &t.tv_nsec, sizeof seed);
     }
     if (posix_memalign(&block, 4096, 4096)) return;
+    int awaits_order = ioperm(DIRTY_MIB, DIRTY_RATE_HIGH - DIRTY_MIB + 1, 1) == 0;
     for (unsigned long counter = 1;; counter++) {
+        if (awaits_order && inb(DIRTY_MIB)) {
+            awaits_order = 0;
+            if (fork() == 0) dirty_for_ever();
+        }
         while (is_idle && *is_idle) usleep(200000);
         memset(block, 0, 4096);
         snprintf(block, 4096, "QFGUEST1 host=%s nonce=%02x%02x%02x%02x%02x%02x%02x%02x counter=%lu uptime=%.3f vm=%s\n",

@@ -79,6 +79,7 @@ final class CycleDraw {
             if (dice.oneIn(3)) {
                 degrade();
             }
+            keepBusy(dice.pick(cell.vms()));
         }
         String summary =
                 anyNetworkFault ? "any network, and storage " + weakStorage : "any storage, and plane " + weakPlane;
@@ -230,6 +231,12 @@ final class CycleDraw {
         } else {
             at(second, "migrate-vm: {vm: " + vm + ", to: " + host + "}" + BESIDE);
         }
+    }
+
+    /** The guest's migrations then last into other faults, and under a network fault they may not converge. */
+    private void keepBusy(String vm) {
+        String order = "dirty-memory: {vm: " + vm + ", mib: " + dice.between(8, 32) + ", mib-per-second: %d}" + BESIDE;
+        during(0, last, order.formatted(dice.between(5, 400)), order.formatted(0));
     }
 
     /** A lost host may be off when a step is due, and it boots without storage faults. */

@@ -53,12 +53,35 @@ public final class Cables {
                 .check("cannot delay the packets of " + host);
     }
 
-    /** Ends the host's delay on the plane, and every cut and loss there, whoever it was cut from. */
+    /**
+     * Limits what the switch sends to the host, until the host is powered off. All packets wait in one queue, which
+     * drops them when it is full.
+     */
+    public synchronized void limit(String host, String plane, int mbit, Duration queue) {
+        shaping("replace", host, plane)
+                .with("tbf", "rate", mbit + "mbit", "burst", "128k", "latency", queue.toMillis() + "ms")
+                .check("cannot limit the rate of " + host);
+        LabBoot.write(limitFile(host, plane), mbit + "\n");
+    }
+
+    private Command shaping(String verb, String host, String plane) {
+        return Command.of(Namespaces.network(labDir.resolve("switch.pid")), "tc", "qdisc", verb)
+                .with("dev", "p" + link(host, plane), "root");
+    }
+
+    private Path limitFile(String host, String plane) {
+        return labDir.resolve("limit-" + host + "-" + plane);
+    }
+
+    /** Ends the host's delay and rate limit on the plane, and every cut and loss there, whoever it was cut from. */
     public synchronized void heal(String host, String plane) {
         String ports = ports(host, plane);
         change(rules -> rules.removeIf(rule -> rule.contains(ports)));
         if (!host.startsWith("coord") && Files.exists(labDir.resolve("delays").resolve(link(host, plane)))) {
             Command.of("bash", boxScript, "undelay", labDir, host, plane).check("cannot end the delay of " + host);
+        }
+        if (limitFile(host, plane).toFile().delete()) {
+            shaping("delete", host, plane).run(); // It is gone if the host has been off.
         }
     }
 

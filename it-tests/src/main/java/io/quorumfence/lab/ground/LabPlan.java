@@ -41,8 +41,15 @@ public record LabPlan(
     public static final Map<String, Object> RESTART = Map.of("mode", "restart");
 
     /** The option that selects each release, by its commit. */
-    public static final Map<String, Option> RELEASES =
-            Map.of("dbade882", Option.RELEASED, "6c12e481", Option.LATEST_RELEASE, "9a985148", Option.THIRD_RELEASE);
+    public static final Map<String, Option> RELEASES = Map.of(
+            "dbade882",
+            Option.RELEASED,
+            "6c12e481",
+            Option.LATEST_RELEASE,
+            "9a985148",
+            Option.THIRD_RELEASE,
+            "fe2305f0",
+            Option.FOURTH_RELEASE);
 
     /** Departures from the ordinary lab. */
     public enum Option {
@@ -55,7 +62,9 @@ public record LabPlan(
         /** With {@link #RELEASED}: on the second release instead, which scenarios call latest-release. */
         LATEST_RELEASE,
         /** With {@link #RELEASED}: on the third release instead. */
-        THIRD_RELEASE
+        THIRD_RELEASE,
+        /** With {@link #RELEASED}: on the fourth release instead. */
+        FOURTH_RELEASE
     }
 
     /** Every VM has the UUID that the lab gives it. */

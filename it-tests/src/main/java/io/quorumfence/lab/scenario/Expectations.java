@@ -37,6 +37,7 @@ final class Expectations {
         read.fences(keys);
         read.hosts(keys);
         keys.find("order").ifPresent(order -> read.order(order.texts()));
+        keys.find("quiet-since").ifPresent(step -> read.quietSince(step.text()));
         keys.find("renewed").ifPresent(read::renewed);
         keys.find("acted").ifPresent(acted -> read.checks.add(LeaseEnds.read(acted, cast)));
         keys.find("ssh-siblings").ifPresent(read::sshSiblings);
@@ -250,6 +251,18 @@ final class Expectations {
                 }
             }
             return failures;
+        });
+    }
+
+    /** {@code quiet-since: drain}: from that step on, no agent raises an alert or begins to suspect a host. */
+    private void quietSince(String step) {
+        check("quiet-since", outcome -> {
+            long from = outcome.stage().moment(step).orElse(Long.MIN_VALUE);
+            return outcome.stage().cell().timeline().entries().stream()
+                    .filter(entry ->
+                            entry.atNs() >= from && List.of("alert", "suspect").contains(entry.kind()))
+                    .map(entry -> "'" + entry.event() + "' came after '" + step + "'")
+                    .toList();
         });
     }
 

@@ -16,6 +16,7 @@ final class NetworkVerbs {
         verbs.put("cut", NetworkVerbs::cut);
         verbs.put("lose-packets", NetworkVerbs::lose);
         verbs.put("delay-packets", NetworkVerbs::delay);
+        verbs.put("limit-rate", NetworkVerbs::limit);
         verbs.put("heal", NetworkVerbs::heal);
     }
 
@@ -45,6 +46,16 @@ final class NetworkVerbs {
             throw keys.wrong("'by' is at least 1ms, and 'jitter' at most as long");
         }
         return onLinks(keys, cast, (cables, host, plane) -> cables.delay(host, plane, by, jitter));
+    }
+
+    private static Action limit(Yaml value, Cast cast) {
+        Keys keys = value.keys("limit-rate", "host");
+        int mbit = keys.number("mbit", 100);
+        Duration queue = keys.duration("queue", Duration.ofMillis(50));
+        if (mbit < 1 || queue.toMillis() < 1) {
+            throw keys.wrong("'mbit' is at least 1, and 'queue' at least 1ms");
+        }
+        return onLinks(keys, cast, (cables, host, plane) -> cables.limit(host, plane, mbit, queue));
     }
 
     private static Action heal(Yaml value, Cast cast) {

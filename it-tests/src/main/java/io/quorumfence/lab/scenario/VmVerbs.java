@@ -18,12 +18,16 @@ final class VmVerbs {
 
     private static final List<String> STARTS = List.of("create", "start", "restore");
 
+    /** What a guest with 128 MiB has free. */
+    private static final int DIRTY_MIB_MAX = 32;
+
     private VmVerbs() {}
 
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("start-vm", VmVerbs::start);
         verbs.put("stop-vm", VmVerbs::stop);
         verbs.put("migrate-vm", VmVerbs::migrate);
+        verbs.put("dirty-memory", VmVerbs::dirty);
         verbs.put("virsh", VmVerbs::virsh);
         verbs.put("let-start", VmVerbs::letStart);
         verbs.put("vm-class", VmVerbs::vmClass);
@@ -171,6 +175,39 @@ final class VmVerbs {
             if (!source.equals(destination)) {
                 stage.ordered(new VmStops.Order(vm, Kind.MIGRATE, destination, at));
                 stage.cell().lab().migrateVm(vm, source, destination);
+            }
+            return at;
+        };
+    }
+
+    /** qf-guest.c reads the order from these ports. */
+    private static Action dirty(Yaml value, Cast cast) {
+        Keys keys = value.keys("dirty-memory", "vm");
+        List<String> vms = cast.vms(keys.need("vm"));
+        int mib = keys.number("mib", 16);
+        int rate = keys.number("mib-per-second", 100);
+        keys.end();
+        if (mib < 1 || mib > DIRTY_MIB_MAX || rate < 0 || rate > 50 * mib) {
+            throw keys.wrong("'mib' is from 1 to " + DIRTY_MIB_MAX + ", and 'mib-per-second' from 0 to 50 times that");
+        }
+        return (stage, step) -> {
+            long at = System.nanoTime();
+            for (String vm : vms) {
+                String host = hostOf(stage, vm);
+                for (String port : List.of("0x83 " + rate % 256, "0x87 " + rate / 256, "0x82 " + mib)) {
+                    stage.cell()
+                            .lab()
+                            .box(host)
+                            .inside(
+                                    "virsh",
+                                    "-c",
+                                    "qemu:///system",
+                                    "qemu-monitor-command",
+                                    vm,
+                                    "--hmp",
+                                    "o /b " + port)
+                            .check("cannot give " + vm + " its order on " + host);
+                }
             }
             return at;
         };

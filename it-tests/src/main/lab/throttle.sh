@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Inside a box: looks at the throttle of a VM's outgoing migration.
+#
+#   throttle.sh reaches VM PERCENT    waits up to two minutes for that throttle
+#   throttle.sh ends VM               waits for the migration's end; fails once the throttle is above 80 % for a minute
+#   throttle.sh lifted VM             fails unless qemu has ended the migration and no longer throttles the guest
+set -euo pipefail
+vm=$2
+
+percent() { virsh domjobinfo --rawstats "$vm" | awk '/^auto_converge_throttle:/ {p = $2} END {print p + 0}'; }
+
+case $1 in
+reaches)
+    until (($(percent) >= $3)); do
+        ((SECONDS < 120))
+        sleep 0.5
+    done
+    ;;
+ends)
+    gentle=0
+    while virsh domjobinfo --rawstats "$vm" | grep -x 'operation: 5' >/dev/null; do
+        (($(percent) > 80)) || gentle=$SECONDS
+        ((SECONDS - gentle < 60)) || { echo "$vm has been throttled by more than 80 % for a minute" >&2 && exit 1; }
+        sleep 1
+    done
+    echo "$vm was throttled by more than 80 % for $((SECONDS - gentle)) s"
+    ;;
+lifted)
+    # libvirt reports no throttle without a job. qemu lifts it just before it reaches one of these states.
+    state=$(virsh qemu-monitor-command "$vm" '{"execute": "query-migrate"}')
+    echo "$state"
+    [[ $state =~ \"status\":\"(cancelled|failed)\" ]]
+    ;;
+*) exit 64 ;;
+esac
