@@ -7,7 +7,9 @@ import io.quorumfence.agent.recovery.host.GuestAccess;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.agent.recovery.host.MemoryReading;
 import io.quorumfence.agent.recovery.host.StartCheck;
+import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
@@ -73,13 +75,15 @@ final class HostSurvey {
     private final Set<String> locating = ConcurrentHashMap.newKeySet();
     private final Set<String> located = ConcurrentHashMap.newKeySet();
     private final Map<String, Place> places = new ConcurrentHashMap<>();
-    private volatile HostResources.Memory memory = new HostResources.Memory(0, 0);
+    /** When libvirt last answered for all needs of a kind that concerns the CPU. */
+    private final Map<String, Long> cpusNs = new ConcurrentHashMap<>();
+
+    private volatile MemoryReading memory = MemoryReading.NONE;
     private volatile List<RecoveryCalls.Obstacle> obstacles = List.of();
     private Map<String, List<String>> networks = Map.of();
     private Set<String> probed = Set.of();
     private volatile Demand demand = Demand.of(List.of());
     private long probedNs;
-    private volatile long cpusNs;
 
     HostSurvey(Host host) {
         this.host = host;
@@ -88,7 +92,7 @@ final class HostSurvey {
 
     /** Begins the probes that are due. The scan's thread calls it. */
     void renew(Scan scan) throws IOException {
-        memory = HostResources.memory();
+        memory = MemoryReading.ofHost();
         List<VmEntry> vms = host.replica().call(core -> core.catalog().entries().wanted());
         if (!vms.equals(demand.vms)) {
             demand = Demand.of(vms);
@@ -146,24 +150,26 @@ final class HostSurvey {
                 .toList();
         List<RecoveryCalls.Finding> findings =
                 RecoveryCore.findings(vms, part -> resources.beforeStart(part, resources.sight(part)));
+        MemoryReading now = memory;
         return host.replica().call(core -> {
             String trouble = scanTrouble.isEmpty() && !core.isAnswering(System.nanoTime())
                     ? "gets no answer from libvirt"
                     : scanTrouble;
             return new RecoveryCalls.Capacity(
                     host.forced().isShuttingDown() || core.shutdown().hasBegun() ? "is shutting down" : trouble,
-                    memory.totalMiB(),
-                    memory.availableMiB(),
+                    now.totalMiB(),
+                    now.availableMiB(),
                     missing,
                     core.mover().underWay(),
-                    core.survey(findings, System.nanoTime()).with(obstacles));
+                    core.survey(findings, System.nanoTime()).with(obstacles).with(now.hugePages()));
         });
     }
 
     /** Each kind on a connection of its own, because one driver may hang, as for a pool that is being refreshed. */
     private void locate(String kind, Set<String> needs) {
-        boolean areCpus = kind.equals(Part.CPU);
-        boolean areAllDue = !areCpus || System.nanoTime() - cpusNs > CPU_NS;
+        boolean areCpus = kind.equals(Part.CPU) || kind.equals(GuestCpu.NEED);
+        Long askedNs = cpusNs.get(kind);
+        boolean areAllDue = askedNs == null || System.nanoTime() - askedNs > CPU_NS;
         Set<String> asked = needs.stream()
                 .filter(need ->
                         areAllDue || places.getOrDefault(need, Place.UNKNOWN).equals(Place.UNKNOWN))
@@ -175,7 +181,7 @@ final class HostSurvey {
                 }
             }
             if (areCpus && areAllDue) {
-                cpusNs = System.nanoTime();
+                cpusNs.put(kind, System.nanoTime());
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("cannot ask libvirt for volumes and CPU models: {}", e.getMessage());

@@ -92,6 +92,7 @@ public final class RecoveryCalls {
      * @param obstacles null from an older agent
      * @param shutdown null unless the host shuts down
      * @param migration null from an older agent, which does not supervise its migrations
+     * @param hugePages null from an older agent
      */
     public record Survey(
             List<Finding> findings,
@@ -100,7 +101,19 @@ public final class RecoveryCalls {
             @Nullable Boolean direct,
             @Nullable List<Obstacle> obstacles,
             @Nullable Shutdown shutdown,
-            @Nullable MigrationReport migration) {
+            @Nullable MigrationReport migration,
+            @Nullable HugePages hugePages) {
+        public Survey(
+                List<Finding> findings,
+                List<String> shutOff,
+                @Nullable Vitals vitals,
+                @Nullable Boolean direct,
+                @Nullable List<Obstacle> obstacles,
+                @Nullable Shutdown shutdown,
+                @Nullable MigrationReport migration) {
+            this(findings, shutOff, vitals, direct, obstacles, shutdown, migration, null);
+        }
+
         public Survey(
                 List<Finding> findings,
                 List<String> shutOff,
@@ -133,11 +146,15 @@ public final class RecoveryCalls {
         }
 
         public Survey with(List<Obstacle> found) {
-            return new Survey(findings, shutOff, vitals, direct, found, shutdown, migration);
+            return new Survey(findings, shutOff, vitals, direct, found, shutdown, migration, hugePages);
         }
 
         public Survey with(MigrationReport report) {
-            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, report);
+            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, report, hugePages);
+        }
+
+        public Survey with(HugePages pools) {
+            return new Survey(findings, shutOff, vitals, direct, obstacles, shutdown, migration, pools);
         }
     }
 

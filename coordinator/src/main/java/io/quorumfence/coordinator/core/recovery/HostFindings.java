@@ -2,9 +2,9 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
-import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure.Kind;
@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One host's report, ready to be compared with a VM's parts. Where either side is of an older release, names count. */
 final class HostFindings {
@@ -61,7 +62,25 @@ final class HostFindings {
      * @param isNamed the VM's policy names this host
      */
     Optional<String> objection(VmEntry entry, Kind move, boolean isNamed) {
-        return uncheckedReplica(entry).or(() -> unmetNeed(entry, move, isNamed));
+        return uncheckedReplica(entry)
+                .or(() -> unmetNeed(entry, move, isNamed))
+                .or(() -> cpuDoubt(entry, move).filter(why -> !why.isEmpty()));
+    }
+
+    /**
+     * Why the running guest may not work on this host's CPU. The text is empty from an older agent, which compares no
+     * features. Its host stays a destination, or no host could be drained during an upgrade.
+     */
+    private Optional<String> cpuDoubt(VmEntry entry, Kind move) {
+        Machine machine = entry.machine();
+        if (move != Kind.MIGRATION || machine == null) {
+            return Optional.empty();
+        }
+        return machine.parts().stream()
+                .filter(part -> GuestCpu.isFeatures(part) && flawedNeeds.contains(part.need()))
+                .flatMap(part -> Stream.ofNullable(flaws.get(part.key())))
+                .map(found -> Objects.requireNonNullElse(found.why(), ""))
+                .findFirst();
     }
 
     /** Agents that report no obstacles do not check replicas either. */
@@ -118,8 +137,9 @@ final class HostFindings {
     }
 
     /** Whether the VM would start here without something, such as a removable medium or its autostart. */
-    boolean isSecondBest(VmEntry entry) {
+    boolean isSecondBest(VmEntry entry, Kind move) {
         return vitals.isRecovering(entry)
+                || cpuDoubt(entry, move).isPresent()
                 || (entry.machine() != null && isOlder())
                 || has(entry, flaw -> flaw != Part.Flaw.SLOW);
     }
@@ -136,7 +156,7 @@ final class HostFindings {
     }
 
     private Optional<RecoveryCalls.Finding> finding(Part part) {
-        return flawedNeeds.contains(part.need()) && !Port.isPort(part)
+        return flawedNeeds.contains(part.need()) && !part.isRequirement()
                 ? Optional.ofNullable(flaws.get(part.key()))
                 : Optional.empty();
     }

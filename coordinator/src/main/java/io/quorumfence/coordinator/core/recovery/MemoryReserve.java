@@ -4,10 +4,11 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 
 /** Estimates for how many failed hosts the others have memory, by losing the largest hosts first. */
 final class MemoryReserve {
@@ -19,18 +20,28 @@ final class MemoryReserve {
 
     private MemoryReserve() {}
 
+    /** Ordinary memory and each size of huge pages are packed by themselves. */
     static int survives(Pass pass) {
-        Map<HostId, List<Long>> vms = pass.catalog.wanted().stream()
+        Map<Long, Map<HostId, List<Long>>> bySize = new TreeMap<>();
+        pass.catalog.wanted().stream()
                 .filter(entry -> entry.state() == VmEntry.State.RUNNING && !pass.facts.isDown(entry))
                 .filter(pass::counts)
-                .collect(Collectors.groupingBy(
-                        entry -> entry.at().host(),
-                        Collectors.mapping(entry -> entry.profile().memoryMiB(), Collectors.toList())));
-        if (vms.isEmpty()) {
-            return Integer.MAX_VALUE;
-        }
+                .forEach(entry -> pass.placer.usedMiB(entry).forEach((pageKiB, usedMiB) -> {
+                    if (usedMiB > 0) {
+                        bySize.computeIfAbsent(pageKiB, size -> new HashMap<>())
+                                .computeIfAbsent(entry.at().host(), host -> new ArrayList<>())
+                                .add(usedMiB);
+                    }
+                }));
+        return bySize.entrySet().stream()
+                .mapToInt(size -> survives(pass, size.getKey(), size.getValue()))
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private static int survives(Pass pass, long pageKiB, Map<HostId, List<Long>> vms) {
         List<Host> hosts = pass.facts.hosts().keySet().stream()
-                .map(host -> new Host(pass.placer.freeMiB(host), vms.getOrDefault(host, List.of())))
+                .map(host -> new Host(pass.placer.freeMiB(host, pageKiB), vms.getOrDefault(host, List.of())))
                 .filter(host -> host.freeMiB > 0 || !host.vmsMiB.isEmpty())
                 .sorted(Comparator.<Host>comparingLong(host -> host.freeMiB + host.usedMiB())
                         .thenComparingLong(Host::usedMiB)

@@ -4,6 +4,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.Catalog;
+import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.RecoveryCalls.Capacity;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** Chooses destinations within one planning pass, and accounts for the VMs placed so far. */
@@ -27,6 +29,8 @@ final class Placer {
 
     /** A VM is better off on a degraded host than down. Such a host gets it after so many refusals by the others. */
     private static final int REFUSALS_PER_FAULT = 4;
+
+    private static final Capacity SILENT = new Capacity("", 0, 0, List.of(), List.of());
 
     private final RecoverySettings settings;
     private final Catalog catalog;
@@ -45,10 +49,10 @@ final class Placer {
         private final Set<VmId> vms = new HashSet<>();
         private final Map<String, VmEntry> groups = new HashMap<>();
         private final Occupants occupants;
-        private long committedMiB;
-        private long arrivingMiB;
+        private final HostMemory memory;
 
-        Load(HostId host) {
+        Load(HostId host, HostMemory memory) {
+            this.memory = memory;
             occupants = new Occupants(host);
         }
     }
@@ -59,12 +63,13 @@ final class Placer {
         this.facts = facts;
         this.reports = reports;
         facts.hosts()
-                .forEach((id, host) -> host.vms().forEach(vm -> catalog.vm(vm).ifPresent(entry -> count(entry, id))));
+                .forEach((id, host) -> host.vms()
+                        .forEach(vm -> catalog.vm(vm).ifPresent(entry -> count(entry, id, HostMemory::runs))));
         // The catalog shows a start sooner than the host's status does.
         catalog.wanted().stream()
                 .filter(entry -> entry.state() == VmEntry.State.RUNNING && !facts.isDown(entry))
                 .forEach(entry -> {
-                    count(entry, entry.at().host());
+                    count(entry, entry.at().host(), HostMemory::runs);
                     active.add(entry.vm());
                 });
     }
@@ -72,9 +77,7 @@ final class Placer {
     /** Reserves room for a VM that is on its way to the host. */
     void reserve(VmEntry entry, HostId host) {
         active.add(entry.vm());
-        if (count(entry, host)) {
-            load(host).arrivingMiB += entry.profile().memoryMiB();
-        }
+        count(entry, host, HostMemory::expects);
     }
 
     /**
@@ -111,8 +114,8 @@ final class Placer {
                         .thenComparing(
                                 host -> entry.failuresOn(host, move) + entry.failuresOn(host, Kind.IMAGE_LOCK) == 0)
                         .thenComparing(host -> !host.equals(entry.home()))
-                        .thenComparing(host -> report(host).isSecondBest(entry))
-                        .thenComparingLong(host -> -uncommittedMiB(host)));
+                        .thenComparing(host -> report(host).isSecondBest(entry, move))
+                        .thenComparingLong(host -> -load(host).memory.roomMiB(need(entry))));
     }
 
     /** Every host's objection to the VM, but for the host that it has to leave. */
@@ -180,9 +183,14 @@ final class Placer {
         return load(host).vms.size();
     }
 
-    /** What the host can give to VMs of other hosts. */
-    long freeMiB(HostId host) {
-        return unavailable(host).isPresent() ? 0 : Math.max(0, Math.min(availableMiB(host), uncommittedMiB(host)));
+    /** What the host can give to VMs of other hosts, in pages of this size. */
+    long freeMiB(HostId host, long pageKiB) {
+        return unavailable(host).isPresent() ? 0 : load(host).memory.freeMiB(pageKiB);
+    }
+
+    /** What the VM takes on its own host, in MiB by page size. */
+    Map<Long, Long> usedMiB(VmEntry entry) {
+        return load(entry.at().host()).memory.bySize(need(entry));
     }
 
     private Optional<String> unavailable(HostId host) {
@@ -268,31 +276,20 @@ final class Placer {
     }
 
     private Optional<String> crowded(VmEntry entry, HostId host, boolean isOwn) {
-        // A host that its owner overcommitted takes its own VMs back.
-        long freeMiB = isOwn ? Math.max(0, availableMiB(host)) : freeMiB(host);
-        return freeMiB >= entry.profile().memoryMiB()
-                ? Optional.empty()
-                : Optional.of("has " + freeMiB + " MiB of memory free, "
-                        + entry.profile().memoryMiB() + " MiB are needed");
+        return load(host).memory.shortage(need(entry), isOwn);
     }
 
-    private long availableMiB(HostId host) {
-        return capacity(host).availableMiB() - load(host).arrivingMiB;
+    private static HostMemory.Need need(VmEntry entry) {
+        return new HostMemory.Need(entry.profile().memoryMiB(), HugePages.neededBy(entry));
     }
 
-    private long uncommittedMiB(HostId host) {
-        return settings.commitLimitMiB(capacity(host).totalMiB()) - load(host).committedMiB;
-    }
-
-    private boolean count(VmEntry entry, HostId host) {
+    private void count(VmEntry entry, HostId host, BiConsumer<HostMemory, HostMemory.Need> memory) {
         Load load = load(host);
-        if (!load.vms.add(entry.vm())) {
-            return false;
+        if (load.vms.add(entry.vm())) {
+            load.occupants.add(entry);
+            memory.accept(load.memory, need(entry));
+            catalog.policy(entry).apartOrDefault().forEach(group -> load.groups.put(group, entry));
         }
-        load.occupants.add(entry);
-        load.committedMiB += entry.profile().memoryMiB();
-        catalog.policy(entry).apartOrDefault().forEach(group -> load.groups.put(group, entry));
-        return true;
     }
 
     private Capacity capacity(HostId host) {
@@ -304,6 +301,7 @@ final class Placer {
     }
 
     private Load load(HostId host) {
-        return loads.computeIfAbsent(host, Load::new);
+        return loads.computeIfAbsent(
+                host, id -> new Load(id, new HostMemory(settings, reports.containsKey(id) ? capacity(id) : SILENT)));
     }
 }

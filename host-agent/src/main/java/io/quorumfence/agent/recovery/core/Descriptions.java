@@ -2,6 +2,7 @@ package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmProfile;
@@ -79,6 +80,13 @@ final class Descriptions {
         Optional<Part.Flaw> flaw = sight.flaw().filter(any -> any != Part.Flaw.SLOW);
         if (part.use() == Part.Use.AS_AT_HOME && flaw.equals(Optional.of(Part.Flaw.MISSING))) {
             return Part.of(part.need(), Part.Use.OPTIONAL);
+        }
+        if (GuestCpu.isFeatures(part)) {
+            // The sight has no features while libvirt does not answer.
+            return earlier.stream()
+                    .filter(old -> sight.ids().isEmpty() && old.need().equals(part.need()))
+                    .findFirst()
+                    .orElse(new Part(part.need(), part.use(), sight.ids()));
         }
         if (!part.use().needsIdentity()) {
             return part;

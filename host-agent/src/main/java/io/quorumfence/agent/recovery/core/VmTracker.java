@@ -4,6 +4,7 @@ import io.quorumfence.agent.recovery.host.Definition;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmEntry.Location;
@@ -158,8 +159,11 @@ final class VmTracker {
         Location at = new Location(self, bootId, active.id());
         Bundle.Vm known = catalog.find(vm).orElse(null);
         Definition definition = found.description().definition().with(extras);
-        Machine machine = Descriptions.machine(
-                self, found, extras, known == null ? null : known.entry().machine());
+        Machine before = known == null ? null : known.entry().machine();
+        Machine machine = Descriptions.machine(self, found, extras, before);
+        if (known != null && before != null && hasKeptRunning(known.entry(), at, active)) {
+            machine = GuestCpu.kept(machine, before);
+        }
         VmProfile profile = Descriptions.profile(found.description().profile(), machine)
                 .withCameBackPaused(definition.paused()
                         && known != null
@@ -192,6 +196,11 @@ final class VmTracker {
         if (nowNs - runningSinceNs.computeIfAbsent(vm, id -> nowNs) >= STABLE_NS && entry.crashes() > 0) {
             catalog.count(entry, VmEntry::cleared);
         }
+    }
+
+    /** Whether the guest has not booted since the entry was written. A restart copies the entry of the earlier run. */
+    private boolean hasKeptRunning(VmEntry entry, Location at, Hypervisor.Active active) {
+        return !restarted.contains(entry.vm()) && (entry.at().equals(at) || active.migrated());
     }
 
     /** That is what libvirt-guests does with ON_SHUTDOWN=suspend. */

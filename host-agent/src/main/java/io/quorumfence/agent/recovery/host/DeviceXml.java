@@ -68,6 +68,7 @@ final class DeviceXml {
             });
         }
         found.cpu(started, running);
+        CpuFeatures.part(running).ifPresent(found.parts::add);
         found.tuning(started);
         Xml.all(started, "devices", "graphics", "listen")
                 .forEach(listen -> found.named(Vitals.NETWORK, listen.getAttribute("network")));
@@ -139,12 +140,7 @@ final class DeviceXml {
                 .ifPresent(cpu -> add(Part.PATH + "/sys/devices/system/cpu/cpu" + cpu, Use.AS_AT_HOME));
         highest(Xml.all(domain, "numatune").flatMap(Xml::children), "nodeset")
                 .ifPresent(node -> add(Part.PATH + "/sys/devices/system/node/node" + node, Use.AS_AT_HOME));
-        Xml.all(domain, "memoryBacking", "hugepages").forEach(pages -> {
-            add(HostResources.HUGE_PAGES, Use.AS_AT_HOME);
-            Xml.all(pages, "page")
-                    .forEach(page ->
-                            add(HostResources.HUGE_PAGES + " of " + page.getAttribute("size") + "kB", Use.AS_AT_HOME));
-        });
+        parts.addAll(MemoryXml.parts(domain));
         Xml.all(domain, "devices", "graphics", "listen")
                 .filter(listen -> listen.getAttribute("type").equals("address"))
                 .map(listen -> listen.getAttribute("address"))

@@ -5,15 +5,15 @@ import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.Disks;
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.model.recovery.GuestCpu;
+import io.quorumfence.model.recovery.HugePages;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Flaw;
 import io.quorumfence.model.recovery.Part.Sight;
-import io.quorumfence.model.recovery.Port;
 import io.quorumfence.model.recovery.Vitals;
 import io.quorumfence.model.recovery.VolumeFact;
 import java.io.IOException;
 import java.net.NetworkInterface;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,9 +35,6 @@ import java.util.stream.Stream;
 public final class HostResources {
     static final String INTERFACE = Vitals.INTERFACE;
     static final String ADDRESS = "address ";
-    static final String HUGE_PAGES = "huge pages";
-
-    private static final Pattern MEMINFO = Pattern.compile("(?m)^(\\w+): +(\\d+)");
 
     private final Executor threads;
     private final Runnable changed;
@@ -81,37 +77,15 @@ public final class HostResources {
     }
 
     public static Memory memory() throws IOException {
-        Map<String, Long> kiB = MEMINFO.matcher(Files.readString(Path.of("/proc/meminfo")))
-                .results()
-                .collect(Collectors.toMap(line -> line.group(1), line -> Long.valueOf(line.group(2))));
-        long huge = hugePages("free_hugepages").entrySet().stream()
-                .mapToLong(pool -> pool.getKey() * pool.getValue())
-                .sum();
-        return new Memory(
-                kiB.getOrDefault("MemTotal", 0L) / 1024, (kiB.getOrDefault("MemAvailable", 0L) + huge) / 1024);
-    }
-
-    /** One count of each pool of huge pages, by page size in KiB, where it is above 0. */
-    private static Map<Long, Long> hugePages(String count) throws IOException {
-        Map<Long, Long> pools = new HashMap<>();
-        Path all = Path.of("/sys/kernel/mm/hugepages");
-        if (Files.isDirectory(all)) {
-            try (DirectoryStream<Path> sizes = Files.newDirectoryStream(all)) {
-                for (Path size : sizes) {
-                    pools.put(
-                            Long.valueOf(String.valueOf(size.getFileName()).replaceAll("\\D", "")),
-                            Long.valueOf(Files.readString(size.resolve(count)).strip()));
-                }
-            }
-        }
-        pools.values().removeIf(pages -> pages == 0);
-        return pools;
+        MemoryReading now = MemoryReading.ofHost();
+        return new Memory(now.totalMiB(), now.availableMiB());
     }
 
     /** Whether only {@link Hypervisor.Session#locate} can find it. */
     public static boolean needsLocating(String need) {
         return need.startsWith(DiskXml.VOLUME)
                 || need.startsWith(Part.CPU)
+                || need.startsWith(GuestCpu.NEED)
                 || need.startsWith(DeviceXml.FILTER)
                 || need.startsWith(DeviceXml.SECRET_USAGE);
     }
@@ -253,8 +227,9 @@ public final class HostResources {
                     .flatMap(NetworkInterface::inetAddresses)
                     .forEach(address -> found.add(ADDRESS + address.getHostAddress()));
         }
-        hugePages("nr_hugepages")
-                .forEach((kiB, count) -> found.addAll(List.of(HUGE_PAGES, HUGE_PAGES + " of " + kiB + "kB")));
+        for (HugePages.Pool pool : MemoryReading.ofHost().hugePages().pools()) {
+            found.addAll(List.of(HugePages.NEED, HugePages.NEED + " of " + pool.pageKiB() + "kB"));
+        }
         bridgeless = networks.entrySet().stream()
                 .filter(network -> !network.getValue().isEmpty()
                         && network.getValue().stream().noneMatch(device -> found.contains(INTERFACE + device)))
@@ -299,7 +274,7 @@ public final class HostResources {
 
     /** For a part that is no file or device. */
     Sight named(Part part, Optional<Place> place) {
-        if (part.need().startsWith(DiskXml.DEVICE) || Port.isPort(part)) {
+        if (part.need().startsWith(DiskXml.DEVICE) || part.isRequirement()) {
             return Sight.present(part.ids());
         }
         if (place.map(Place.UNKNOWN::equals).orElse(others.contains(Hypervisor.unknown(part.need())))) {
@@ -324,6 +299,9 @@ public final class HostResources {
     }
 
     private Sight sight(Part part, boolean isOwn) {
+        if (GuestCpu.isFeatures(part)) {
+            return CpuFeatures.sight(part, places.getOrDefault(part.need(), Optional.empty()));
+        }
         if (!places.containsKey(part.need()) && needsLocating(part.need())) {
             return Sight.of(Flaw.UNCHECKED);
         }

@@ -2,7 +2,9 @@ package io.quorumfence.agent.recovery.host;
 
 import io.quorumfence.agent.host.Libvirt;
 import io.quorumfence.agent.host.LibvirtClient;
+import io.quorumfence.agent.host.LibvirtCpus;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Part;
 import java.io.IOException;
 import java.util.HashMap;
@@ -31,6 +33,7 @@ final class LibvirtPlaces {
     private final Map<String, Long> rescannedNs;
     private final Map<String, Element> pools = new HashMap<>();
     private @Nullable List<String> secrets;
+    private @Nullable LibvirtCpus cpus;
 
     private LibvirtPlaces(LibvirtClient connection, boolean refreshes, Map<String, Long> rescannedNs) {
         this.rescannedNs = rescannedNs;
@@ -43,23 +46,33 @@ final class LibvirtPlaces {
             LibvirtClient connection, Set<String> needs, boolean refresh, Map<String, Long> rescannedNs) {
         LibvirtPlaces places = new LibvirtPlaces(connection, refresh, rescannedNs);
         Map<String, Place> found = new HashMap<>();
-        for (String need : needs) {
-            try {
-                places.find(need).ifPresent(place -> found.put(need, place));
-            } catch (LibvirtException | IOException e) {
-                LOG.debug("libvirt did not find {}: {}", need, e.getMessage());
-                if (!Libvirt.isAbsence(e)) {
-                    found.put(need, Place.UNKNOWN);
-                }
-            }
+        try {
+            needs.forEach(need -> places.answer(need).ifPresent(place -> found.put(need, place)));
+        } finally {
+            Optional.ofNullable(places.cpus).ifPresent(LibvirtClient::disconnect);
         }
         return found;
+    }
+
+    private Optional<Place> answer(String need) {
+        try {
+            return find(need);
+        } catch (LibvirtException | IOException e) {
+            LOG.debug("libvirt did not find {}: {}", need, e.getMessage());
+            return Libvirt.isAbsence(e) ? Optional.empty() : Optional.of(Place.UNKNOWN);
+        }
     }
 
     private Optional<Place> find(String need) throws LibvirtException, IOException {
         if (need.startsWith(DiskXml.VOLUME)) {
             String[] names = need.substring(DiskXml.VOLUME.length()).split("/", 2);
             return Optional.of(volume(names[0], names[1]));
+        }
+        if (need.startsWith(GuestCpu.NEED)) {
+            if (cpus == null) {
+                cpus = new LibvirtCpus(connection.getURI());
+            }
+            return Optional.of(CpuFeatures.of(need, cpus).asPlace());
         }
         boolean isHere;
         if (need.startsWith(Part.CPU)) {

@@ -4,6 +4,7 @@ import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.DiskAnswer;
 import io.quorumfence.agent.host.disk.FileLooks;
 import io.quorumfence.agent.recovery.host.Hypervisor.Place;
+import io.quorumfence.model.recovery.GuestCpu;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.Part.Sight;
@@ -46,7 +47,8 @@ public final class StartCheck {
         Map<Part, String> paths = new HashMap<>();
         for (Part part : parts) {
             Optional<Place> place = Optional.ofNullable(places.get(part.need()));
-            Sight probed = resources.sight(part);
+            // A guest that boots adapts to the CPU features that it finds.
+            Sight probed = GuestCpu.isFeatures(part) ? Sight.present(part.ids()) : resources.sight(part);
             // The VM starts without a medium whose storage hangs.
             boolean isSkipped = part.use() == Part.Use.OPTIONAL && probed.flaw().equals(Optional.of(Part.Flaw.HUNG));
             HostResources.path(part.need(), place).filter(path -> !isSkipped).ifPresent(path -> paths.put(part, path));

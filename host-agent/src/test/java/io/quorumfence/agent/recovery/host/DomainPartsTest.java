@@ -132,11 +132,12 @@ class DomainPartsTest {
     @Test
     void needsWhatItIsPinnedTo() throws IOException {
         assertThat(parts("""
-                        <domain><vcpu cpuset='0-3'/><cputune><vcpupin cpuset='2,11'/></cputune>
+                        <domain><memory>4096</memory><vcpu cpuset='0-3'/><cputune><vcpupin cpuset='2,11'/></cputune>
                         <memoryBacking><hugepages><page size='2048'/></hugepages></memoryBacking><devices><graphics>
                         <listen type='address' address='192.0.2.7'/><listen type='address' address='0.0.0.0'/>
                         </graphics></devices></domain>""").replace("AS_AT_HOME ", ""))
-                .isEqualTo("path /sys/devices/system/cpu/cpu11; huge pages; huge pages of 2048kB; address 192.0.2.7");
+                .isEqualTo("path /sys/devices/system/cpu/cpu11; huge pages; huge pages of 2048kB;"
+                        + " OPTIONAL huge-memory 4MiB in 2048kB; address 192.0.2.7");
     }
 
     @Test
