@@ -36,7 +36,7 @@ deadlines:
   self: 10s
   # Time to stop the VMs before the watchdog resets the host. At least 200ms for stop-vms and for graceful-reboot, whose
   # whole shutdown must fit; not used by reboot. Too low: the host is reset although its VMs were about to stop.
-  # Too high: a failover takes longer.
+  # Too high: a failover takes longer. A large VM needs more; `qf doctor` says how much.
   act: 3s
   # Timeout to request from the watchdog; at least beat, and whole seconds for a device. Too low: the watchdog resets a
   # host that is only busy. Too high: a failover takes longer, by two to three times the difference.

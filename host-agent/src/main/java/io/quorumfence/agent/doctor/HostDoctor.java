@@ -7,18 +7,30 @@ import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.config.LastGoodConfig;
 import io.quorumfence.agent.config.Natives;
 import io.quorumfence.agent.effect.local.HookPlace;
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.host.LibvirtClient;
+import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.process.PtraceScope;
 import io.quorumfence.agent.process.StartConfig;
+import io.quorumfence.agent.recovery.host.MemoryReading;
+import io.quorumfence.cause.Causes;
+import io.quorumfence.config.DurationText;
 import io.quorumfence.wire.api.StatusMessage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Runs every check on this host. Changes nothing, and never opens the watchdog. */
 public final class HostDoctor {
     private static final Path CLOUDSTACK = Path.of("/etc/cloudstack/agent/agent.properties");
+    private static final Duration LIBVIRT_LIMIT = Duration.ofSeconds(20);
 
     private HostDoctor() {}
 
@@ -48,7 +60,7 @@ public final class HostDoctor {
         findings.add(SettingChecks.vmDisks(config.cell()));
         SettingChecks.cloudStack(read.properties(), CLOUDSTACK).ifPresent(findings::add);
         if (config.vms().driver() == AgentConfig.Driver.LIBVIRT) {
-            GuestShutdownCheck.of(Path.of("/")).ifPresent(findings::add);
+            findings.addAll(guests(config));
         }
         PtraceScope.notice(PtraceScope.FILE)
                 .ifPresent(text ->
@@ -73,6 +85,37 @@ public final class HostDoctor {
     public static HookPlace.Found hook(AgentConfig config) {
         return HookPlace.ofHost(Natives.directory().resolve("qf-hook"), config.hookFile())
                 .look();
+    }
+
+    private static List<Finding> guests(AgentConfig config) throws IOException, InterruptedException {
+        List<Finding> findings = new ArrayList<>();
+        List<DomainDefinition> running = new ArrayList<>();
+        try {
+            for (String xml : Threads.call(
+                            "doctor-vms", () -> definitions(config.vms().uri()))
+                    .get(LIBVIRT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+                running.add(DomainDefinition.parse(xml));
+            }
+            KillTimeCheck.of(config.cell(), running, MemoryReading.ofHost().transparentShare())
+                    .ifPresent(findings::add);
+        } catch (ExecutionException | TimeoutException e) {
+            String why =
+                    e instanceof TimeoutException ? "no answer in " + DurationText.of(LIBVIRT_LIMIT) : Causes.of(e);
+            findings.add(Finding.note(
+                    KillTimeCheck.CHECK, "not checked: libvirt does not list its VMs: " + why, "try virsh list"));
+        }
+        findings.addAll(GuestShutdownCheck.ofHost(running.size()));
+        return findings;
+    }
+
+    /** Of the running VMs. */
+    private static List<String> definitions(String uri) throws IOException {
+        return Libvirt.once(
+                uri,
+                client -> client.withDomains(
+                        LibvirtClient.ACTIVE,
+                        domains ->
+                                domains.flatMap(domain -> domain.xml().stream()).toList()));
     }
 
     private static Finding loaded(Path file, AgentConfigFile.Explained read) throws IOException {

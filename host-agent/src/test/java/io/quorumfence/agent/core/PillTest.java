@@ -92,6 +92,26 @@ class PillTest {
         assertThat(nextBeat().obeyed()).isEmpty();
     }
 
+    /** One run of the fence helper waits 2 s, so a longer deadlines.act works only through these repeats. */
+    @Test
+    void asksTheHelperAgainUntilALargeVmHasEnded() {
+        latchedWith(execute(TOKEN));
+        for (int run = 0; run < 10; run++) {
+            step(new VmsStopped(false, List.of(VM)));
+            commands.clear();
+            nowMs += 2_000;
+            step(new Ticked());
+            assertThat(last(LocalCommand.StopVms.class)).isPresent();
+            assertThat(commands).noneMatch(PillTest::liftsExpiry);
+        }
+        step(new VmsStopped(true, List.of()));
+        assertThat(commands).anyMatch(PillTest::liftsExpiry);
+    }
+
+    private static boolean liftsExpiry(Command command) {
+        return command instanceof LocalCommand.SetExpiry set && set.expiryNs() == LocalCommand.NO_EXPIRY;
+    }
+
     @Test
     void acknowledgesNothingOnAnIncompleteList() {
         latchedWith(execute(TOKEN));
