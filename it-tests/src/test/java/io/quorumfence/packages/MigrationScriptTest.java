@@ -56,6 +56,25 @@ class MigrationScriptTest {
     }
 
     @Test
+    void theSocketGetsTheGivenAddressesAndLosesThemToAnEarlierRelease() {
+        String arguments = "192.0.2.1,2001:db8::1 h1=192.0.2.1,2001:db8::1 h2=192.0.2.2";
+        String file = "/etc/systemd/system/virtproxyd-tls.socket.d/quorumfence.conf";
+        assertThat(host.check("qf-migration enable " + arguments + "; qf-migration survey; cat " + file))
+                .contains("migration-access " + arguments + "\n")
+                .endsWith("""
+                        FreeBind=yes
+                        ListenStream=
+                        ListenStream=192.0.2.1:16514
+                        ListenStream=[2001:db8::1]:16514
+                        IPAddressDeny=any
+                        IPAddressAllow=192.0.2.1 2001:db8::1
+                        IPAddressAllow=192.0.2.2
+                        """);
+        host.check("qf-migration enable; test ! -e " + file);
+        host.check("qf-migration enable " + arguments + "; qf-migration disable; test ! -e " + file);
+    }
+
+    @Test
     void aDaemonThatFailsWithTlsIsStartedWithoutIt() {
         assertThat(host.check("touch /run/broken; ! qf-migration enable; cat /run/calls"))
                 .containsSubsequence("runs without it", "disable --now virtproxyd-tls.socket", "restart virtproxyd");

@@ -69,6 +69,31 @@ class PatchDayTest {
         assertThat(refusal).contains("libvirtd.conf sets tls_no_verify_certificate");
     }
 
+    /** Without arguments, the script sets the socket up as release 0.4 did. */
+    @Test
+    @Order(2)
+    void applyTakesTheTlsPortOffTheGuestBridges() {
+        SystemdHost first = cell.host(1);
+        SystemdHost second = cell.host(2);
+        second.run("""
+                ip link add guests type bridge
+                ip address add 203.0.113.1/24 dev guests
+                ip link set guests up
+                /usr/libexec/quorumfence/qf-migration enable""");
+        String onBridge = "bash -c ': </dev/tcp/203.0.113.1/16514'";
+        second.run(onBridge);
+        assertThat(first.run("! qf doctor " + SystemdCell.CELL_FILE))
+                .containsOnlyOnce("is open to every network")
+                .contains("TLS port on kvm2", "CPU features keep no VM");
+        assertThat(first.run("qf cell apply " + SystemdCell.CELL_FILE)).containsOnlyOnce("restart libvirt");
+        second.run("! " + onBridge + " && ip link delete guests");
+        for (String address : List.of("192.0.2.12", "198.51.100.12")) {
+            first.run("virsh -c qemu+tls://" + address + "/system hostname");
+        }
+        assertThat(first.run("qf cell apply " + SystemdCell.CELL_FILE)).contains("Nothing to do");
+        assertGuestsAreAtHomeInTheirFirstBoot();
+    }
+
     @Test
     @Order(2)
     void doctorAndMigrationNameAClosedPortAndApplyOpensIt() {

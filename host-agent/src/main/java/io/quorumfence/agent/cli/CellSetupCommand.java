@@ -4,6 +4,7 @@ import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.doctor.StorageChecks;
 import io.quorumfence.agent.process.StartConfig;
+import io.quorumfence.agent.recovery.host.LinkSpeeds;
 import io.quorumfence.agent.setup.ApplyOptions;
 import io.quorumfence.agent.setup.CellApply;
 import io.quorumfence.agent.setup.CellEnforce;
@@ -272,6 +273,14 @@ public final class CellSetupCommand {
             new LocalAgent().requireSilent(host);
             return 0;
         });
+    }
+
+    /** Prints the speed in Mbit/s of the card that leads to each address, or 0 if it is not known. */
+    @Command(name = "link-speeds", hidden = true)
+    int linkSpeeds(@Parameters(paramLabel = "ADDRESS", arity = "1..*") List<String> addresses) {
+        addresses.forEach(
+                address -> print(String.valueOf(LinkSpeeds.towards(address).orElse(0L))));
+        return 0;
     }
 
     @Command(name = "report", hidden = true)

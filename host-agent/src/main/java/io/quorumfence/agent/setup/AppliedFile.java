@@ -85,6 +85,14 @@ record AppliedFile(String text, List<Revision> history, Map<String, Object> reco
                 : file;
     }
 
+    /** With the network on which VMs migrate unless the cell file names another. */
+    AppliedFile migratingOn(String plane) {
+        return new AppliedFile(
+                text,
+                history,
+                new Settings(recoveryDefaults).with("migrationPlane", plane).tree());
+    }
+
     /** False if the other has a change that was applied while this copy's hosts were down. */
     boolean includes(AppliedFile other) {
         return ids().containsAll(other.ids());

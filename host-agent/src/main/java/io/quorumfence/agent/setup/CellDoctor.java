@@ -27,10 +27,10 @@ public record CellDoctor(CellFile cell, RemoteShell shell) {
                         "cell-file",
                         "member " + member + " is not in the cell file, and was not checked",
                         "add it to hosts")));
-        ClientSetup.withExistingCoordinators(cell, shell)
-                .coordinators()
-                .forEach(host -> findings.addAll(CloudStackFindings.of(cell, host, shell)));
-        findings.addAll(MigrationFindings.of(cell, shell));
+        List<CellFile.Host> coordinators =
+                ClientSetup.withExistingCoordinators(cell, shell).coordinators();
+        coordinators.forEach(host -> findings.addAll(CloudStackFindings.of(cell, host, shell)));
+        findings.addAll(MigrationFindings.of(cell, coordinators, shell));
         reports.add(new HostReport("cell " + cell.cell(), findings, Map.of()));
         return reports;
     }

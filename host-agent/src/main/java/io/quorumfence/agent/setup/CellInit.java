@@ -4,6 +4,7 @@ import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.config.StorageSpec;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -22,18 +23,32 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                 : first();
         CellFile file = applied.withDefaults(cell).withCoordinators(HostSurvey.coordinators(cell, surveys));
         CellState state = new CellState(file, hosts, List.of(), KeyState.of(keys), hosts.get(0));
-        Plan plan = plan(state, new Preflight(file, keys, surveys));
+        Plan plan = plan(state, new Preflight(file, keys, surveys), applied);
         new PlanRunner(file, keys, shell, steps).run(plan, state);
         plan.leftOver().forEach(steps::say);
         steps.finish("Cell " + cell.cell() + " runs. Next: qf doctor, then qf cell enforce.\n" + keys.reminder());
     }
 
+    /** The hosts keep the choice of a network, so that new cards do not change it unasked. */
     private AppliedFile first() {
         CellText text = cell.options().text();
-        return text.text().isEmpty() ? AppliedFile.NONE : AppliedFile.NEW_CELL.after(text, List.of());
+        if (text.text().isEmpty()) {
+            return AppliedFile.NONE;
+        }
+        AppliedFile first = AppliedFile.NEW_CELL.after(text, List.of());
+        NetworkSpeeds speeds = NetworkSpeeds.of(cell, shell);
+        Optional<String> faster = speeds.fasterThan(cell.planes().get(0));
+        if (cell.planes().size() > 1
+                && MigrationSteps.placesVms(cell.wholeRecovery())
+                && cell.wholeRecovery().get("migrationPlane").isEmpty()) {
+            steps.say("VMs will migrate on the network "
+                    + speeds.shown(faster.orElse(cell.planes().get(0)))
+                    + ". To choose another, set recovery.migrationPlane.");
+        }
+        return faster.map(first::migratingOn).orElse(first);
     }
 
-    private Plan plan(CellState state, Preflight preflight) throws IOException {
+    private Plan plan(CellState state, Preflight preflight, AppliedFile applied) throws IOException {
         Plan plan = new Plan();
         preflight.problems().forEach(plan::refuse);
         preflight.latecomers().forEach(plan::refuse);
@@ -45,7 +60,7 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                     plan);
             plan.note("The cell exists. Its files stay as they are; qf cell apply changes them.");
         } else {
-            prepare(hosts, preflight.surveys(), plan);
+            prepare(hosts, preflight.surveys(), applied, plan);
             new MigrationSteps(cell, hosts, state.file().wholeRecovery(), false).plan(plan);
         }
         hosts.stream()
@@ -69,7 +84,7 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
         return plan;
     }
 
-    private void prepare(List<HostState> hosts, List<HostSurvey> surveys, Plan plan) {
+    private void prepare(List<HostState> hosts, List<HostSurvey> surveys, AppliedFile applied, Plan plan) {
         GeneratedFiles files = new GeneratedFiles(cell);
         for (HostState host : hosts) {
             plan.step(
@@ -78,7 +93,7 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                     UNFINISHED,
                     tools -> {
                         tools.agent(host).draft(keys, files.agent(host.host(), surveys));
-                        tools.agent(host).keep(first());
+                        tools.agent(host).keep(applied);
                     });
         }
         String paths = files.agentConfig().cell().storages().stream()

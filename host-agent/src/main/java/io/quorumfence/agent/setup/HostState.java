@@ -48,7 +48,12 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
     static HostState of(CellFile.Host host, CellFile cell, RemoteShell shell) {
         try {
             return new HostState(
-                    HostSurvey.of(host, cell, shell, SCRIPT + ReceiverSteps.SURVEY + MigrationSteps.SURVEY), "");
+                    HostSurvey.of(
+                            host,
+                            cell,
+                            shell,
+                            SCRIPT + ReceiverSteps.SURVEY + MigrationSteps.SURVEY + TlsPortAccess.survey(cell, host)),
+                    "");
         } catch (StartException e) {
             return new HostState(new HostSurvey(host, List.of()), String.valueOf(e.getMessage()));
         }

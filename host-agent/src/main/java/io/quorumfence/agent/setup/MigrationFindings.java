@@ -25,7 +25,7 @@ record MigrationFindings(CellFile cell, RemoteShell shell, Transport transport, 
             """;
 
     /** None unless Quorumfence places the cell's VMs. */
-    static List<Finding> of(CellFile cell, RemoteShell shell) {
+    static List<Finding> of(CellFile cell, List<CellFile.Host> coordinators, RemoteShell shell) {
         Settings recovery = cell.hosts().stream()
                 .flatMap(host -> recovery(cell, host, shell).stream())
                 .findFirst()
@@ -42,13 +42,26 @@ record MigrationFindings(CellFile cell, RemoteShell shell, Transport transport, 
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
-        return findings.isEmpty()
-                ? List.of(new Finding(
-                        Finding.Level.OK,
+        List<Finding> all = new ArrayList<>(findings);
+        if (findings.isEmpty()) {
+            all.add(new Finding(
+                    Finding.Level.OK, CHECK, "each host reaches libvirt on each other; guest memory is encrypted", ""));
+        }
+        checks.fasterNetwork().ifPresent(all::add);
+        all.addAll(CpuFindings.of(cell, coordinators, shell));
+        return all;
+    }
+
+    private Optional<Finding> fasterNetwork() {
+        NetworkSpeeds speeds = NetworkSpeeds.of(cell, shell);
+        String used = plane.isEmpty() ? cell.planes().get(0) : plane;
+        return speeds.fasterThan(used)
+                .map(faster -> new Finding(
+                        Finding.Level.NOTE,
                         CHECK,
-                        "each host reaches libvirt on each other; guest memory is encrypted",
-                        ""))
-                : findings;
+                        "VMs migrate on the network " + speeds.shown(used) + ", but " + speeds.shown(faster)
+                                + " is faster",
+                        "set recovery.migrationPlane: " + faster + " in the cell file and run qf cell apply"));
     }
 
     private static Optional<Settings> recovery(CellFile cell, CellFile.Host host, RemoteShell shell) {
@@ -79,6 +92,13 @@ record MigrationFindings(CellFile cell, RemoteShell shell, Transport transport, 
                     .forEach(name -> findings.add(warning(
                             "libvirt on " + source.id() + " still accepts " + name + ", which is not in the cell file",
                             "run qf cell apply")));
+            if (survey.has("migration", "listening") && !TlsPortAccess.isRestricted(survey)) {
+                findings.add(warning(
+                        "libvirt's TLS port on " + source.id() + " is open to every network, also to guests",
+                        survey.has("migration", "restricts")
+                                ? "run qf cell apply"
+                                : "upgrade quorumfence-agent there, and run qf cell apply"));
+            }
             if (!route.encryptsMemory()) {
                 findings.add(new Finding(
                         Finding.Level.NOTE, CHECK, "guest memory migrates unencrypted", "see docs/migration.md"));

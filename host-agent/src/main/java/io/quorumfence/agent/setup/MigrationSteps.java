@@ -92,15 +92,17 @@ record MigrationSteps(CellFile cell, List<HostState> hosts, Settings recovery, b
                 }
             });
         }
+        TlsPortAccess access = new TlsPortAccess(members);
         List<HostState> outdated = able.stream()
                 .filter(host -> !keyless.isEmpty()
                         || !has(host, "listening")
+                        || !access.isInForce(host)
                         || !Identity.in(host, "migration-host").equals(List.copyOf(trusted.values())))
                 .toList();
         for (HostState host : outdated) {
             plan.step(
                     "restart libvirt on " + host.name() + " to accept migrations from the cell's hosts only",
-                    tools -> tools.run(host, trusting(host, trusted.values())));
+                    tools -> tools.run(host, trusting(host, trusted.values(), access)));
         }
         for (HostState host : members) {
             foreign(host).ifPresent(sign -> plan.leave(host.name() + ": " + leftAlone(sign)));
@@ -150,10 +152,10 @@ record MigrationSteps(CellFile cell, List<HostState> hosts, Settings recovery, b
     }
 
     /** The list of hosts comes last, because it marks the step as done. */
-    private static String trusting(HostState host, Collection<Identity> trusted) {
+    private static String trusting(HostState host, Collection<Identity> trusted, TlsPortAccess access) {
         return Scripts.replace(LIBVIRT + "trusted.pem", "644", bundle(host, trusted, Identity::libvirt))
                 + Scripts.replace(QEMU + "trusted.pem", "644", bundle(host, trusted, Identity::qemu))
-                + PROGRAM + " enable\n"
+                + PROGRAM + " enable " + access.arguments(host) + "\n"
                 + Scripts.replace(
                         LIBVIRT + "hosts",
                         "644",

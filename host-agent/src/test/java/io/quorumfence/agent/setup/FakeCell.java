@@ -62,6 +62,7 @@ final class FakeCell implements RemoteShell {
                 'cell report') cat ~/report ;;
                 'cell restart') : >~/quorumfence-agent ;;
                 'cell pending') echo reload ;;
+                'cell link-speeds'*) tr ' ' '\\n' <~/link-speeds ;;
                 doctor*) cat ~/doctor ;;
                 esac
             }
@@ -98,17 +99,24 @@ final class FakeCell implements RemoteShell {
     final Set<String> cutOff = new HashSet<>();
 
     int budget = Integer.MAX_VALUE;
+    /** Of every host, in Mbit/s for each plane. */
+    String linkSpeeds = "";
 
     private final Path directory;
     private final Map<String, Loaded> loaded = new HashMap<>();
     private String storageKey = "";
 
     FakeCell(Path directory, String text) throws IOException {
+        this(directory, text, "");
+    }
+
+    FakeCell(Path directory, String text, String linkSpeeds) throws IOException {
+        this.linkSpeeds = linkSpeeds;
         this.directory = directory;
         keys = new CellKeys(directory.resolve("keys"));
         CellFile file = CellFile.parse("cell.yaml", text);
         file.hosts().forEach(host -> record.put(host.id().value(), Standing.MEMBER));
-        new CellInit(file, keys, this, new Steps(false, line -> {})).run();
+        new CellInit(file, keys, this, new Steps(false, said::add)).run();
         storageKey = Files.readString(keys.shared("mac.key"));
         restarts.clear();
     }
@@ -190,6 +198,7 @@ final class FakeCell implements RemoteShell {
             Files.writeString(root.resolve("doctor"), Json.encode(List.of(new HostReport(name, List.of(), Map.of()))));
         }
         Files.writeString(root.resolve("report"), oldPackage.contains(name) ? "" : Json.encode(report(name)) + "\n");
+        Files.writeString(root.resolve("link-speeds"), linkSpeeds);
         return root;
     }
 

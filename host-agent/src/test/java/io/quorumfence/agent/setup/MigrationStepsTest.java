@@ -98,6 +98,38 @@ class MigrationStepsTest {
                 .startsWith("make keys for live migration on h1");
     }
 
+    private static HostState with(HostState host, String... more) {
+        List<String> facts = new ArrayList<>(host.survey().facts());
+        facts.add("migration restricts");
+        facts.addAll(List.of(more));
+        return new HostState(new HostSurvey(host.host(), facts), "");
+    }
+
+    private static String access(int number, String ofThird) {
+        return "migration-access 192.0.2." + number + " h1=192.0.2.1 h2=192.0.2.2 h3=" + ofThird;
+    }
+
+    @Test
+    void restrictsThePortOnceOnEachHostThatIsUpgraded() {
+        assertThat(steps(TLS, with(trusting(1, 3)), with(trusting(2, 3), access(2, "192.0.2.3")), trusting(3, 3)))
+                .singleElement()
+                .asString()
+                .contains("libvirt on h1");
+    }
+
+    @Test
+    void acceptsTheAddressFromWhichAHostReallyConnectsAlsoWhileItIsOff() {
+        HostState third = with(trusting(3, 3), "migration-source 192.0.2.103", access(3, "192.0.2.103,192.0.2.3"));
+        HostState informed = with(trusting(1, 3), access(1, "192.0.2.103,192.0.2.3"));
+        HostState uninformed = with(trusting(2, 3), access(2, "192.0.2.3"));
+        for (HostState last : List.of(third, off(3))) {
+            assertThat(steps(TLS, informed, uninformed, last))
+                    .singleElement()
+                    .asString()
+                    .contains("libvirt on h2");
+        }
+    }
+
     @Test
     void theAuthoritiesOfAHundredHostsFitIntoWhatLibvirtReads() throws IOException {
         assertThat(100
