@@ -147,7 +147,9 @@ final class VmRecoveryCommands {
             String why = " was stopped or moved elsewhere meanwhile";
             if (!result.open().isEmpty()) {
                 Recovery.AwayVm stuck = result.open().get(0);
-                why = " stays on " + request(qf, stuck.host()).host() + ": " + stuck.detail();
+                // The planner's advice holds only while the request stands.
+                why = " stays on " + request(qf, stuck.host()).host() + ": "
+                        + stuck.detail().replace("qf host return " + stuck.home(), "repeating this command");
             }
             return new CliFault(Exit.REFUSED, Text.printable("NOT MIGRATED: VM " + vm.name + why));
         }

@@ -16,9 +16,12 @@ import io.quorumfence.coordinator.view.Failover;
 import io.quorumfence.coordinator.view.Health;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.SelfFencing;
+import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmCounts;
+import io.quorumfence.coordinator.view.VmState;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +68,21 @@ class RebootRoundTest {
         assertThat(ROUND.remaining(Map.of("h1", DONE, "h2", DONE), cell("h3"), ""))
                 .containsExactly("h3");
         assertThat(ROUND.remaining(Map.of("h1", DONE, "h2", DONE), cell(), "")).isEmpty();
+    }
+
+    @Test
+    void thePlanEstimatesTheMigrationsOutAndBack() {
+        VmCondition db = new VmCondition("1", "db", VmState.RUNNING, "h1", null, "", "", "", List.of());
+        RebootSight sight = new RebootSight(cell().status(), List.of(db), cell().recovery());
+        Recovery.LossPlan drain = new Recovery.LossPlan(
+                "h1",
+                true,
+                List.of(new PlannedVm("1", "db", "h1", "migrating", "", "", "h2", null, null)),
+                new Recovery.Estimate(4_782_000, 512L << 30, 115_000_000, "link"));
+        assertThat(RebootPlan.of(ROUND, List.of("h1"), sight, host -> drain).lines())
+                .containsExactly(
+                        "  h1: db to h2, in about 79 min (512.0 GiB at 109.7 MiB/s, the link's speed)",
+                        "The migrations, out and back, take about 2 h 39 min in all. Busy guests take longer.");
     }
 
     @Test

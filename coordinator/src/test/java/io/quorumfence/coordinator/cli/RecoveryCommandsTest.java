@@ -285,7 +285,7 @@ class RecoveryCommandsTest {
         start();
         VmId db = running("db", List.of());
         rig.cell.run("h1", db);
-        awaitOutput("the drain takes about 10 s (1.0 GiB at 109.7 MiB/s, the link's speed)", "plan", "--drain", "h1");
+        awaitOutput("the drain takes about 11 s (1.0 GiB at 109.7 MiB/s, the link's speed)", "plan", "--drain", "h1");
 
         cell.sending(db, 0, 6_000L);
         String progress = "db from h1 to h2: 40 % of 1.0 GiB, 100.0 MiB/s, not throttled, about 6 s left";
@@ -297,7 +297,12 @@ class RecoveryCommandsTest {
 
         cell.sending(db, 70, null);
         awaitOutput("throttled by 70 %, not converging: the guest changes 150.0 MiB/s", "status");
-        assertThat(qf.out).contains("DEGRADED", "less than half of its CPU time", "virsh domjobabort");
+        assertThat(qf.out)
+                .contains(
+                        "DEGRADED",
+                        "Heavily throttled for a migration",
+                        "less than half of its CPU time",
+                        "virsh domjobabort");
 
         cell.abort(db);
         awaitOutput("Its migration to h2 was aborted by the agent: it made no progress for 60 s.", "status");

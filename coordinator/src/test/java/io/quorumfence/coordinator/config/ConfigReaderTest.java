@@ -65,6 +65,16 @@ class ConfigReaderTest {
     }
 
     @Test
+    void readsTheLongestPauseOfAMigration() throws IOException {
+        String on = shipped.replace("mode: \"off\"", "mode: restart");
+        assertThat(read(on.replace("MaxPause: 2s", "MaxPause: 8s")).recovery().values())
+                .extracting(settings -> settings.moves().maxPause())
+                .containsExactly(Duration.ofSeconds(8));
+        assertThatThrownBy(() -> read(on.replace("MaxPause: 2s", "MaxPause: 5m")))
+                .hasMessageContaining("migrationMaxPause");
+    }
+
+    @Test
     void theShippedFileIsWhatItSaysAboutDefaults() throws IOException {
         CoordinatorConfig full = read(shipped);
         assertThat(full.listen().isLoopback()).isTrue();

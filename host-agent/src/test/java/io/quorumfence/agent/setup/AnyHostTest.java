@@ -164,6 +164,8 @@ class AnyHostTest {
         assertThat(cell.read("h2", "coordinator.yaml")).contains("recovery: {mode: restart}");
         assertThat(apply("h2", FILE.replace("restart", "restart, migrationTransport: TLS")))
                 .contains("unset -> tls");
+        apply("h2", FILE.replace("restart", "restart, migrationMaxPause: 5s"));
+        assertThat(cell.read("h2", "coordinator.yaml")).contains("migrationMaxPause: 5s");
     }
 
     @Test

@@ -27,7 +27,6 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
-import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.VmNames;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -113,9 +112,12 @@ public final class CellConditions {
         CellStatus status = new CellStatus(
                 view.state().cell().value(),
                 Health.valueOf(health.level().name()),
-                Stream.concat(
-                                Stream.concat(damage.stream().limit(1).map(Alert::text), view.hold().text().stream()),
-                                Headlines.summary(incidents, List.copyOf(hosts.values()), VmCounts.of(all)).stream())
+                Stream.of(
+                                damage.stream().limit(1).map(Alert::text),
+                                view.hold().text().stream(),
+                                Headlines.summary(incidents, List.copyOf(hosts.values()), VmCounts.of(all)).stream(),
+                                Headlines.ofMigrations(all).stream())
+                        .flatMap(lines -> lines)
                         .toList(),
                 incidents,
                 VmCounts.of(all),
@@ -170,18 +172,8 @@ public final class CellConditions {
         if (!paused.isEmpty()) {
             problems.add(Phrases.count(paused.size(), "VM") + " came back paused: " + Phrases.some(paused) + ".");
         }
-        problems.addAll(having(RecoveryRefusal.MIGRATION_THROTTLED, vms, "Heavily throttled for a migration: "));
-        problems.addAll(having(RecoveryRefusal.MIGRATION_ABORTED, vms, "Not migrated after an abort: "));
+        problems.addAll(Headlines.ofMigrations(vms));
         return problems;
-    }
-
-    /** One sentence that names the VMs with this code, or none. */
-    private static List<String> having(RecoveryRefusal code, List<VmCondition> vms, String lead) {
-        List<String> names = vms.stream()
-                .filter(vm -> code.is(vm.code()))
-                .map(VmCondition::name)
-                .toList();
-        return names.isEmpty() ? List.of() : List.of(lead + Phrases.some(names) + ".");
     }
 
     private static Map<HostId, HostCondition> hosts(

@@ -11,6 +11,7 @@ import io.quorumfence.coordinator.view.VmCounts;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +142,25 @@ final class Headlines {
                 .add(vms.waiting() + vms.restarting(), "is restarting", "are restarting")
                 .add(vms.unknown(), "is in an unknown state", "are in an unknown state");
         return List.of(ofHosts + " " + (vms.total() == 0 ? "No host lists a VM." : clauses.sentence()));
+    }
+
+    /** Names the VMs whose migration makes the cell degraded. */
+    static List<String> ofMigrations(List<VmCondition> vms) {
+        return Stream.concat(
+                        having(RecoveryRefusal.MIGRATION_THROTTLED, vms, "Heavily throttled for a migration: "),
+                        having(
+                                RecoveryRefusal.MIGRATION_ABORTED,
+                                vms,
+                                "Not moved, because the migration was aborted: "))
+                .toList();
+    }
+
+    private static Stream<String> having(RecoveryRefusal code, List<VmCondition> vms, String lead) {
+        List<String> names = vms.stream()
+                .filter(vm -> code.is(vm.code()))
+                .map(VmCondition::name)
+                .toList();
+        return names.isEmpty() ? Stream.empty() : Stream.of(lead + Phrases.some(names) + ".");
     }
 
     static String areDown(int vms) {

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -98,7 +99,7 @@ final class Drains {
         });
         ports.observe(leaving.stream()
                 .filter(entry -> pass.reports.containsKey(entry.at().host())
-                        && abort(entry).isEmpty())
+                        && Aborts.latest(entry).isEmpty())
                 .filter(entry -> !pass.outlooks.containsKey(entry.vm()) || pass.isMigrating(entry))
                 .toList());
         Map<VmId, HostId> destinations = new HashMap<>();
@@ -110,29 +111,29 @@ final class Drains {
                 destinations.put(entry.vm(), host);
             });
         }
-        for (VmEntry entry : due) {
+        begin(pass, due, destinations);
+    }
+
+    /** Beside a long migration the smallest VMs go first, because it keeps the link busy while they are set up. */
+    private void begin(Pass pass, List<VmEntry> due, Map<VmId, HostId> destinations) {
+        Consumer<VmEntry> attempt = entry -> {
             if (!pass.outlooks.containsKey(entry.vm())) {
                 move(pass, entry, Optional.ofNullable(destinations.get(entry.vm())), Need.LEAVE)
                         .ifPresent(pass::show);
             }
+        };
+        for (VmEntry entry : due) {
+            if (!LinkSharing.hasLongMigration(pass, entry.at().host())) {
+                attempt.accept(entry);
+            }
         }
+        due.stream().sorted(pass.smallestFirst()).forEach(attempt);
     }
 
     private static Optional<HostId> destination(Pass pass, VmEntry entry) {
-        return abort(entry).isPresent()
+        return Aborts.latest(entry).isPresent()
                 ? Optional.empty()
                 : pass.placer.choose(entry, VmFailure.Kind.MIGRATION, Map.of());
-    }
-
-    /** The VM's latest migration that was aborted. It would end the same way towards any host, so none is tried. */
-    static Optional<VmFailure> abort(VmEntry entry) {
-        return entry.failures().stream()
-                .filter(failure -> failure.abort().isPresent())
-                .reduce((earlier, later) -> later);
-    }
-
-    static String worded(VmFailure abort) {
-        return "its migration to " + abort.host() + " was " + abort.reason();
     }
 
     /** Where a drain of the host would put its VMs. */
@@ -180,7 +181,7 @@ final class Drains {
         if (pass.facts.onHold()) {
             return "the cell is on hold";
         }
-        if (barsEvacuation(pass, entry)) {
+        if (Aborts.barEvacuation(pass, entry)) {
             return "qf vm retry " + entry.profile().name() + " tries its migration again";
         }
         return check.grade() == Vitals.Grade.LASTING
@@ -233,25 +234,12 @@ final class Drains {
                 && !pass.outlooks.containsKey(entry.vm())
                 && !pass.facts.ignored().contains(entry.vm())
                 && pass.ailing(entry).isEmpty()
-                && !barsEvacuation(pass, entry);
-    }
-
-    /** A return gives up early, so the agent's abort of one does not show that the VM cannot leave a degraded host. */
-    private static boolean barsEvacuation(Pass pass, VmEntry entry) {
-        return entry.failures().stream()
-                .anyMatch(failure -> failure.abort()
-                        .filter(by -> by == VmFailure.Abort.OPERATOR
-                                || pass.catalog.origin(entry).awayFrom(entry).stream()
-                                        .noneMatch(home -> home.host().equals(failure.host())))
-                        .isPresent());
+                && !Aborts.barEvacuation(pass, entry);
     }
 
     /** Orders the migration, or returns why it does not begin now. */
     Optional<VmOutlook> move(Pass pass, VmEntry entry, Optional<HostId> destination, Need need) {
         HostId source = entry.at().host();
-        long moving = pass.outlooks.values().stream()
-                .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(source))
-                .count();
         Optional<PermitView> open = pass.facts.permits().stream()
                 .filter(permit ->
                         permit.vm().equals(entry.vm()) && !permit.destination().equals(source))
@@ -266,7 +254,7 @@ final class Drains {
                     "the agent of " + source + " does not answer"));
         } else if (destination.isEmpty()) {
             return Optional.of(unmoved(pass, entry));
-        } else if (moving >= AT_ONCE) {
+        } else if (pass.migratingFrom(source).size() >= AT_ONCE) {
             return Optional.of(queued(entry, "other VMs are migrating from " + source));
         } else if (!pass.knows(destination.get(), entry)) {
             return Optional.of(VmOutlook.of(
@@ -328,9 +316,9 @@ final class Drains {
     }
 
     static VmOutlook unmoved(Pass pass, VmEntry entry) {
-        return abort(entry)
-                .map(abort ->
-                        VmOutlook.of(entry, Phase.BLOCKED, RecoveryRefusal.MIGRATION_ABORTED.code(), worded(abort)))
+        return Aborts.latest(entry)
+                .map(abort -> VmOutlook.of(
+                        entry, Phase.BLOCKED, RecoveryRefusal.MIGRATION_ABORTED.code(), Aborts.worded(abort)))
                 .orElseGet(() -> VmOutlook.of(
                         entry,
                         Phase.BLOCKED,

@@ -32,6 +32,10 @@ final class LinkSharing {
                 .map(other -> "VM " + other.profile().name() + " is migrating, and needs the whole link");
     }
 
+    static boolean hasLongMigration(Pass pass, HostId source) {
+        return pass.migratingFrom(source).stream().anyMatch(entry -> pass.times.totalMs(entry) > SHORT_MS);
+    }
+
     private static boolean mayJoin(MigrationTimes times, VmEntry entry, VmEntry other) {
         if (times.transfer(other).filter(LinkSharing::isBusy).isPresent()) {
             return false;

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.coordinator.core.recovery.MigrationEstimate.Basis;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.MigrationReport;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /** Estimates how long migrations take, from the agents' reports. It assumes that the guests are idle. */
 final class MigrationTimes {
     /** The time that each migration spends on its permit, on starting qemu and on cleaning up. */
-    static final long SETUP_MS = 1_000;
+    private static final long SETUP_MS = 2_000;
 
     private static final long ASSUMED_MBIT = 1_000;
 
@@ -63,33 +64,39 @@ final class MigrationTimes {
 
     /** How long the VM's memory takes on a link that it has to itself. */
     long totalMs(VmEntry entry) {
-        return sizeBytes(entry) * 1_000 / estimate(entry.at().host(), List.of()).bytesPerSecond();
+        return sizeBytes(entry) * 1_000 / rate(entry.at().host());
     }
 
-    /** How long the rest of the VM's migration takes if it has the link to itself. */
-    long leftMs(VmEntry entry) {
-        return estimate(entry.at().host(), List.of(entry)).durationMs();
-    }
-
-    /** The same at the link's full speed, which a measured rate can only fall short of. Empty if that is unknown. */
+    /** How long the rest of the VM's migration takes at the link's full speed. Empty if that speed is unknown. */
     Optional<Long> leastMs(VmEntry entry) {
         return linkRate(entry.at().host()).map(rate -> leftBytes(entry) * 1_000 / rate);
     }
 
     MigrationEstimate estimate(HostId source, List<VmEntry> vms) {
-        Optional<Long> ofLink = linkRate(source);
-        Optional<Long> measured = link(source).map(Link::measuredBytesPerSecond).filter(rate -> rate > 0);
-        long rate = Stream.concat(measured.stream(), ofLink.stream())
-                .min(Long::compare)
-                .orElse(ASSUMED_MBIT * PAYLOAD_BYTES_PER_MBIT);
-        MigrationEstimate.Basis basis =
-                ofLink.isPresent() ? MigrationEstimate.Basis.LINK : MigrationEstimate.Basis.ASSUMED;
         long bytes = vms.stream().mapToLong(this::leftBytes).sum();
+        long rate = rate(source);
+        Basis basis = linkRate(source).isPresent() ? Basis.LINK : Basis.ASSUMED;
         return new MigrationEstimate(
-                bytes * 1_000 / rate + vms.size() * SETUP_MS,
+                durationMs(source, bytes, vms.size()),
                 bytes,
                 rate,
-                measured.equals(Optional.of(rate)) ? MigrationEstimate.Basis.MEASURED : basis);
+                measuredRate(source).equals(Optional.of(rate)) ? Basis.MEASURED : basis);
+    }
+
+    /** One migration is set up while another sends, so either the link or the number of VMs sets the pace. */
+    long durationMs(HostId source, long bytes, int vms) {
+        long sendingMs = bytes * 1_000 / rate(source);
+        return vms == 0 ? 0 : Math.max(sendingMs + SETUP_MS, (sendingMs + vms * SETUP_MS) / Drains.AT_ONCE);
+    }
+
+    private long rate(HostId source) {
+        return Stream.concat(measuredRate(source).stream(), linkRate(source).stream())
+                .min(Long::compare)
+                .orElse(ASSUMED_MBIT * PAYLOAD_BYTES_PER_MBIT);
+    }
+
+    private Optional<Long> measuredRate(HostId source) {
+        return link(source).map(Link::measuredBytesPerSecond).filter(rate -> rate > 0);
     }
 
     /** In bytes per second: the source's link, unless that of every other host is slower. */

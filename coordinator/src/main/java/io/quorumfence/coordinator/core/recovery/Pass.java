@@ -95,8 +95,12 @@ final class Pass {
                 .toList();
     }
 
-    /** Protected VMs first, then by priority. */
-    Comparator<VmEntry> byImportance() {
+    /** Protected VMs first, then by priority, then the one that has less to migrate. */
+    Comparator<VmEntry> smallestFirst() {
+        return byImportance().thenComparingLong(times::sizeBytes);
+    }
+
+    private Comparator<VmEntry> byImportance() {
         return Comparator.<VmEntry, Boolean>comparing(entry -> entry.profile().bestEffort())
                 .thenComparingInt(entry -> -catalog.policy(entry).priorityOrDefault());
     }
@@ -129,6 +133,13 @@ final class Pass {
 
     boolean isBeingEmptied(HostId host) {
         return catalog.isDrained(host) || shuttingDown.containsKey(host);
+    }
+
+    List<VmEntry> migratingFrom(HostId host) {
+        return outlooks.values().stream()
+                .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(host))
+                .flatMap(vm -> catalog.vm(vm.vm()).stream())
+                .toList();
     }
 
     boolean isMigrating(VmEntry entry) {

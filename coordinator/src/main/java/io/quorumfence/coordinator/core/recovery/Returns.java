@@ -124,8 +124,8 @@ final class Returns {
 
     private static Optional<String> obstacle(Pass pass, VmEntry entry, Home home) {
         return immobility(pass, entry)
-                .or(() -> Drains.abort(entry)
-                        .map(abort -> Drains.worded(abort) + "; qf host return " + home.host() + " tries again"))
+                .or(() -> Aborts.latest(entry)
+                        .map(abort -> Aborts.worded(abort) + "; qf host return " + home.host() + " tries again"))
                 .or(() -> pass.placer
                         .objection(entry, VmFailure.Kind.MIGRATION, home.host(), true)
                         .map(why -> worded(entry, home.host(), why)));

@@ -31,18 +31,14 @@ final class ShutdownQueue {
 
     /** @param movable the host's VMs that have a destination and are not under way */
     ShutdownQueue(Pass pass, HostId host, Wait wait, List<VmEntry> movable) {
-        List<VmEntry> underWay = pass.outlooks.values().stream()
-                .filter(vm -> vm.phase() == Phase.MIGRATING && vm.host().equals(host))
-                .flatMap(vm -> pass.catalog.vm(vm.vm()).stream())
-                .toList();
-        long plannedMs = pass.times.estimate(host, underWay).durationMs();
+        List<VmEntry> underWay = pass.migratingFrom(host);
+        long plannedBytes = pass.times.estimate(host, underWay).bytes();
         List<VmEntry> late = new ArrayList<>();
-        for (VmEntry entry : movable.stream()
-                .sorted(pass.byImportance().thenComparingLong(pass.times::sizeBytes))
-                .toList()) {
-            long neededMs = pass.times.leftMs(entry);
-            if (plannedMs + neededMs <= wait.expectedMs()) {
-                plannedMs += neededMs;
+        for (VmEntry entry : movable.stream().sorted(pass.smallestFirst()).toList()) {
+            long bytes = plannedBytes + pass.times.leftBytes(entry);
+            long endMs = pass.times.durationMs(host, bytes, underWay.size() + due.size() + 1);
+            if (endMs <= wait.expectedMs()) {
+                plannedBytes = bytes;
                 due.add(entry);
             } else {
                 late.add(entry);

@@ -127,13 +127,20 @@ class MigrationPlanningTest {
     }
 
     @Test
+    void triesAnotherHostIfTheAbortBlamesTheDestination() {
+        rig.catalog.merge(vm(GIB).aborted(H2, Abort.AGENT, "h2 was not ready for the VM after 10 min"));
+        drain();
+        assertThat(orders(1)).extracting(Migrate::destination).containsExactly(H3);
+    }
+
+    @Test
     void aSmallerVmOvertakesOneThatWouldShareTheLinkToTheEnd() {
         VmEntry first = vm(64 * GIB);
         VmEntry second = vm(60 * GIB);
         VmEntry small = vm(8 * GIB);
         drain();
         assertThat(ordered(1)).containsExactly(first.vm(), small.vm());
-        assertThat(rig.outlook(second).detail()).contains("needs the whole link");
+        assertThat(rig.outlook(second).phase()).isEqualTo(VmOutlook.Phase.WAITING);
     }
 
     @Test
@@ -155,6 +162,7 @@ class MigrationPlanningTest {
         drain();
         sending(db, 30 * GIB, 20);
         assertThat(ordered(5)).isEmpty();
+        assertThat(rig.outlook(tiny).detail()).contains("needs the whole link");
         sending(db, 30 * GIB, 0);
         assertThat(ordered(1)).containsExactly(tiny.vm());
     }
@@ -162,9 +170,9 @@ class MigrationPlanningTest {
     @Test
     void estimatesFromUsedMemoryAndTheSlowerOfLinkAndMeasurement() {
         VmEntry db = vm(256 * GIB);
-        assertThat(estimate()).isEqualTo(new MigrationEstimate(2_391_242, 256L << 30, 115_000_000, Basis.LINK));
+        assertThat(estimate()).isEqualTo(new MigrationEstimate(2_392_242, 256L << 30, 115_000_000, Basis.LINK));
         report(H1, GIB, new Link("a", 25_000L, null), List.of(new Size(db.vm(), 10 * GIB)));
-        assertThat(estimate()).isEqualTo(new MigrationEstimate(94_368, 10L << 30, 115_000_000, Basis.LINK));
+        assertThat(estimate()).isEqualTo(new MigrationEstimate(95_368, 10L << 30, 115_000_000, Basis.LINK));
         report(H1, GIB, new Link("a", 25_000L, 50_000_000L), List.of());
         assertThat(estimate().basis()).isEqualTo(Basis.MEASURED);
         assertThat(estimate().bytesPerSecond()).isEqualTo(50_000_000);
