@@ -42,6 +42,7 @@ public final class Mutants {
                         FailoverMutants.all(),
                         RecoveryMutants.all(),
                         ReturnMutants.all(),
+                        MigrationMutants.all(),
                         DirectPermitMutants.all(),
                         DefinitionMutants.all(),
                         SecondWriterMutants.all(),

@@ -16,8 +16,8 @@ final class ReturnMutants {
                                 "handed-over-vm-is-stopped",
                                 AGENT,
                                 "VmMover",
-                                "tracker.leaves(order.vm(), order.destination());",
-                                "")
+                                "tracker.leaves(order.vm(), order.destination());\n            Definition",
+                                "Definition")
                         .shownBy("return-loses-destination"),
                 of("moved-vm-returns", AGENT, "VmTracker", "catalog.noteArrival(next);", "")
                         .shownBy("return-spares-moved-vm"),

@@ -83,6 +83,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         BlocklistAttacks.all(),
                         RecoveryAttacks.all(),
                         ReturnAttacks.all(),
+                        MigrationAttacks.all(),
                         FailoverStepAttacks.all(),
                         RebootAttacks.all(),
                         DirectPermitAttacks.all(),
@@ -97,8 +98,13 @@ public record Attack(String name, String what, Supplier<String> script) {
                 .toList();
     }
 
+    /** The scripts that take too long for the ordinary tests, and for many rolls. */
+    static List<Attack> slow() {
+        return MigrationAttacks.slow();
+    }
+
     public static Attack named(String name) {
-        return all().stream()
+        return Stream.concat(all().stream(), slow().stream())
                 .filter(attack -> attack.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new BadInput("no attack is called " + name));

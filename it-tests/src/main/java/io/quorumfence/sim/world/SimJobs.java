@@ -10,18 +10,15 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.Part;
-import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.RecoveryCalls.Start;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The starts and migrations of one agent process. It follows the core's steps, as StartRunner and VmMigrator do. */
+/** The starts of one agent process. It follows the core's steps, as StartRunner does. */
 final class SimJobs {
     private static final long REDEEM_NS = 300_000 * SimCell.MILLI;
     private static final long CHECK_NS = 20 * SimCell.MILLI;
-    private static final long LOOK_NS = 100 * SimCell.MILLI;
-    private static final int HANDOVER_LOOKS = 100;
 
     private record Found(Map<String, Part.Sight> sights, Optional<String> overlay, long doneNs) {}
 
@@ -118,39 +115,5 @@ final class SimJobs {
                             ? starter.started(order, id, host.nowNs())
                             : starter.failed(order, error, host.nowNs())));
         });
-    }
-
-    /** Returns whether the core took the order. */
-    boolean migrate(Migrate order) {
-        if (!process.core.mover().order(order).accepted()) {
-            return false;
-        }
-        recovery.migrations++;
-        process.scan();
-        process.core.mover().send(order);
-        handOver(order, HANDOVER_LOOKS);
-        return true;
-    }
-
-    private void handOver(Migrate order, int looks) {
-        if (process.core.mover().isReceived(order)) {
-            new SimMove(host, host.cell.host(order.destination()), order.vm(), CHECK_NS, CHECK_NS, 5 * LOOK_NS).begin();
-            awaitEnd(order);
-        } else if (looks > 0) {
-            process.after(LOOK_NS, () -> handOver(order, looks - 1));
-        } else {
-            process.core.mover().ended(order, Optional.of("the destination did not confirm"), host.nowNs());
-        }
-    }
-
-    private void awaitEnd(Migrate order) {
-        VmId vm = order.vm();
-        if (host.vms.leaving.contains(vm) || host.vms.isHandedOver(vm)) {
-            process.after(LOOK_NS, () -> awaitEnd(order));
-        } else {
-            process.core
-                    .mover()
-                    .ended(order, Optional.of("failed").filter(any -> host.vms.isRunning(vm)), host.nowNs());
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.model.VmId;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A live migration between two hosts whose hooks ask, as libvirt does it. The destination's hook asks for a reservation
@@ -27,6 +28,9 @@ public final class SimMove {
 
     public boolean breaks;
 
+    /** Takes the place of {@link #copyNs}. */
+    private @Nullable SimTransfer transfer;
+
     private boolean isOver;
 
     public SimMove(SimHost from, SimHost to, VmId vm, long prepareNs, long execNs, long copyNs) {
@@ -36,6 +40,12 @@ public final class SimMove {
         this.prepareNs = prepareNs;
         this.execNs = execNs;
         this.copyNs = copyNs;
+    }
+
+    /** A migration whose memory takes the time that its size, its link and its guest make it take. */
+    SimMove(SimTransfer transfer, long prepareNs, long execNs) {
+        this(transfer.from, transfer.to, transfer.vm, prepareNs, execNs, 0);
+        this.transfer = transfer;
     }
 
     public void begin() {
@@ -110,7 +120,11 @@ public final class SimMove {
     private void arrive(long mine) {
         if (to.vms.isStarting(vm, mine)) {
             to.vms.arrives(vm, from);
-            to.after(copyNs, this::goOver);
+            if (transfer == null) {
+                to.after(copyNs, this::goOver);
+            } else {
+                transfer.begin(this::goOver);
+            }
         } else {
             over();
         }
@@ -121,6 +135,9 @@ public final class SimMove {
         if (!isOver) {
             isOver = true;
             from.vms.leaving.remove(vm);
+            if (transfer != null) {
+                transfer.end();
+            }
         }
     }
 
@@ -130,6 +147,7 @@ public final class SimMove {
             return;
         }
         boolean whole = !breaks
+                && (transfer == null || transfer.isComplete())
                 && !from.freezer.isClosed()
                 && !to.freezer.isClosed()
                 && from.responds()

@@ -1,6 +1,7 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.recovery.MigrationEstimate;
 import io.quorumfence.coordinator.core.recovery.MoveEdits;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
@@ -64,6 +65,11 @@ public final class SimPlanner {
     /** As {@code qf host drain}. */
     public void drain(SimHost host, String why) {
         setDrained(host, true, why, false);
+    }
+
+    /** The estimate of {@code qf plan --drain}. */
+    public MigrationEstimate planDrain(SimHost host) {
+        return planner.estimate(host.id, planner.planDrain(host.id, gate.facts().orElseThrow(), gate.nowNs()));
     }
 
     /** As {@code qf host resume}. */
@@ -137,7 +143,7 @@ public final class SimPlanner {
                         cell.host(move.order().destination()),
                         move.order().vm());
             }
-            call(move.agent(), agent -> agent.jobs.migrate(move.order()), accepted -> {});
+            call(move.agent(), agent -> agent.migrations.migrate(move.order()), accepted -> {});
         } else if (command instanceof RecoveryCommand.ProceedWithShutdown proceed) {
             tell(proceed.agent(), agent -> agent.core.shutdown().proceed());
         } else if (command instanceof RecoveryCommand.ResetGuest reset) {

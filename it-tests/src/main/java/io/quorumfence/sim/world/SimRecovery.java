@@ -17,9 +17,13 @@ public final class SimRecovery {
     private static final long TICK_NS = 500 * SimCell.MILLI;
     private static final long BATCH_NS = 100 * SimCell.MILLI;
 
+    /** QF_DRAIN_WAIT of quorumfence-drain.service. */
+    private static final long DRAIN_WAIT_NS = 600_000 * SimCell.MILLI;
+
     public final SimOwners owners;
     public final SimGuests guests;
     public final SimHardware hardware;
+    public final SimLinks links;
 
     /** Starts that recovery handed to libvirt. */
     public int starts;
@@ -60,6 +64,7 @@ public final class SimRecovery {
         owners = new SimOwners(cell, this);
         guests = new SimGuests(cell);
         hardware = new SimHardware(cell);
+        links = new SimLinks(cell);
         watch = new DefinitionWatch(cell, this);
         for (SimHost host : cell.hosts()) {
             domains.add(new SimDomains(host, this));
@@ -110,16 +115,19 @@ public final class SimRecovery {
     public void shutDown(SimHost host, boolean powersOff, long offNs) {
         draining.add(host.id);
         agent(host).now(process -> process.core.shutdown().begin(powersOff, host.nowNs()));
-        awaitDrain(host, offNs);
+        awaitDrain(host, cell.time.nowNs() + DRAIN_WAIT_NS, offNs);
     }
 
-    private void awaitDrain(SimHost host, long offNs) {
-        if (agent(host)
-                .present()
-                .filter(process -> process.core.shutdown().waits(host.nowNs()))
-                .isPresent()) {
-            host.after(BATCH_NS, () -> awaitDrain(host, offNs));
+    private void awaitDrain(SimHost host, long endNs, long offNs) {
+        if (cell.time.nowNs() < endNs
+                && agent(host)
+                        .present()
+                        .filter(process -> process.core.shutdown().waits(host.nowNs()))
+                        .isPresent()) {
+            host.after(BATCH_NS, () -> awaitDrain(host, endNs, offNs));
         } else {
+            agent(host).now(process -> process.core.shutdown().proceed());
+            links.transfers.stream().filter(transfer -> transfer.from == host).forEach(SimTransfer::abort);
             draining.remove(host.id);
             host.shutDown(offNs);
         }

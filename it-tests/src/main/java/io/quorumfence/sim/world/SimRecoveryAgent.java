@@ -6,7 +6,9 @@ import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,7 @@ final class SimRecoveryAgent {
     private static final long SOON_NS = 50 * SimCell.MILLI;
 
     final SimHost host;
+    final Map<VmId, SimMigrations.Note> migrationNotes = new TreeMap<>();
     boolean areFeedsStalled;
 
     private final SimRecovery recovery;
@@ -42,6 +45,7 @@ final class SimRecoveryAgent {
             Optional.ofNullable(savedCopies).ifPresent(process.core::remember);
             savedSequence = process.core.catalog().entries().sequence();
             savedRevision = 0;
+            process.migrations.adopt();
         }
         return Optional.of(process);
     }

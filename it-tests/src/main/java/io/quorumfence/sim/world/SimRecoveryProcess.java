@@ -21,13 +21,13 @@ final class SimRecoveryProcess {
     private static final long SCAN_NS = 900 * SimCell.MILLI;
     private static final long ACTION_NS = 50 * SimCell.MILLI;
     private static final long PROBE_NS = 5_000 * SimCell.MILLI;
-    private static final long HOST_MIB = 65_536;
 
     final SimHost host;
     final int number;
     final RecoveryCore core;
     final SimScans scans;
     final SimJobs jobs;
+    final SimMigrations migrations;
     final SimHealthWatch health;
     BeatMarks marks = BeatMarks.NONE;
 
@@ -49,6 +49,7 @@ final class SimRecoveryProcess {
         core = new RecoveryCore(host.id, host.bootId, peers);
         scans = new SimScans(host, recovery);
         jobs = new SimJobs(this, recovery);
+        migrations = new SimMigrations(this, recovery);
         health = new SimHealthWatch(this, recovery);
         feeds = peers.stream()
                 .map(peer -> new SimFeed(this, recovery.agent(host.cell.host(peer))))
@@ -200,14 +201,15 @@ final class SimRecoveryProcess {
     RecoveryCalls.Report report(RecoveryCalls.Cursor seen) {
         String trouble = core.isAnswering(host.nowNs()) ? "" : "gets no answer from libvirt";
         boolean hasOtherExport = recovery.domains(host).otherExportNs <= host.cell.time.nowNs() - PROBE_NS;
+        core.mover().surveyed(recovery.links.links(), recovery.links.sizes(host));
         RecoveryCalls.Survey survey = core.survey(
                 part -> SimImages.sight(part, hasOtherExport).with(recovery.domains(host).facts), host.nowNs());
         return new RecoveryCalls.Report(
                 since(seen),
                 new RecoveryCalls.Capacity(
                         host.tmpfs.isShuttingDown || core.shutdown().hasBegun() ? "is shutting down" : trouble,
-                        HOST_MIB,
-                        HOST_MIB,
+                        recovery.links.hostMiB,
+                        recovery.links.hostMiB,
                         List.of(),
                         core.mover().underWay(),
                         recovery.withoutDirect.contains(host)

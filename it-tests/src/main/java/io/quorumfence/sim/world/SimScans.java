@@ -18,12 +18,11 @@ import java.util.Set;
 
 /** Reads the simulated libvirt for one agent process, as HostWatch reads the real one. */
 final class SimScans {
-    private static final long VM_MIB = 1_024;
-
     private final SimHost host;
     private final SimDomains domains;
     private final SimImages images;
     private final SimGuests guests;
+    private final SimLinks links;
 
     /** The images that this process has seen in the chain of each active VM. */
     private final Map<VmId, Set<String>> seen = new HashMap<>();
@@ -33,6 +32,7 @@ final class SimScans {
         domains = recovery.domains(host);
         images = recovery.images;
         guests = recovery.guests;
+        links = recovery.links;
     }
 
     Scan take(RecoveryCore core, Scan.Cell cell) {
@@ -85,7 +85,7 @@ final class SimScans {
                         new Definition(spec.text(), stored, false, extras),
                         new VmProfile(
                                 spec.name(),
-                                VM_MIB,
+                                links.memoryOf(vm).sizeMiB(),
                                 List.of(SimHardware.BRIDGE),
                                 guests.policy(vm),
                                 false,

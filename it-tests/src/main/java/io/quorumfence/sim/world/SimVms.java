@@ -393,7 +393,7 @@ public final class SimVms {
         boolean scanned = !libvirtHangs || host.cell.chance(scans);
         for (VmId vm : running.keySet()) {
             if (scanned || host.cell.chance(0.5)) {
-                seen.add(new VmSeen(vm, "vm", 1, 1, "running"));
+                seen.add(new VmSeen(vm, "vm", 1, 1, isArriving(vm) ? "paused" : "running"));
                 shownTo.put(vm, libvirtHangs ? -1 : host.agent.process());
             }
         }

@@ -1,0 +1,67 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What keeps a migration from harming its guest, and from holding other VMs up. */
+final class MigrationMutants {
+    private static final String AGENT = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
+    private static final String COORDINATOR = "coordinator/src/main/java/io/quorumfence/coordinator/core/";
+
+    private MigrationMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                planner(
+                                "aborted-vm-tries-next-host",
+                                "Drains",
+                                "return Aborts.latest(entry).isPresent()",
+                                "return false")
+                        .shownBy("migration-aborted-by-hand"),
+                planner("aborted-evacuation-goes-on", "Drains", "&& !Aborts.barEvacuation(pass, entry)", "")
+                        .shownBy("busy-guest-on-degraded-host"),
+                planner("silent-destination-bars-all", "Aborts", " && !blamesDestination(failure)", "")
+                        .shownBy("migration-loses-its-link"),
+                planner(
+                                "aborted-return-bars-evacuation",
+                                "Aborts",
+                                "failure.abort().equals(Optional.of(Abort.OPERATOR))",
+                                "true")
+                        .shownBy("busy-return-then-degraded"),
+                planner("return-tries-as-long-as-drain", "Drains", "RETURN(20_000)", "RETURN(60_000)")
+                        .shownBy("busy-guest-returns"),
+                planner("pause-setting-is-not-sent", "Drains", "pass.times.report(source).isPresent()", "false")
+                        .shownBy("busy-guests-in-a-drain"),
+                planner("long-migrations-share-link", "LinkSharing", "!mayJoin(pass.times, entry, other)", "false")
+                        .shownBy("busy-guest-gets-the-link"),
+                planner("shutdown-begins-huge-vm", "ShutdownQueue", "leastMs > wait.atMostMs()", "false")
+                        .shownBy("shutdown-skips-huge-vm"),
+                planner("shutdown-ignores-sizes", "ShutdownQueue", ".sorted(pass.smallestFirst())", "")
+                        .shownBy("shutdown-skips-huge-vm"),
+                planner("small-vms-go-last", "Drains", ".sorted(pass.smallestFirst())", "")
+                        .shownBy("drain-90-vms-25-gbit"),
+                planner("shutdown-ignores-its-end", "ShutdownQueue", "endMs <= wait.expectedMs()", "true")
+                        .shownBy("shutdown-skips-huge-vm"),
+                planner("throttled-guest-is-healthy", "VmReasons", "THROTTLE_PERCENT = 50", "THROTTLE_PERCENT = 100")
+                        .shownBy("busy-guest-agent-restarts"),
+                planner("reboot-ignores-progress", "HostReboot", "cell.sinceProgressMs(host)", "Optional.<Long>empty()")
+                        .shownBy("reboot-waits-for-progress"),
+                agent("old-abort-bars-shutdown", "HostShutdown", "forgetAborts(entry);", "")
+                        .shownBy("busy-guest-returns"),
+                agent("migration-is-never-aborted", "MigrationSupervisor", ".or(() -> reasonToAbort(nowMs))", "")
+                        .shownBy("busy-guests-in-a-drain"),
+                agent("new-agent-forgets-migration", "VmMover", "jobs.migrating.put(order.vm(), order);", "")
+                        .shownBy("busy-guest-agent-restarts"));
+    }
+
+    private static Mutant planner(String name, String type, String find, String replace) {
+        return of(name, new Mutant.Edit(COORDINATOR, type + ".java", find, replace));
+    }
+
+    private static Mutant agent(String name, String type, String find, String replace) {
+        return of(name, new Mutant.Edit(AGENT, type + ".java", find, replace));
+    }
+
+    private static Mutant of(String name, Mutant.Edit edit) {
+        return new Mutant(name, "MIGRATION", "", 0, List.of(edit), "", List.of());
+    }
+}
