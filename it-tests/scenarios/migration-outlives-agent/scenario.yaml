@@ -1,7 +1,7 @@
 tier: nightly
 hosts: 2
 profile: normal
-recovery: {mode: restart, migrationTransport: tls}
+recovery: {mode: restart, migrationTransport: tls, migrationMaxPause: 700ms}
 settings: {hook: {mode: enforce}}
 vms: [{name: db, on: h1}]
 steps:
@@ -14,19 +14,21 @@ steps:
   - await-recovery: {vm: db, is: running}
   - {qf: host drain h1 --wait 1s, may-fail: true}
   - shell: {on: h1, run: "throttle.sh reaches db 20; virsh domjobabort db"}
-  - await-recovery: {vm: db, is: [waiting, blocked], on: h1, mentions: [aborted by an operator]}
+  - await-recovery: {vm: db, is: blocked, on: h1, mentions: [aborted by an operator]}
   - hold: {no-process: {vm: db, on: h2}, for: 10s}
 
   - {qf: host drain h1 --wait 1s, may-fail: true}
-  - shell: {on: h1, run: throttle.sh reaches db 20}
+  - shell: {on: h1, run: "throttle.sh reaches db 20; virsh migrate-setspeed db 4"}
   - kill-agent: h1
-  - shell: {on: h1, run: "[ $(virsh migrate-getmaxdowntime db) -gt 1000 ]", within: 45s}
+  - await: {agent-silent: h1}
+  - virsh: {on: h1, vm: db, say: migrate-setmaxdowntime db 300}
+  - shell: {on: h1, run: "[ $(virsh migrate-getmaxdowntime db) -gt 300 ]", within: 45s}
   - await-recovery: {vm: db, is: migrating}
   - kill-agent: {host: h1, keep-down: true}
-  - shell: {on: h1, run: throttle.sh ends db}
+  - shell: {on: h1, run: "virsh migrate-setspeed db 16; throttle.sh ends db"}
   - shell: {on: h1, run: throttle.sh lifted db, within: 5s}
   - start-agent: h1
-  - await-recovery: {vm: db, is: [waiting, blocked], on: h1, mentions: [while the agent was not running]}
+  - await-recovery: {vm: db, is: blocked, on: h1, mentions: [while the agent was not running]}
 
   - dirty-memory: {vm: db, mib-per-second: 0}
   - virsh: {on: h1, vm: db, say: migrate-setspeed db 4}

@@ -2,7 +2,8 @@
 # Inside a box: looks at the throttle of a VM's outgoing migration.
 #
 #   throttle.sh reaches VM PERCENT    waits up to two minutes for that throttle
-#   throttle.sh ends VM               waits for the migration's end; fails once the throttle is above 80 % for a minute
+#   throttle.sh ends VM               waits for the migration's end, and fails once the throttle is above 80 % for a
+#                                     minute. Above 80 % it slows the migration down, which could otherwise finish
 #   throttle.sh lifted VM             fails unless qemu has ended the migration and no longer throttles the guest
 set -euo pipefail
 vm=$2
@@ -19,9 +20,9 @@ reaches)
 ends)
     gentle=0
     while virsh domjobinfo --rawstats "$vm" | grep -x 'operation: 5' >/dev/null; do
-        (($(percent) > 80)) || gentle=$SECONDS
+        if (($(percent) > 80)); then virsh -q migrate-setspeed "$vm" 1 || true; else gentle=$SECONDS; fi
         ((SECONDS - gentle < 60)) || { echo "$vm has been throttled by more than 80 % for a minute" >&2 && exit 1; }
-        sleep 1
+        sleep 0.5
     done
     echo "$vm was throttled by more than 80 % for $((SECONDS - gentle)) s"
     ;;
