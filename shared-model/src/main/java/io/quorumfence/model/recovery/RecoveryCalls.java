@@ -240,7 +240,8 @@ public final class RecoveryCalls {
          *
          * @param maxPauseMs the longest pause of the guest that the agent allows for the switch-over
          * @param stallMs the agent aborts the migration after this time without progress. It raises the allowed pause
-         *     stepwise, and reaches the longest one after half of this time
+         *     stepwise, and reaches the longest one after half of this time. With a limit of {@link #DRAIN} or more, it
+         *     also waits while qemu raises the throttle
          */
         public record Limits(long maxPauseMs, long stallMs) {
             /** For a VM that has to leave its host. */

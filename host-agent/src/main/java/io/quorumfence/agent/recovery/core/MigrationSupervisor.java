@@ -153,7 +153,10 @@ final class MigrationSupervisor {
             return Optional.of("no memory reached " + order.destination() + " for " + Phrases.roughly(blockedMs));
         }
         double factor = Math.max(1, Math.min(STALL_FACTOR_MAX, (double) progress.passMs() / PASS_MS));
-        return Math.min(stalledMs, nowMs - throttleRaisedMs) >= factor * stallMs
+        // Only a VM that has to leave waits for the throttle to take effect.
+        boolean waitsForThrottle = stallMs >= Migrate.Limits.DRAIN.stallMs()
+                && Math.min(stalledMs, nowMs - throttleRaisedMs) < factor * stallMs;
+        return stalledMs >= stallMs && !waitsForThrottle
                 ? Optional.of("it made no progress for " + Phrases.roughly(stalledMs) + rates(progress))
                 : Optional.empty();
     }

@@ -166,9 +166,12 @@ class MigrationSupervisorTest {
     @Test
     void aShortStallLimitGivesUpSoonerAndSaysWhy() {
         Migrate order = new Migrate(VM, H2, Transport.TLS, "", false, new Migrate.Limits(500, 15_000));
-        Qemu qemu = hopeless();
-        assertThat(migrate(order, qemu)).get().asString().contains("no progress", "112.0 MiB/s", "500 ms");
-        assertThat(qemu.throttle).isLessThanOrEqualTo(20);
+        Qemu qemu = new Qemu(GIB, 400 * MIB, 100 * GIB, GIGABIT);
+        assertThat(migrate(order, qemu))
+                .get()
+                .asString()
+                .contains("no progress for 15 s", "sent 111.6 MiB/s", "500 ms");
+        assertThat(qemu.throttle).isLessThanOrEqualTo(50);
         assertThat(pauses).last().isEqualTo(500L);
     }
 
