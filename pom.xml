@@ -45,7 +45,8 @@
     <nullaway.version>0.14.3</nullaway.version>
 
     <!-- Much code and no hot loop, as the simulator's: the same as busy_java in ./qf, where the reason is. -->
-    <argLine.busy>-XX:+UseParallelGC -Xmn768m -XX:MaxInlineLevel=7 -XX:FreqInlineSize=70 -XX:InlineSmallCode=800 -XX:LoopUnrollLimit=20</argLine.busy>
+    <test.young>768m</test.young>
+    <argLine.busy>-XX:+UseParallelGC -Xmn${test.young} -XX:MaxInlineLevel=7 -XX:FreqInlineSize=70 -XX:InlineSmallCode=800 -XX:LoopUnrollLimit=20</argLine.busy>
     <!-- Tests of adapters end before the optimising compiler pays off. -->
     <argLine.brief>-XX:+UseSerialGC -Xmn256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine.brief>
     <argLine.jvm>${argLine.busy}</argLine.jvm>
@@ -436,8 +437,8 @@
 
   <profiles>
     <profile>
-      <!-- ./qf test runs only those checks of Error Prone that can fail the build. -->
-      <id>errors-only</id>
+      <!-- ./qf test leaves out the tests that are marked @Extended. -->
+      <id>first-tier</id>
       <activation>
         <property>
           <name>qf.test.tier</name>
@@ -445,6 +446,20 @@
         </property>
       </activation>
       <properties>
+        <excludedGroups>extended</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The extended tier runs only those tests, and only the checks of Error Prone that can fail the build. -->
+      <id>extended-tier</id>
+      <activation>
+        <property>
+          <name>qf.test.tier</name>
+          <value>extended</value>
+        </property>
+      </activation>
+      <properties>
+        <groups>extended</groups>
         <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
       </properties>
     </profile>

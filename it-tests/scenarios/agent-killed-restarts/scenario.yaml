@@ -1,4 +1,4 @@
-tier: nightly
+tier: extended
 hosts: 3
 storages: 3
 vms:

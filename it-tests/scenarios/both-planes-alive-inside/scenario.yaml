@@ -1,3 +1,4 @@
+tier: extended
 hosts: 3
 storages: 3
 vms:

@@ -1,4 +1,4 @@
-tier: nightly
+tier: extended
 hosts: 2
 storages: 1
 agents: false

@@ -1,4 +1,4 @@
-tier: nightly
+tier: extended
 recovery: restart
 settings: {hook: {mode: enforce}}
 vms:

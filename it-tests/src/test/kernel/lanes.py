@@ -4,7 +4,7 @@ import faulthandler
 import os
 import time
 
-from rig import EXPORT, Client, Lane, Server, look, make, sh, stored
+from rig import DISKS, EXPORT, Client, Lane, Server, look, make, sh, stored
 
 
 def expect(found: object, wanted: object) -> None:
@@ -76,11 +76,11 @@ def outlasts_a_dead_client_and_a_grace_period(server: Server, survivor: Client) 
 
 
 def uses_a_block_device() -> None:
-    lane = Lane("/dev/ubdb")
+    lane = Lane(f"{DISKS}b")
     expect(lane.write(b"b"), "")
     expect(lane.read(), "b")
-    expect(sh("head -c 1 /dev/ubdb"), "b")
-    expect(look("/dev/ubdb"), "read")
+    expect(sh(f"head -c 1 {DISKS}b"), "b")
+    expect(look(f"{DISKS}b"), "read")
 
 
 def main() -> None:

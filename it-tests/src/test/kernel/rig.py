@@ -7,6 +7,8 @@ import subprocess
 
 BLOCK = 4096
 EXPORT = "/run/export"
+# The kernel's two disks are this with "a" and with "b".
+DISKS = os.environ["DISKS"]
 LANE = os.environ["QF_NATIVE"] + "/qf-lane"
 
 
@@ -38,10 +40,10 @@ class Server:
     def __init__(self, lease: int = 90, grace: int = 90) -> None:
         self.nfsd = f"rpc.nfsd --lease-time {lease} --grace-time {grace} 4"
         sh(f"""
-            modprobe -d $KERNEL -a nfsd nfsv3 nfsv4 veth
+            [ -d /sys/module/nfsd ] || modprobe -d $KERNEL -a nfsd nfsv3 nfsv4 veth
             ip link set lo up
             mkdir {EXPORT} /run/rpcbind /run/pipefs
-            mount -t ext4 -o nobarrier /dev/ubda {EXPORT}
+            mount -t ext4 -o nobarrier {DISKS}a {EXPORT}
             mount -t tmpfs tmpfs /var/lib/nfs
             mount -t nfsd nfsd /proc/fs/nfsd
             mount -t rpc_pipefs none /run/pipefs

@@ -44,7 +44,7 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Leave the lab of a failed run up.")
     private boolean keep;
 
-    @Option(names = "--tier", defaultValue = "", description = "ci: leave the nightly scenarios out.")
+    @Option(names = "--tier", defaultValue = "", description = "ci or extended: play only the scenarios of that tier.")
     private String tier = "";
 
     @Option(names = "--reports", description = "Where the runs' folders go (default: target/lab-runs).")

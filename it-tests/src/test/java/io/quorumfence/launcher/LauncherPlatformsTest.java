@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code ./qf} does on machines other than Debian 12 with its default JDK. */
 class LauncherPlatformsTest {
@@ -49,15 +50,44 @@ class LauncherPlatformsTest {
     }
 
     @Test
-    void theTestsSayThatTheySkipTheLabWithoutNamespacesButCiFails() {
-        checkout.breaks("unshare");
+    void withoutTheLabTheFailoverRunsOnLoopbackButCiFails() throws IOException {
+        checkout.probes("echo 'this machine gives no FUSE'; exit 77");
 
         Run run = checkout.qf("test");
 
         assertThat(run.exitCode()).isZero();
-        assertThat(run.out()).anyMatch(line -> line.contains("skipped: the lab needs namespaces"));
+        assertThat(run.out())
+                .contains("fallback: the failover runs on loopback, without real VMs (this machine gives no FUSE)");
+        assertThat(checkout.callsOf("mvn")).last().asString().contains("[-Dtest=LoopbackDemoTest]");
         assertThat(checkout.callsOf("java")).isEmpty();
         checkout.set("CI", "true");
         assertThat(checkout.qf("test").exitCode()).isEqualTo(69);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"test", "demo"})
+    void aBrokenProbeIsNoReasonToSkipTheLab(String command) throws IOException {
+        checkout.probes("no-such-command");
+
+        assertThat(checkout.qf(command).exitCode()).isNotZero();
+        assertThat(checkout.callsOf("mvn")).isEmpty();
+    }
+
+    @Test
+    void oneCoreRunsOneTestClassAtATime() {
+        checkout.tool("nproc", "echo 1");
+
+        checkout.qf("test");
+
+        assertThat(checkout.callsOf("mvn")).last().asString().contains("[-T][1][-Dtest.jvms=1]");
+    }
+
+    @Test
+    void theTestsDoNotInheritTheUsersLocaleOrCoordinator() {
+        checkout.set("LC_ALL", "POSIX");
+        checkout.set("QF_COORDINATOR", "http://127.0.0.1:1");
+        checkout.tool("java", "[ \"$LC_ALL ${QF_COORDINATOR:-none} $(umask)\" = 'C.UTF-8 none 0022' ]");
+
+        assertThat(checkout.qf("test").exitCode()).isZero();
     }
 }

@@ -68,7 +68,7 @@ class LauncherTest {
         Run run = checkout.qf("test", "--fast");
 
         assertThat(run.exitCode()).isEqualTo(64);
-        assertThat(run.err()).containsExactly("qf: test knows --all and --quick, not '--fast'");
+        assertThat(run.err()).containsExactly("qf: test knows --quick, --extended and --all, not '--fast'");
     }
 
     @Test
@@ -235,13 +235,51 @@ class LauncherTest {
     }
 
     @Test
-    void testVerifiesRunsTheLabTierAndClosesWithTheRunnersLines() {
+    void testBuildsTestsFailsOverAndClosesWithTheRunnersLines() {
         Run run = checkout.qf("test");
 
         assertThat(run.exitCode()).isZero();
-        assertThat(checkout.callsOf("mvn")).singleElement().asString().endsWith("[verify]");
+        assertThat(checkout.callsOf("mvn"))
+                .satisfiesExactly(
+                        call -> assertThat(call).endsWith("[-Dquick][-DskipTests][package]"),
+                        call -> assertThat(call).contains("[-Dqf.test.tier=ci]").endsWith("[surefire:test]"));
         assertThat(checkout.callsOf("java")).singleElement().asString().endsWith("[--tier][ci][--again][--json]");
         assertThat(run.out()).last().isEqualTo("[INFO] Tests run: 12, Failures: 0, Errors: 0, Skipped: 4");
+    }
+
+    @Test
+    void testKeepsTheOutputOfPassingTestsInTheLogAndTimesEachPhase() {
+        String screen = String.join("\n", checkout.qf("test").out());
+
+        assertThat(checkout.log()).content().contains("an error that a test expects");
+        assertThat(screen)
+                .doesNotContain("an error that a test expects")
+                .containsPattern("build: passed, \\d+ s\ntests: passed, \\d+ s\nfailover in the lab: passed, \\d+ s")
+                .contains("slowest classes: SlowTest 1234 s");
+    }
+
+    @Test
+    void aFailedTestIsShownAndFailsTheRunButTheFailoverIsStillPlayed() {
+        checkout.set("TESTS_SAY", """
+                [ERROR] p.SlowTest.adds -- Time elapsed: 0.1 s <<< FAILURE!
+                expected: 2 but was: 3
+                [INFO] BUILD FAILURE""");
+
+        Run run = checkout.qf("test");
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.out()).contains("expected: 2 but was: 3").anyMatch(line -> line.startsWith("tests: FAILED"));
+        assertThat(checkout.callsOf("java")).hasSize(1);
+    }
+
+    @Test
+    void testExtendedLintsAndRunsTheTestsAndScenariosOfItsTier() {
+        assertThat(checkout.qf("test", "--extended").exitCode()).isZero();
+        assertThat(checkout.callsOf("mvn"))
+                .satisfiesExactly(
+                        call -> assertThat(call).doesNotContain("-Dquick").endsWith("[verify]"),
+                        call -> assertThat(call).contains("[-Dqf.test.tier=extended]"));
+        assertThat(checkout.callsOf("java")).singleElement().asString().contains("[--tier][extended]");
     }
 
     @Test
@@ -294,7 +332,7 @@ class LauncherTest {
     @Test
     void testAllStopsWhenTheTreeChangesDuringAPart() throws IOException {
         checkout.addNightlyParts();
-        checkout.tool("java", "echo >>" + checkout.source("host-agent"));
+        checkout.tool("java", "echo >>'" + checkout.source("host-agent") + "'");
 
         assertThat(checkout.qf("test", "--all").err())
                 .last()
@@ -313,7 +351,7 @@ class LauncherTest {
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(checkout.callsOf("java")).hasSize(1);
         assertThat(run.out()).last().isEqualTo("[INFO] Tests run: 0, Failures: 0, Errors: 0, Skipped: 0");
-        assertThat(run.out()).anyMatch(line -> line.startsWith("format, build, unit and law tests: FAILED"));
+        assertThat(run.out()).anyMatch(line -> line.startsWith("build: FAILED"));
     }
 
     @Test
@@ -323,6 +361,6 @@ class LauncherTest {
         Run run = checkout.qf("test");
 
         assertThat(run.exitCode()).isEqualTo(1);
-        assertThat(run.out()).anyMatch(line -> line.startsWith("lab scenarios, tier ci: FAILED with exit code 1"));
+        assertThat(run.out()).anyMatch(line -> line.startsWith("failover in the lab: FAILED"));
     }
 }

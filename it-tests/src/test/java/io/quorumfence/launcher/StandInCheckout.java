@@ -26,7 +26,7 @@ final class StandInCheckout {
     private final Map<String, String> environment = new TreeMap<>();
 
     StandInCheckout(Path directory, Path launcher) {
-        root = directory.resolve("checkout");
+        root = directory.resolve("check out");
         tools = directory.resolve("tools");
         environment.put("PATH", tools + ":/usr/bin:/bin");
         environment.put("CALLS", calls().toString());
@@ -34,7 +34,6 @@ final class StandInCheckout {
         environment.put("QF_OS_RELEASE", directory.resolve("os-release").toString());
         try {
             Files.createDirectories(tools);
-            Files.copy(Path.of("/bin/true"), tools.resolve("unshare"), StandardCopyOption.COPY_ATTRIBUTES);
             Files.writeString(directory.resolve("os-release"), "ID=debian\n");
             Files.createDirectories(root.resolve(".mvn"));
             Files.writeString(root.resolve("pom.xml"), "<project/>");
@@ -44,6 +43,11 @@ final class StandInCheckout {
                 Files.writeString(source(module), "class A {}");
             }
             Files.copy(launcher, root.resolve("qf"), StandardCopyOption.COPY_ATTRIBUTES);
+            Files.createDirectories(root.resolve("it-tests/runner"));
+            for (String script : List.of("it-tests/runner/tiers.sh", "it-tests/runner/report.sh")) {
+                Files.copy(launcher.resolveSibling(script), root.resolve(script));
+            }
+            probes("exit 0");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot lay out the checkout", e);
         }
@@ -68,12 +72,22 @@ final class StandInCheckout {
     }
 
     Path report(String module) {
-        return root.resolve(module).resolve("target/surefire-reports/A.txt");
+        return root.resolve(module).resolve("target/surefire-reports/TEST-p.SlowTest.xml");
     }
 
     /** Every package is there except these, a blank-separated list. */
     void installed(String missing) {
         tool("dpkg-query", "for p in " + missing + "; do [ \"$p\" = \"$3\" ] && exit 1; done; printf installed");
+    }
+
+    /** Replaces the script that probes the machine. */
+    void probes(String script) throws IOException {
+        Path lab = Files.createDirectories(root.resolve("it-tests/src/main/lab"));
+        Files.writeString(lab.resolve("probe.sh"), script);
+    }
+
+    Path log() {
+        return root.resolve("target/qf-test.log");
     }
 
     void user(int id) {
@@ -91,17 +105,19 @@ final class StandInCheckout {
     /** Maven leaves jars and these main classes, whichever module they belong to. */
     void builds(String... classes) {
         StringBuilder body = new StringBuilder("[ \"${MVN_EXIT:-0}\" = 0 ] || exit \"$MVN_EXIT\"\n");
+        body.append("[[ $* != *-DskipTests* ]] || skips=yes\n");
         for (String module : MODULES) {
-            body.append("mkdir -p ").append(module).append("/target/surefire-reports\n");
-            body.append(": >").append(module).append("/target/").append(module).append(".jar\n");
-            body.append("echo 'Tests run: 3, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 0.1 s' >")
-                    .append(module)
-                    .append("/target/surefire-reports/A.txt\n");
-            body.append("echo '[INFO] --- maven-surefire-plugin:3.6.1:test (default-test) @ ")
-                    .append(module)
-                    .append(" ---'\n")
-                    .append("echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 1 -- in A'\n")
-                    .append("echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 1'\n");
+            body.append("""
+                    mkdir -p MODULE/target/surefire-reports
+                    : >MODULE/target/MODULE.jar
+                    if [ -z "${skips:-}" ]; then
+                        echo '<testsuite xmlns:xsi="x" name="p.SlowTest" time="1,234.5" tests="3">' \\
+                            >MODULE/target/surefire-reports/TEST-p.SlowTest.xml
+                        echo '12:00:00.000 ERROR [main] an error that a test expects'
+                        echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 1 -- in p.SlowTest'
+                        echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 1'
+                    fi
+                    """.replace("MODULE", module));
             for (String name : classes) {
                 String file = module + "/target/classes/" + name + ".class";
                 body.append("mkdir -p \"$(dirname ")
@@ -111,7 +127,8 @@ final class StandInCheckout {
                         .append('\n');
             }
         }
-        tool("mvn", body.toString());
+        body.append("[ -z \"${skips:-}\" ] && [ -n \"${TESTS_SAY:-}\" ] || TESTS_SAY='[INFO] BUILD SUCCESS'\n");
+        tool("mvn", body + "echo \"$TESTS_SAY\"");
     }
 
     Run qf(String... arguments) {

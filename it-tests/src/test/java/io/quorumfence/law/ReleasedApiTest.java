@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
-import io.quorumfence.testkit.Nightly;
+import io.quorumfence.testkit.Extended;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -24,12 +24,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program that was compiled against a release links against this build. */
-@Nightly
+@Extended
 class ReleasedApiTest {
     private static final List<String> MODULES = List.of("shared-model", "host-agent", "coordinator");
 
     @ParameterizedTest
-    @ValueSource(strings = {"dbade882", "6c12e481", "9a985148"})
+    @ValueSource(strings = {"dbade882", "6c12e481", "9a985148", "fe2305f0"})
     void everyPublicTypeAndMemberIsStillThere(String release) {
         Checkout checkout = Checkout.find();
         Path built = checkout.home().resolve("target/released-" + release);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ class PackagesTest {
 
     @BeforeAll
     static void build() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: packages are installed as root");
+        Facility.OVERLAY.require();
         assumeTrue(
                 Files.exists(HOME.resolve("coordinator/target/coordinator.jar")),
                 "skipped: nothing to pack before mvn package");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class PlatformsTest {
 
     @BeforeAll
     static void build() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: packages are installed as root");
+        Facility.OVERLAY.require();
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/rpmbuild")), "skipped: rpm is not installed");
         Command.of("bash", Checkout.find().home().resolve("packaging/build.sh"), packages, "rpm")
                 .within(Duration.ofMinutes(5))

@@ -1,6 +1,7 @@
 package io.quorumfence.packages;
 
 import io.quorumfence.lab.ground.Command;
+import io.quorumfence.testkit.Facility;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,7 @@ final class SpareHost implements AutoCloseable {
      * @param packages a directory that is /run/packages there
      */
     SpareHost(Path packages) throws IOException {
+        Facility.OVERLAY.require();
         starter = new ProcessBuilder(
                         "unshare",
                         "--mount",

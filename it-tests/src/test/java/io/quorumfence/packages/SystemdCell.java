@@ -4,6 +4,7 @@ import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
 import io.quorumfence.lab.ground.LabBoot;
 import io.quorumfence.lab.ground.Labs;
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,6 +49,8 @@ final class SystemdCell implements AutoCloseable {
     }
 
     private SystemdCell(String name, Path lab, String suite) {
+        Facility.LAB.require();
+        Facility.BRIDGES.require();
         this.lab = lab;
         logs = HOME.resolve("it-tests/target/systemd").resolve(name);
         if (!Files.exists(lab)) {
@@ -109,6 +112,7 @@ final class SystemdCell implements AutoCloseable {
      * @param kept if not empty, the name of a lab that stays on after this process, and that later runs use as it is
      */
     static SystemdCell onOwnKernels(String name, String kept) throws IOException {
+        SingleKernel.requireUserModeLinux(System.getenv().getOrDefault("QF_KERNEL_SUITE", "sid"));
         SystemdCell cell = kept.isEmpty() ? new SystemdCell(name) : new SystemdCell(name, BASE.resolve(kept), "");
         if (!kept.isEmpty()) {
             cell.guard.outputWriter().append("keep\n").flush();

@@ -10,6 +10,7 @@ import io.quorumfence.sim.campaign.Summary;
 import io.quorumfence.sim.schedule.Fault;
 import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.schedule.Story;
+import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,10 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Campaigns of seeds. An ordinary run always takes the same 500, so that one commit has one result. With
+ * Campaigns of seeds. The extended tier always takes the same 1,500, so that one commit has one result. With
  * {@code -Dqf.test.tier=nightly} it takes 75,000 that change each day. Every thousandth runs
  * twice and must go the same way. {@code -Dqf.sim.seeds} and {@code -Dqf.sim.from} pin how many, and which.
  */
+@Extended
 class CampaignTest {
     private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));
     private static final int THREADS = Runtime.getRuntime().availableProcessors();
@@ -65,7 +67,7 @@ class CampaignTest {
 
     @Test
     void randomSchedulesBreakNothing() {
-        long seeds = Long.getLong("qf.sim.seeds", NIGHTLY ? 75_000 : 500);
+        long seeds = Long.getLong("qf.sim.seeds", NIGHTLY ? 75_000 : 1_500);
         long from = Long.getLong("qf.sim.from", firstSeed(seeds));
         System.out.println("seeds " + from + " to " + (from + seeds - 1) + "; again with -Dqf.sim.from=" + from);
         Summary sum = run(Schedule.Wish.NONE, from, seeds, THREADS);

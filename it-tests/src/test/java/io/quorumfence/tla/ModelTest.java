@@ -3,6 +3,7 @@ package io.quorumfence.tla;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Nightly;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The model of the protocol holds, and each of its rules is needed: without it TLC finds a violation. */
+@Extended
 class ModelTest {
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.quorumfence.coordinator.fake.Rig;
 import io.quorumfence.coordinator.fake.Waits;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.testkit.Extended;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator reads while CloudStack fails to restart a dead host's VM. */
+@Extended
 class CloudStackStoryTest {
     private static final String REASON = "CloudStack failed to start it: error 533: No capacity.";
 

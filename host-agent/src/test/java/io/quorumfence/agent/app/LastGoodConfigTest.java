@@ -8,6 +8,7 @@ import io.quorumfence.agent.config.AgentProperties;
 import io.quorumfence.agent.effect.local.RunDirectory;
 import io.quorumfence.agent.process.StartConfig;
 import io.quorumfence.model.command.LocalCommand;
+import io.quorumfence.testkit.Extended;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -18,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A real, armed agent whose files are mistyped while it runs. */
+@Extended
 class LastGoodConfigTest extends ArmedAgentFixture {
     @Test
     void anArmedHostRunsOnAndAlertsUntilItsFileIsCorrected() throws Exception {

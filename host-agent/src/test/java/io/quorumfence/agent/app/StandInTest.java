@@ -3,6 +3,7 @@ package io.quorumfence.agent.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.effect.local.RunDirectory;
+import io.quorumfence.testkit.Extended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The real stand-in beside a real agent. The only host of a cell is its own majority. */
+@Extended
 class StandInTest extends ArmedAgentFixture {
     private static final int PID = 16;
     private static final int TICK = 24;

@@ -1,9 +1,9 @@
 package io.quorumfence.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.app.StartException;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.wire.Layout;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -102,7 +102,7 @@ class StorageInitTest {
 
     @Test
     void aStorageThatIsReadOnlyFullOrNotMountedIsOneLineAndNothingIsChanged() throws Exception {
-        assumeTrue(Files.isWritable(Path.of("/proc/sys/kernel/hostname")), "skipped: mounting needs root");
+        Facility.NAMESPACES.require();
         Path mount = Files.createDirectory(directory.resolve("mount"));
         String config = Files.readString(directory.resolve("agent.yaml"));
         Files.writeString(

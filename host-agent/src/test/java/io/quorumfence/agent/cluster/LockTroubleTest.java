@@ -3,6 +3,7 @@ package io.quorumfence.agent.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.RetriedTest;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What becomes of a lock whose holder does not give it back; {@link LockPartitionTest} has the cut cluster. */
+@Extended
 class LockTroubleTest {
     private static final HostId SUSPECT = new HostId("h9");
     private static final long LONG_MS = 600_000;

@@ -1,10 +1,10 @@
 package io.quorumfence.agent.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.config.AgentConfigFile;
 import io.quorumfence.agent.effect.local.ProgramRun;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,11 +73,7 @@ class SharedLinkCheckTest {
 
     @Test
     void warnsOnlyIfOneLinkIsKnownToCarryTheLease() throws IOException {
-        assumeTrue(
-                ProgramRun.of(List.of("unshare", "-m", "-n", "ip", "link"), "", LIMIT)
-                                .code()
-                        == 0,
-                "needs root and iproute2");
+        Facility.BRIDGES.require();
         String shared = config("198.51.100.9, 203.0.113.11");
         expect(
                 "WARN all planes and quorum storages leave through eth0,.*10s.*two switches.*hold.*freeze.*self",

@@ -7,6 +7,7 @@ import io.quorumfence.agent.effect.local.PidBox;
 import io.quorumfence.model.event.JournalEvent;
 import io.quorumfence.model.event.JournalEvent.AlertCleared;
 import io.quorumfence.model.observation.LocalObservation.Ticked;
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -123,7 +124,7 @@ class JournalTroubleTest {
     }
 
     static boolean hasBindfs() {
-        return Files.isExecutable(Path.of("/usr/bin/bindfs")) && Files.exists(Path.of("/dev/fuse"));
+        return Files.isExecutable(Path.of("/usr/bin/bindfs")) && Facility.FUSE.works();
     }
 
     private static List<CompletableFuture<Void>> appendMany(Journal journal, int count) {

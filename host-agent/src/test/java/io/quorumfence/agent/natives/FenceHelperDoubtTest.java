@@ -1,9 +1,9 @@
 package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -260,7 +260,7 @@ class FenceHelperDoubtTest {
 
     @Test
     void provesNothingWithoutAProcFileSystem() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: a private mount over /proc needs root");
+        Facility.NAMESPACES.require();
         // The boot id stays readable, so that only the listing is blind.
         Answer answer = wrapped(
                 List.of("unshare", "--mount"),
@@ -273,7 +273,7 @@ class FenceHelperDoubtTest {
 
     @Test
     void provesNothingWithTheProcOfAnotherPidNamespace() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: a PID namespace needs root");
+        Facility.NAMESPACES.require();
         Process qemu = host.vm("-uuid", vm);
         Answer answer = wrapped(List.of("unshare", "--pid", "--fork"), "true");
         assertThat(answer.verdict()).isEqualTo("ambiguous");

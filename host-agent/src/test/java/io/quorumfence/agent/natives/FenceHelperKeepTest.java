@@ -1,9 +1,9 @@
 package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
+import io.quorumfence.testkit.Facility;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class FenceHelperKeepTest {
 
     @Test
     void endsAllOthersAndSaysNothingOfTheKept() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: a PID namespace needs root");
+        Facility.NAMESPACES.require();
         Path alive = programs.resolve("alive");
         Path qemu = programs.resolve("qemu-system-test");
         String script = qemu + " -uuid " + vm + " >&2 & " + qemu + " -uuid " + kept + " >&2 & "

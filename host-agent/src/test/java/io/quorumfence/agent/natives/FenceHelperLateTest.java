@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 
 /** VMs that can be killed while their last writes are on their way (decision 0193). FUSE stands in for NFS. */
 @Timeout(60)
+@Extended
 class FenceHelperLateTest {
     private static final String[] FUSE_COUNTS = {"--late", "fuse"};
 

@@ -1,9 +1,9 @@
 package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ class FenceHelperTest {
 
     @Test
     void killsAllThatHaveAUuidWhenAskedForAll() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: a PID namespace needs root");
+        Facility.NAMESPACES.require();
         String other = FenceHost.newVm();
         // "All" is all of this machine, so the test makes itself a world of its own: nobody else's VM is in it.
         Process world = litter.start(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.LaneClient.Response;
 import io.quorumfence.agent.natives.LaneClient.Step;
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ class LaneMountTest {
 
     @Test
     void noticesThatTheStorageWasUnmountedBetweenTwoOps() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: mounting a file system needs root");
+        Facility.NAMESPACES.require();
         Path mount = Files.createDirectory(dir.resolve("mount"));
         Path file = mount.resolve("storage");
         Files.write(file, new byte[BLOCK]);
@@ -83,7 +84,7 @@ class LaneMountTest {
 
     @Test
     void knowsAMountOfTheSameFileSystem() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: mounting a file system needs root");
+        Facility.NAMESPACES.require();
         Path source = Files.createDirectory(dir.resolve("source"));
         Files.write(source.resolve("storage"), new byte[BLOCK]);
         Path mount = Files.createDirectory(dir.resolve("mount"));
@@ -96,7 +97,7 @@ class LaneMountTest {
 
     @Test
     void saysSoWhenTheStorageHasNoDirectAccess() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: mounting a file system needs root");
+        Facility.NAMESPACES.require();
         Path mount = Files.createDirectory(dir.resolve("mount"));
         mount("-t", "ramfs", "qf-test", mount.toString());
         Path file = Files.write(mount.resolve("storage"), new byte[BLOCK]);
@@ -108,7 +109,7 @@ class LaneMountTest {
 
     @Test
     void aStorageThatBecameReadOnlyIsAnErrorAndComesBack() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: mounting a file system needs root");
+        Facility.NAMESPACES.require();
         Path mount = Files.createDirectory(dir.resolve("mount"));
         mount("-t", "tmpfs", "qf-test", mount.toString());
         Path file = Files.write(mount.resolve("storage"), new byte[BLOCK]);
@@ -129,7 +130,7 @@ class LaneMountTest {
 
     @Test
     void aFullStorageIsAnErrorAndLosesNothing() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: mounting a file system needs root");
+        Facility.NAMESPACES.require();
         Path mount = Files.createDirectory(dir.resolve("mount"));
         mount("-t", "tmpfs", "-o", "size=" + 2 * BLOCK, "qf-test", mount.toString());
         Path file = mount.resolve("storage");
@@ -150,7 +151,7 @@ class LaneMountTest {
     /** Whoever fills it takes the room that another one frees: an agent that was restarted found no lane of its own. */
     @Test
     void aLaneNeedsNoRoomBesideItsLock() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: mounting a file system needs root");
+        Facility.NAMESPACES.require();
         Path run = Files.createDirectory(dir.resolve("run"));
         mount("-t", "tmpfs", "-o", "size=" + BLOCK, "qf-test", run.toString());
         Files.write(run.resolve("filler"), new byte[BLOCK]);
@@ -162,7 +163,7 @@ class LaneMountTest {
 
     @Test
     void servesABlockDevice() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: a loop device needs root");
+        Facility.NAMESPACES.require();
         Path file = Files.write(dir.resolve("disk"), new byte[16 * BLOCK]);
         Litter.Result loop = litter.run("losetup", "--find", "--show", file.toString());
         assumeTrue(loop.code() == 0, "skipped: no loop device to be had");

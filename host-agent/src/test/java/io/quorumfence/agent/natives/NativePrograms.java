@@ -3,7 +3,6 @@ package io.quorumfence.agent.natives;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +30,5 @@ final class NativePrograms {
         String output = new String(gcc.getInputStream().readAllBytes());
         assertThat(gcc.waitFor()).as(output).isZero();
         return program;
-    }
-
-    static boolean root() throws IOException {
-        return Files.getOwner(Path.of("/proc/self")).getName().equals("root");
     }
 }

@@ -2,10 +2,10 @@ package io.quorumfence.agent.natives;
 
 import static io.quorumfence.agent.natives.LaneClient.BLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
 import io.quorumfence.agent.natives.LaneClient.Step;
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +101,7 @@ class OldKernelTest {
 
     @Test
     void aLaneWritesOnlyThroughTheRootOfItsMount() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: mounting a file system needs root");
+        Facility.NAMESPACES.require();
         Path source = dir.resolve("source");
         Files.createDirectories(source.resolve("below"));
         Path hidden = Files.write(source.resolve("below/storage"), new byte[BLOCK]);

@@ -1,9 +1,9 @@
 package io.quorumfence.agent.natives;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.probe.clock.RawClock;
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class PowerGroupTest {
     /** Children that stay in the group need no list of the kernel's to be found. */
     @Test
     void whatAFenceAgentStartedEndsWithItWhereNobodyListsProcesses() throws Exception {
-        assumeTrue(NativePrograms.root(), "skipped: a private mount over /proc needs root");
+        Facility.NAMESPACES.require();
         Path child = dir.resolve("child");
         Path agent = agent("sleep 100 &\necho $! > " + child + ".new && mv " + child + ".new " + child + "\nwait");
         Process power = litter.start(

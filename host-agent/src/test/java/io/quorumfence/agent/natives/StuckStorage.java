@@ -1,7 +1,6 @@
 package io.quorumfence.agent.natives;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.quorumfence.testkit.Facility;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +17,7 @@ final class StuckStorage {
     private final BufferedReader words;
 
     StuckStorage(Litter litter, Path dir) throws IOException, InterruptedException {
-        assumeTrue(Files.exists(Path.of("/dev/fuse")), "skipped: a stuck storage needs /dev/fuse, which is not here");
-        assumeTrue(NativePrograms.root(), "skipped: a stuck storage needs root, for it mounts a file system");
+        Facility.FUSE.require();
         Path program = NativePrograms.compile("stuckfs.c", dir.resolve("stuckfs"));
         backing = Files.write(dir.resolve("backing"), new byte[SIZE]);
         mount = Files.createDirectory(dir.resolve("stuck"));

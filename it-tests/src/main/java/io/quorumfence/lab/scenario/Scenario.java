@@ -10,7 +10,7 @@ import java.util.Set;
  * A scenario, read and checked.
  *
  * @param name its folder's name
- * @param tier {@code ci} runs always, {@code nightly} when asked for
+ * @param tier {@code ci} runs always, {@code extended} in CI, {@code nightly} when asked for
  * @param vms where each VM is before anything happens; absent from the values when it does not run
  * @param idle VMs whose guests never run
  * @param namesOwnFiles whether its steps read files of its folder

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 /** Reads a scenario's folder. Whatever it does not understand it refuses, with file and line. */
 final class ScenarioReader {
     private static final List<String> PROFILES = List.of("fast", "normal", "patient");
-    private static final List<String> TIERS = List.of("ci", "nightly");
+    private static final List<String> TIERS = List.of("ci", "extended", "nightly");
     private static final String HERE = "{here}";
 
     private final Map<String, Integer> verbCount = new HashMap<>();

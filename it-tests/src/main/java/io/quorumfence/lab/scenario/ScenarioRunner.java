@@ -43,7 +43,7 @@ public final class ScenarioRunner {
      * Reads all scenarios first, so that a mistake in the last one is known before the first one runs.
      *
      * @param folders scenario folders, or folders of such
-     * @param tier {@code ci} leaves the nightly ones out; {@code nightly} and the empty text run all
+     * @param tier {@code ci} and {@code extended} run only that tier; {@code nightly} and the empty text run all
      * @param again whether a run that failed is played once more; one with a violated invariant never is
      * @return whether all passed, at the second try where there was one
      */
@@ -51,7 +51,8 @@ public final class ScenarioRunner {
         List<Scenario> chosen = folders.stream()
                 .flatMap(ScenarioRunner::scenarioFolders)
                 .map(folder -> ScenarioReader.read(folder, storages))
-                .filter(scenario -> !tier.equals("ci") || scenario.tier().equals("ci"))
+                .filter(scenario -> !List.of("ci", "extended").contains(tier)
+                        || scenario.tier().equals(tier))
                 .toList();
         if (chosen.isEmpty()) {
             throw new ScenarioException("no scenario.yaml in or below " + folders);

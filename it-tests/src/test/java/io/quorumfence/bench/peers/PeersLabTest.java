@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.lab.ground.Checkout;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.Nightly;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ class PeersLabTest {
     @Timeout(420)
     @CsvSource({"PACEMAKER, POWER_LOSS", "SBD, POWER_LOSS_NO_BMC", "SANLOCK_TUNED, POWER_LOSS_NO_BMC"})
     void aPeerRestartsTheVmOfADeadHost(Setup setup, Fault fault, @TempDir Path logs) {
-        assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+        Facility.LAB.require();
+        Facility.BRIDGES.require();
         List.of("libvirtd", "pacemakerd", "sbd", "sanlock")
                 .forEach(program -> assumeTrue(Files.exists(Path.of("/usr/sbin", program)), "needs " + program));
 

@@ -2,7 +2,6 @@ package io.quorumfence.coordinator.cloudstack;
 
 import static io.quorumfence.lab.cell.LiveCell.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +17,7 @@ import io.quorumfence.lab.ground.Labs;
 import io.quorumfence.lab.watch.Timeline;
 import io.quorumfence.sim.cloudstack.TestCloud;
 import io.quorumfence.sim.cloudstack.TestCloudApi;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +102,8 @@ class CloudStackLabTest {
 
     @BeforeEach
     void boot() throws IOException {
-        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: the lab needs root");
+        Facility.LAB.require();
+        Facility.BRIDGES.require();
         System.setProperty(
                 "qf.classpath", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
         LabPlan plan = new LabPlan(

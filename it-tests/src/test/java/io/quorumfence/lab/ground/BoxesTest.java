@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.config.Profile;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,8 +29,9 @@ class BoxesTest {
 
     @BeforeAll
     void boot() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
-        List.of("/dev/fuse", "/usr/sbin/libvirtd", "/usr/sbin/sshd", "/usr/bin/tini", "/usr/sbin/nft")
+        Facility.LAB.require();
+        Facility.BRIDGES.require();
+        List.of("/usr/sbin/libvirtd", "/usr/sbin/sshd", "/usr/bin/tini", "/usr/sbin/nft")
                 .forEach(file -> assumeTrue(Files.exists(Path.of(file)), "needs " + file));
         Checkout checkout = Checkout.find();
         assumeTrue(

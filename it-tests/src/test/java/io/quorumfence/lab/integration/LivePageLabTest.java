@@ -1,7 +1,6 @@
 package io.quorumfence.lab.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.config.Profile;
 import io.quorumfence.lab.cell.LiveCell;
@@ -11,6 +10,7 @@ import io.quorumfence.lab.ground.Labs;
 import io.quorumfence.lab.loop.LoopCell;
 import io.quorumfence.lab.watch.Timeline;
 import io.quorumfence.testkit.BrowserScript;
+import io.quorumfence.testkit.Facility;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -55,7 +55,8 @@ class LivePageLabTest {
 
     @Test
     void followsTheFailoverOfARealVm() throws Exception {
-        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: the lab needs root");
+        Facility.LAB.require();
+        Facility.BRIDGES.require();
         LabPlan plan = plan(Map.of(), List.of("v1")).recovering(LabPlan.RESTART);
         try (LiveCell cell = LiveCell.boot(plan, Checkout.find(), new Timeline(), line -> {})) {
             cell.awaitJoined();

@@ -1,7 +1,6 @@
 package io.quorumfence.lab.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.config.Profile;
 import io.quorumfence.lab.api.CoordinatorApi;
@@ -11,6 +10,7 @@ import io.quorumfence.lab.ground.Lab;
 import io.quorumfence.lab.ground.LabPlan;
 import io.quorumfence.lab.ground.Labs;
 import io.quorumfence.lab.watch.Timeline;
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,8 @@ class SharedStoryLabTest {
 
     @Test
     void theCoordinatorThatDiedTellsTheSameStory() throws IOException {
-        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: the lab needs root");
+        Facility.LAB.require();
+        Facility.BRIDGES.require();
         LabPlan plan = new LabPlan(
                         Labs.freshId(),
                         3,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.lab.ground.Checkout;
 import io.quorumfence.lab.ground.Command;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ class FreezeProgramTest {
 
     private static Command sandboxed(String script) {
         needs("python3", "tini", "busybox");
-        assumeTrue(Command.of("unshare", "--net", "true").run().code() == 0, "needs root");
+        Facility.NAMESPACES.require();
         return Command.of("bash", SCRIPTS.resolve("sandbox.sh"), "/usr/bin/python3", SCRIPTS.resolve(script))
                 .within(Duration.ofMinutes(20));
     }

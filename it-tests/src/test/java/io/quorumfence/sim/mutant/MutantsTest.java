@@ -3,6 +3,7 @@ package io.quorumfence.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Nightly;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -19,16 +20,25 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every guard that is taken out of the core must break a promise. An ordinary run checks that every mutant applies, and
- * plays only the first. {@code -Dqf.test.tier=nightly} plays all, and the scripts of the pairs with each of their
- * guards alone, as {@code qf sim mutants} does.
+ * Every guard that is taken out of the core must break a promise. An ordinary run checks that every mutant applies. The
+ * extended tier plays one quick mutant for each numbered rule. {@code -Dqf.test.tier=nightly} plays all, and the
+ * scripts of the pairs with each of their guards alone, as {@code qf sim mutants} does.
  */
 class MutantsTest {
     private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));
+    private static final long QUICK_SEEDS = 300;
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     static Stream<String> mutants() {
-        return Mutants.all().stream().map(Mutant::name).limit(NIGHTLY ? Long.MAX_VALUE : 1);
+        Set<String> covered = new HashSet<>();
+        return Mutants.all().stream()
+                .filter(mutant ->
+                        NIGHTLY || (isQuick(mutant) && mutant.rule().matches("\\d+") && covered.add(mutant.rule())))
+                .map(Mutant::name);
+    }
+
+    private static boolean isQuick(Mutant mutant) {
+        return !mutant.attack().isEmpty() || mutant.seeds() <= QUICK_SEEDS;
     }
 
     static Stream<String> pairs() {
@@ -37,6 +47,7 @@ class MutantsTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
+    @Extended
     void breaksAPromise(String name) {
         MutantCore.Verdict verdict = MutantCore.judge(Mutants.named(name), ROOT);
         assertThat(verdict.isKilled()).as(name + " survives " + verdict.by()).isTrue();

@@ -23,6 +23,7 @@ import io.quorumfence.sim.schedule.Schedule;
 import io.quorumfence.sim.world.ConfigChange;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimMove;
+import io.quorumfence.testkit.Extended;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.TestFactory;
  * within the published budget (I7), and nobody else may lose his. Left out is what decisions 0110 and 0198 leave to a
  * person: of three hosts one is in shadow mode, or is dead and had no VM.
  */
+@Extended
 class DeathBesideChangeTest {
     private static final long BUDGET_MS = 15_000;
     private static final long GAP_MS = 2_000;

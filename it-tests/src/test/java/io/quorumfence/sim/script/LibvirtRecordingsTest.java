@@ -7,6 +7,7 @@ import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
 import io.quorumfence.sim.world.SimMove;
 import io.quorumfence.sim.world.SimOwners;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,7 +95,7 @@ class LibvirtRecordingsTest {
     @Test
     @Nightly
     void theInstalledLibvirtDoesWhatWasRecorded(@TempDir Path dir) throws Exception {
-        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+        Facility.NAMESPACES.require();
         Process recorder = new ProcessBuilder(
                         "timeout",
                         "10m",

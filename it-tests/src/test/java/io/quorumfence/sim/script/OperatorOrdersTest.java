@@ -2,6 +2,7 @@ package io.quorumfence.sim.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorumfence.testkit.Extended;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * all is healed it starts (I7). An ordinary run takes a fixed share of the orders of three; with
  * {@code -Dqf.test.tier=nightly} all of them are played in every way.
  */
+@Extended
 class OperatorOrdersTest {
     private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));
     private static final int LONGEST = 3;

@@ -7,6 +7,7 @@ import io.quorumfence.coordinator.view.Notice;
 import io.quorumfence.coordinator.view.Notice.Phase;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.message.AlertCode;
+import io.quorumfence.testkit.Extended;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Random deaths, restarts, partitions and outages among five coordinators. */
+@Extended
 class NotifierSeedsTest {
     private static final String PAGER = NotifierWorld.PAGER;
     private static final boolean NIGHTLY = "nightly".equals(System.getProperty("qf.test.tier"));

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,11 +23,7 @@ public final class PidBox implements AutoCloseable {
 
     /** Whether this machine lets the test make one. */
     public static boolean isPossible() {
-        try (PidBox box = start("sleep 60")) {
-            return box.init > 0;
-        } catch (IOException e) {
-            return false;
-        }
+        return Facility.NAMESPACES.works();
     }
 
     /** Starts a box whose first process is the script, on a private /run. */

@@ -1,7 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.probe.clock.RawClock;
@@ -22,6 +21,7 @@ import io.quorumfence.model.WatchdogKind;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.SetExpiry;
 import io.quorumfence.model.observation.LocalObservation.StandInSpoke;
+import io.quorumfence.testkit.Facility;
 import io.quorumfence.wire.DatagramCodec;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
@@ -86,7 +86,7 @@ class StandInPortTest {
     private SetExpiry first;
 
     private void stallOn(String literal) throws IOException {
-        assumeTrue(System.getProperty("user.name").equals("root"), "skipped: a raw socket needs root");
+        Facility.RAW_SOCKET.require();
         InetAddress address = InetAddress.getByName(literal);
         socket = new DatagramSocket(0, address);
         socket.setSoTimeout(30_000);

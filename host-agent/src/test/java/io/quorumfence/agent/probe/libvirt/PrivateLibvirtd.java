@@ -1,6 +1,7 @@
 package io.quorumfence.agent.probe.libvirt;
 
 import io.quorumfence.agent.effect.local.Await;
+import io.quorumfence.testkit.Facility;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -20,19 +21,7 @@ public final class PrivateLibvirtd implements AutoCloseable {
     }
 
     public static boolean isPossible() {
-        try {
-            return Files.isExecutable(DAEMON)
-                    && new ProcessBuilder("unshare", "-m", "-n", "mount", "-t", "tmpfs", "none", "/run")
-                                    .redirectErrorStream(true)
-                                    .start()
-                                    .waitFor()
-                            == 0;
-        } catch (IOException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return Files.isExecutable(DAEMON) && Facility.NAMESPACES.works();
     }
 
     public static PrivateLibvirtd start(Path directory) throws IOException {
