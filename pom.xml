@@ -357,9 +357,8 @@
                 <workingDirectory>${project.basedir}</workingDirectory>
                 <arguments>
                   <argument>-c</argument>
-                  <argument>if [ -f src/main/native/Makefile ]; then mkdir -p "$1" &amp;&amp; exec make -s -C src/main/native OUT="$1"; fi</argument>
-                  <argument>natives</argument>
-                  <argument>${project.build.directory}/native</argument>
+                  <!-- A relative path, because make cannot take one with spaces. -->
+                  <argument>if [ -f src/main/native/Makefile ]; then exec make -s -C src/main/native OUT=../../../target/native; fi</argument>
                 </arguments>
               </configuration>
             </execution>

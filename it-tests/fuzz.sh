@@ -25,7 +25,7 @@ options_for() {
     -artifact_prefix="$out/$1-" "$out/$1-corpus")
 }
 
-build_c() { make -s -C "$c_sources" OUT="$out" "$@"; }
+build_c() { make -s -C "$c_sources" OUT="$(realpath -m --relative-to="$c_sources" "$out")" "$@"; }
 
 build_java() {
   mkdir -p "$out/classes" "$out/java-corpus"

@@ -4,7 +4,8 @@
 die() { echo "$(basename "$0"): $*" >&2; exit 1; }
 
 [ -e /run/qf-lab/storage-up ] || die "runs only inside a lab host: it replaces configuration and arms a watchdog"
-DEVICES=${QF_DEVICES:?}
+DEVICES=/run/qf-devices.so # LD_PRELOAD cannot take a path with spaces
+[ -L "$DEVICES" ] || ln -sf "${QF_DEVICES:?}" "$DEVICES"
 
 with_devices() { LD_PRELOAD=$DEVICES "$@"; }
 

@@ -36,7 +36,7 @@ class FenceHelperKeepTest {
         Path qemu = programs.resolve("qemu-system-test");
         String script = qemu + " -uuid " + vm + " >&2 & " + qemu + " -uuid " + kept + " >&2 & "
                 + "until [ $(cat /proc/*/comm | grep -c ^qemu-system-tes) = 2 ]; do :; done; "
-                + "echo '" + FenceHost.line(7, "all keep=" + kept) + "' | " + String.join(" ", host.command())
+                + "echo '" + FenceHost.line(7, "all keep=" + kept) + "' | " + host.shellCommand()
                 + "; for p in $(grep -l ^qemu-system-tes /proc/[0-9]*/comm); do "
                 + "tr '\\0' ' ' < ${p%comm}cmdline; done > "
                 + alive;

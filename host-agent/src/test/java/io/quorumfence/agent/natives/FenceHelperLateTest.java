@@ -219,7 +219,7 @@ class FenceHelperLateTest {
     /** What differs there: src/main/native/test/fakegetfd.c. */
     private Answer onAnotherKernel(String how, String vms) throws Exception {
         Path kernel = NativePrograms.compile("fakegetfd.c", programs.resolve("fakegetfd.so"), "-shared", "-fPIC");
-        String helper = String.join(" ", host.command(FUSE_COUNTS));
+        String helper = host.shellCommand(FUSE_COUNTS);
         return FenceHost.answer(litter.start(
                 "bash",
                 "-c",
@@ -236,7 +236,7 @@ class FenceHelperLateTest {
                 "--mount-proc",
                 "bash",
                 "-c",
-                "echo '" + FenceHost.line(7, vms) + "' | " + String.join(" ", host.command())));
+                "echo '" + FenceHost.line(7, vms) + "' | " + host.shellCommand()));
     }
 
     private List<Path> notes() {

@@ -86,7 +86,7 @@ class FenceHelperTest {
         Path qemu = programs.resolve("qemu-system-test");
         return qemu + " -uuid " + vm + " >&2 & " + qemu + " -uuid " + other + " >&2 & "
                 + "until [ $(cat /proc/*/comm | grep -c ^qemu-system-tes) = 2 ]; do :; done; "
-                + "echo '" + FenceHost.line(7, "all") + "' | " + String.join(" ", host.command());
+                + "echo '" + FenceHost.line(7, "all") + "' | " + host.shellCommand();
     }
 
     @Test

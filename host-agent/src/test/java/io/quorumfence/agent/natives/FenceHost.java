@@ -177,6 +177,10 @@ final class FenceHost {
         return Litter.end(process);
     }
 
+    String shellCommand(String... options) {
+        return "'" + String.join("' '", command(options)) + "'";
+    }
+
     List<String> command(String... options) {
         List<String> command = new ArrayList<>(
                 List.of(NativePrograms.path("qf-fence-helper"), "--run", run.toString(), "--virsh", virsh));

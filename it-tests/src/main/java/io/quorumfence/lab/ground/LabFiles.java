@@ -62,8 +62,8 @@ final class LabFiles {
                     dir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             Files.writeString(
                     dir.resolve("lab.env"),
-                    "ID=" + plan.id() + "\nCGROUP=" + cgroup + "\nNATIVE=" + checkout.labPrograms() + "\nSCRIPTS="
-                            + checkout.scripts() + "\nBOOT_SECONDS="
+                    "ID=" + plan.id() + "\nCGROUP=" + cgroup + "\nNATIVE='" + checkout.labPrograms() + "'\nSCRIPTS='"
+                            + checkout.scripts() + "'\nBOOT_SECONDS="
                             + plan.bootDelay().toMillis() / 1000.0 + "\n");
         } catch (IOException e) {
             throw new LabException("cannot make the lab's directory " + dir + ": " + e.getMessage(), e);
@@ -169,7 +169,7 @@ final class LabFiles {
                 PidFile /run/sshd.pid
                 """);
         Path helper = checkout.firstBuildOf(plan).hostPrograms().resolve("qf-fence-helper");
-        CellKeys.secret(etc.resolve("authorized_keys"), "command=\"" + helper + "\",restrict " + siblingsKey + "\n");
+        CellKeys.secret(etc.resolve("authorized_keys"), "command=\"'" + helper + "'\",restrict " + siblingsKey + "\n");
     }
 
     private void agent(String host, CellKeys keys, AgentFiles product) throws IOException {

@@ -55,8 +55,8 @@ final class SshVerbs {
         return (stage, step) -> {
             Box box = stage.cell().lab().box(host);
             // The helper itself is the last word, also behind what an earlier step put there.
-            String edit = "s|^command=\"\\([^\"]* \\)\\?\\([^\" ]*\\)\"|command=\"" + box.scriptNamed("fence-helper.sh")
-                    + " " + is + " \\2\"|";
+            String edit = "s|^command=\"[^\"]*\\('[^']*'\\)\"|command=\"'" + box.scriptNamed("fence-helper.sh") + "' "
+                    + is + " \\1\"|";
             box.inside("sed", "-i", edit, "/etc/ssh/authorized_keys")
                     .check("cannot change the forced command on " + host);
             return System.nanoTime();

@@ -122,9 +122,9 @@ class VmStopperTest {
 
     /** The real helper, in the box by way of a script. */
     private VmStopper inBox(PidBox box, Incarnation life) throws IOException {
-        String inside =
-                String.join(" ", box.command(Natives.program("qf-fence-helper").toString()));
-        Path helper = script("exec " + inside + " \"$@\" --virsh /bin/false");
+        String inside = String.join(
+                "' '", box.command(Natives.program("qf-fence-helper").toString()));
+        Path helper = script("exec '" + inside + "' \"$@\" --virsh /bin/false");
         VmStopperSpec spec = new VmStopperSpec(helper, run, "", List.of());
         return new VmStopper(spec, () -> Optional.of(life), CLOCK, seen::add);
     }

@@ -363,7 +363,7 @@ class SshFencerTest {
     }
 
     private void forceRealHelper(Sshd sshd) throws IOException {
-        sshd.force(Natives.program("qf-fence-helper") + " --run " + dir + " --virsh /bin/false");
+        sshd.force("'" + Natives.program("qf-fence-helper") + "' --run " + dir + " --virsh /bin/false");
     }
 
     private String publicKey(String name) throws IOException {

@@ -263,7 +263,7 @@ class SshVerdictTest {
     }
 
     private static String helper(String virsh) {
-        return Natives.program("qf-fence-helper") + " --run " + dir + " --virsh " + virsh;
+        return "'" + Natives.program("qf-fence-helper") + "' --run " + dir + " --virsh " + virsh;
     }
 
     private void forceHelper(String virsh) throws IOException {
