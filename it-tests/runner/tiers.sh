@@ -32,11 +32,11 @@ run_test() {
   "test_$tier"
 }
 
-# Tests compare the messages of system programs, talk to servers on loopback, and must not find the user's own cell.
+# Tests run programs of /usr/sbin, talk to servers on loopback, and must not find the user's own cell.
 pin_environment() {
-  export LC_ALL=C.UTF-8 PATH=$PATH:/usr/sbin:/sbin
+  export PATH=$PATH:/usr/sbin:/sbin
   export no_proxy=localhost,127.0.0.1,::1,10.77.0.0/16${no_proxy:+,$no_proxy}
-  unset LANGUAGE LIBVIRT_DEFAULT_URI VIRSH_DEFAULT_CONNECT_URI QF_{COORDINATOR,TOKEN,TOKEN_FILE,CA,CERTIFICATE,KEY,ETC}
+  unset LIBVIRT_DEFAULT_URI VIRSH_DEFAULT_CONNECT_URI QF_{COORDINATOR,TOKEN,TOKEN_FILE,CA,CERTIFICATE,KEY,ETC}
 }
 
 # Prints the memory of this machine or container, in MiB.

@@ -7,7 +7,7 @@ debian_kernel() { # KIND (a folder of the cache) META-PACKAGE PATH...
     local cache=$CACHE/$1 meta=$2 package kernel
     shift 2
     mkdir -p "$cache"
-    package=$(apt-cache depends "$meta" 2>/dev/null | awk '/Depends: linux-image-/{print $2; exit}')
+    package=$(LC_ALL=C apt-cache depends "$meta" 2>/dev/null | awk '/Depends: linux-image-/{print $2; exit}')
     # Without package lists, any kernel that an earlier run fetched serves as well.
     kernel=$cache/${package:-none}
     if [ -z "$package" ]; then
