@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReleasedHistoryTest {
     @ParameterizedTest
-    @ValueSource(strings = {"6c12e481", "9a985148"})
+    @ValueSource(strings = {"6c12e481", "9a985148", "fe2305f0"})
     void aLaterReleasesDatabaseKeepsTheStoryOfItsFailover(String release, @TempDir Path directory) throws IOException {
         Released.unpack(release + ".zip", directory);
 

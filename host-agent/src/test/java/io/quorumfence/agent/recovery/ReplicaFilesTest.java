@@ -17,6 +17,7 @@ import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.model.recovery.VmProfile;
+import io.quorumfence.testkit.Released;
 import io.quorumfence.wire.api.Messages;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,6 +147,17 @@ class ReplicaFilesTest {
 
     private long reached() throws IOException {
         return loaded(directory).call(core -> core.catalog().entries().reached(H2));
+    }
+
+    @Test
+    void opensACatalogThatCommitFe2305f0Wrote(@TempDir Path released) throws IOException {
+        Released.unpack("fe2305f0.zip", released);
+        Catalog.Changes all = loaded(released.resolve("vm-catalog"))
+                .since(RecoveryCalls.Cursor.START)
+                .changes();
+        assertThat(all.vms()).singleElement().matches(vm -> vm.at().host().equals(H2) && vm.machine() != null);
+        assertThat(all.policies()).extracting(row -> row.policy().hosts()).containsExactly(List.of(H1, H2));
+        assertThat(all.origins()).singleElement().matches(origin -> origin.to().equals(H2));
     }
 
     @Test

@@ -20,7 +20,11 @@ class ReleasedRunStateTest {
     private static final UUID BOOT = UUID.fromString("865d7d20-7b37-4e54-b97a-7f4115be0546");
 
     @ParameterizedTest
-    @CsvSource({"6c12e481, 268e1a80-cee0-47ab-986f-62b262722af5", "9a985148, fbefcd10-662a-426e-b8de-2a3310e80ea1"})
+    @CsvSource({
+        "6c12e481, 268e1a80-cee0-47ab-986f-62b262722af5",
+        "9a985148, fbefcd10-662a-426e-b8de-2a3310e80ea1",
+        "fe2305f0, 17a7bbf2-e4c9-4f6a-a285-ed42fc88627b"
+    })
     void aLaterReleasesStateKeepsIncarnationPromisesAndRecord(
             String release, UUID boot, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
         Released.unpack(release + ".zip", directory);
