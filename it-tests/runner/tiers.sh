@@ -100,8 +100,8 @@ test_ci() {
       phase "failover in the lab" run_scenarios ci "$root/it-tests/scenarios" || true
     else
       echo "fallback: the failover runs on loopback, without real VMs ($QF_NO_LAB)" >>"$log"
-      phase "failover on loopback" run_classes nightly -Dtest=LoopbackDemoTest -Dsurefire.failIfNoSpecifiedTests=false ||
-        true
+      phase "failover on loopback" \
+        run_classes nightly -Dtest=LoopbackDemoTest -Dsurefire.failIfNoSpecifiedTests=false || true
     fi
   fi
   finish
@@ -143,8 +143,8 @@ test_nightly() {
       run_part "scenario $(basename "$scenario")" run_scenarios nightly "${scenario%/}"
     done
   fi
-  summarise "${phases[@]}" "parts: $now passed now, $earlier earlier on this tree, ${#failed[@]} failed" "${failed[@]}" \
-    "to run every part again, delete target/qf-passed"
+  summarise "${phases[@]}" "parts: $now passed now, $earlier earlier on this tree, ${#failed[@]} failed" \
+    "${failed[@]}" "to run every part again, delete target/qf-passed"
   [ "${#failed[@]}" = 0 ]
 }
 

@@ -11,7 +11,7 @@ assert os.environ.get("QF_FREEZE_SANDBOX"), "run this through sandbox.sh"
 HERE = Path(__file__).resolve().parent
 CHECKOUT = HERE.parents[3]
 LAB = CHECKOUT / "it-tests/src/main/lab"
-PROGRAM = CHECKOUT / "host-agent/target/native/qf-freeze"
+PROGRAM = Path("/run/qf-freeze")  # a link in the sandbox, so that commands need not quote the checkout's path
 SERVER, SERVER6, CLIENT, CLIENT6 = "10.77.9.1", "fd77::1", "10.77.9.2", "fd77::2"
 PEER_PORT = 7000
 UUID = "00000000-0000-4000-8000-000000000001"
@@ -30,8 +30,17 @@ def until(what, condition, seconds=60):
     return round(time.monotonic() - began, 1)
 
 
+def has_ipv6():
+    try:
+        socket.socket(socket.AF_INET6).close()
+        return True
+    except OSError:
+        return False
+
+
 def addresses(ip, device, v4, v6):
-    return f"{ip} link set {device} up; {ip} addr add {v4}/24 dev {device}; {ip} addr add {v6}/64 dev {device} nodad"
+    script = f"{ip} link set {device} up; {ip} addr add {v4}/24 dev {device}"
+    return f"{script}; {ip} addr add {v6}/64 dev {device} nodad" if has_ipv6() else script
 
 
 class Host:
@@ -51,6 +60,8 @@ class Container(Host):
     program, scope, tools = PROGRAM, "container", ""
 
     def __init__(self):
+        if not PROGRAM.exists():
+            PROGRAM.symlink_to(CHECKOUT / "host-agent/target/native/qf-freeze")
         sh("ip netns add host; ip link add port type veth peer name eth0 netns host; ip -n host link set lo up")
         sh(addresses("ip", "port", SERVER, SERVER6))
         sh(addresses("ip -n host", "eth0", CLIENT, CLIENT6))

@@ -9,7 +9,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from hosts import CLIENT, PEER_PORT, PROGRAM, SERVER, SERVER6, UUID, Container, sh, until
+from hosts import CLIENT, PEER_PORT, PROGRAM, SERVER, SERVER6, UUID, Container, has_ipv6, sh, until
 
 HOST = Container()
 MARKER = Path("/run/trial/frozen")
@@ -48,7 +48,9 @@ class Filter(Case):
 
     def test_passes_only_peers_loopback_and_routing(self):
         self.assertEqual(HOST.qf_freeze("freeze"), "ok")
-        for server in (SERVER, SERVER6):
+        if not has_ipv6():
+            print("fallback: the freeze filter is tested with IPv4 alone (this kernel has no IPv6)")
+        for server in (SERVER, SERVER6) if has_ipv6() else (SERVER,):
             HOST.check(f"ip neigh flush all; busybox ping -c 1 {server}")
             self.assertTrue(self.passes(server, PEER_PORT, PEER_PORT, size=9000))
             self.assertTrue(self.passes(server, 0, 3784))

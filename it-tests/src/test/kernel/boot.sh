@@ -92,7 +92,7 @@ for engine in ${ENGINES:-uml kvm tcg}; do
         passes 0 "$here/$1" "${@:2}"
         exit
     fi
-    why=$(grep -a -m 1 -E 'failed|panic' "$scratch/probe" || sed '/warning: /d' "$scratch/probe" | tail -n 1)
+    why=$(grep -a -m 1 -E 'errno|panic' "$scratch/probe" || sed '/warning: /d' "$scratch/probe" | tail -n 1)
     obstacles+="${obstacles:+; }$engine: ${why:-no answer}"
     obstacles=${obstacles//$'\r'/}
 done

@@ -53,6 +53,8 @@ class Server:
             rpcbind
             rpc.mountd 2>/dev/null
             nfsdcld -p /run/pipefs
+            # nfsd waits only a second for that daemon. Without its list of clients, a restart has no grace period.
+            until ls -l /proc/$(pidof nfsdcld)/fd | grep -q inotify; do sleep 0.05; done
             {self.nfsd}
             echo Y >/proc/fs/lockd/nlm_end_grace""")
 

@@ -101,7 +101,9 @@ class OperationFilesLawTest {
     @Test
     void systemdTakesTheUnits() throws IOException {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")), "skipped: no systemd-analyze here");
-        Path programs = SourceTree.root().resolve("host-agent/target/native");
+        // A unit would need quotes around a path with spaces.
+        Path checkout = Files.createSymbolicLink(directory.resolve("checkout"), SourceTree.root());
+        Path programs = checkout.resolve("host-agent/target/native");
         List<Path> units = new ArrayList<>();
         for (String name :
                 List.of("agent", "classes", "coordinator", "down", "drain", "joined", "keeper", "stand-in")) {
@@ -109,10 +111,10 @@ class OperationFilesLawTest {
             String text = unit(name)
                     .replaceAll(
                             "/usr/libexec/quorumfence/(qf-down|qf-drain|qf-joined)",
-                            SourceTree.root().resolve("packaging/bin") + "/$1")
+                            checkout.resolve("packaging/bin") + "/$1")
                     .replaceAll(
                             "/usr/libexec/quorumfence/qf-(coordinator-)?java",
-                            SourceTree.root().resolve("packaging/bin/qf-java").toString())
+                            checkout.resolve("packaging/bin/qf-java").toString())
                     .replace("/usr/libexec/quorumfence", programs.toString());
             units.add(Files.writeString(directory.resolve("quorumfence-" + name + ".service"), text));
         }

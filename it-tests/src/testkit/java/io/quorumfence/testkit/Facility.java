@@ -16,6 +16,7 @@ public enum Facility {
     FUSE,
     OVERLAY,
     RAW_SOCKET,
+    CGROUP,
     BRIDGES,
     LAB;
 

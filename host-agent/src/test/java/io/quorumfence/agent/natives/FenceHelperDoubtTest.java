@@ -3,6 +3,7 @@ package io.quorumfence.agent.natives;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.natives.FenceHost.Answer;
+import io.quorumfence.testkit.Extended;
 import io.quorumfence.testkit.Facility;
 import io.quorumfence.testkit.RetriedTest;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Zombies, processes that cannot die, things that hang, things that cannot be seen. */
 @Timeout(60)
+@Extended
 class FenceHelperDoubtTest {
 
     private static final long BOUND_MS = 4_000;

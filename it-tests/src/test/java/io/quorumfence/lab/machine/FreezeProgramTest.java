@@ -21,6 +21,7 @@ class FreezeProgramTest {
     @Test
     void filtersStopsAndRefuses() {
         Command.Output run = sandboxed("test_freeze.py").run();
+        System.out.print(run.out());
 
         assertThat(run.code()).as(run.err()).isZero();
     }
@@ -52,7 +53,8 @@ class FreezeProgramTest {
 
     private static Command sandboxed(String script) {
         needs("python3", "tini", "busybox");
-        Facility.NAMESPACES.require();
+        Facility.BRIDGES.require();
+        Facility.CGROUP.require();
         return Command.of("bash", SCRIPTS.resolve("sandbox.sh"), "/usr/bin/python3", SCRIPTS.resolve(script))
                 .within(Duration.ofMinutes(20));
     }
