@@ -150,12 +150,13 @@ final class GuestShutdownCheck {
         if (forcedS == NEVER || waitS <= leftS) {
             return Optional.empty();
         }
+        // The script counts rounds, which take longer than a second with many guests. So the advice leaves room.
         return Optional.of(Finding.warn(
                 CHECK,
                 waits + ", after up to " + drainS + " s of migrations, but systemd forces the shutdown after " + forcedS
                         + " s",
                 leftS >= REST_S
-                        ? set("SHUTDOWN_TIMEOUT=" + leftS)
+                        ? set("SHUTDOWN_TIMEOUT=" + leftS / 2)
                         : "lower QF_DRAIN_WAIT of quorumfence-drain.service, or raise JobTimeoutSec of reboot.target"
                                 + " and poweroff.target"));
     }
