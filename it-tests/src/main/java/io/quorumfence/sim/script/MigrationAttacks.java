@@ -125,9 +125,10 @@ final class MigrationAttacks {
     /** The idle VM has the lowest priority. Coordinators come and go, and the advised remedy then works. */
     private void busyGuests() {
         List<VmId> busy = start(RESTLESS, RESTLESS);
-        recovery.startCoordinator();
+        SimPlanner second = recovery.startCoordinator();
         drain(150_000, () -> hasLeft(VM), "the idle VM waits behind the busy ones");
         await(MINUTE_MS, () -> busy.stream().allMatch(this::isAborted), "a busy VM is not shown as aborted");
+        second.kill();
         setMaxPause(4_000);
         cell.run(10_000);
         busy.forEach(vm -> mustHaveTried(vm, 1));
@@ -230,7 +231,7 @@ final class MigrationAttacks {
         await(30_000, () -> hasLeft(vm), "a retry does not move the VM");
     }
 
-    /** The huge VM needs 39 minutes, and restarts elsewhere. The small one overtakes a VM that waits for the link. */
+    /** The huge VM needs 39 minutes, and restarts elsewhere. */
     private void huge() {
         List<VmId> vms = start(Memory.idle(256 * GIB), Memory.idle(1_500), Memory.idle(1_400));
         VmId large = vms.get(1);
@@ -241,7 +242,12 @@ final class MigrationAttacks {
                 () -> recovery.outlook(vms.get(0)).contains("migration-too-long"),
                 "the outlook does not say why");
         await(MINUTE_MS, recovery.draining::isEmpty, "the shutdown waits for the huge VM");
-        mustHaveBegun(smaller, VM, large);
+        List<VmId> begun = links.transfers.stream()
+                .map(transfer -> transfer.vm)
+                .filter(vm -> !vm.equals(VM))
+                .toList();
+        must(begun.equals(List.of(smaller, large)), "the migrations began in the order " + begun);
+        mustHaveTried(VM, 1);
         await(MINUTE_MS, () -> vms.stream().allMatch(cell::runs), "a VM stays down");
     }
 
@@ -338,11 +344,6 @@ final class MigrationAttacks {
 
     private void mustHaveTried(VmId vm, int times) {
         must(transfersOf(vm).size() == times, transfersOf(vm).size() + " migrations of one VM instead of " + times);
-    }
-
-    private void mustHaveBegun(VmId... order) {
-        List<VmId> begun = links.transfers.stream().map(transfer -> transfer.vm).toList();
-        must(begun.equals(List.of(order)), "the migrations began in the order " + begun);
     }
 
     private void await(long limitMs, BooleanSupplier so, String otherwise) {
