@@ -112,13 +112,7 @@ public final class CellConditions {
         CellStatus status = new CellStatus(
                 view.state().cell().value(),
                 Health.valueOf(health.level().name()),
-                Stream.of(
-                                damage.stream().limit(1).map(Alert::text),
-                                view.hold().text().stream(),
-                                Headlines.summary(incidents, List.copyOf(hosts.values()), VmCounts.of(all)).stream(),
-                                Headlines.ofMigrations(all).stream())
-                        .flatMap(lines -> lines)
-                        .toList(),
+                summary(view, damage, incidents, List.copyOf(hosts.values()), all),
                 incidents,
                 VmCounts.of(all),
                 all.stream()
@@ -136,6 +130,21 @@ public final class CellConditions {
                 mode(recovery),
                 recovery.map(PlannedVms::migrations).orElse(List.of()));
         return new CellPicture(view, status, health.problems(), hosts, vms, names);
+    }
+
+    private static List<String> summary(
+            CellView view,
+            List<Alert> damage,
+            List<Incident> incidents,
+            List<HostCondition> hosts,
+            List<VmCondition> vms) {
+        return Stream.of(
+                        damage.stream().limit(1).map(Alert::text),
+                        view.hold().text().stream(),
+                        Headlines.summary(incidents, hosts, VmCounts.of(vms)).stream(),
+                        Headlines.ofMigrations(vms).stream())
+                .flatMap(lines -> lines)
+                .toList();
     }
 
     private static boolean isDrained(HostId host, Optional<Planner> recovery) {

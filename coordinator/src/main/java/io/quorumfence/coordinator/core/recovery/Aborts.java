@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the aborted migrations that keep a VM where it is until an operator clears them. The guest was too busy, or an
- * operator objected, so a migration to another host would end the same way. The catalog holds them for all coordinators.
+ * operator objected, so a migration to another host would end the same way.
  */
 final class Aborts {
     private Aborts() {}
