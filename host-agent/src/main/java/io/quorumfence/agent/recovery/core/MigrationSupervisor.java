@@ -132,11 +132,8 @@ final class MigrationSupervisor {
 
     private Optional<String> reasonToAbort(long nowMs) {
         if (progress == null) {
-            return nowMs - answeredMs >= SILENT_MS
-                    ? Optional.of(silence())
-                    : Optional.of(order.destination() + " was not ready for the VM after "
-                                    + Phrases.roughly(PREPARE_MS))
-                            .filter(why -> nowMs - knownMs >= PREPARE_MS);
+            String unready = order.destination() + " was not ready for the VM after " + Phrases.roughly(PREPARE_MS);
+            return silence(nowMs).or(() -> Optional.of(unready).filter(why -> nowMs - knownMs >= PREPARE_MS));
         }
         long stalledMs = nowMs - progress.progressMs();
         long throttledMs = throttledSinceMs == NEVER ? 0 : nowMs - throttledSinceMs;
@@ -145,7 +142,7 @@ final class MigrationSupervisor {
                     + progress.job().throttlePercent() + " %" + rates(progress));
         }
         if (answeredMs != nowMs) {
-            return Optional.of(silence()).filter(why -> nowMs - answeredMs >= SILENT_MS);
+            return silence(nowMs);
         }
         long stallMs = order.limitsOrDefault().stallMs();
         long blockedMs = nowMs - progress.flowedMs();
@@ -161,8 +158,9 @@ final class MigrationSupervisor {
                 : Optional.empty();
     }
 
-    private static String silence() {
-        return "libvirt did not report its progress for " + Phrases.roughly(SILENT_MS);
+    private Optional<String> silence(long nowMs) {
+        return Optional.of("libvirt did not report its progress for " + Phrases.roughly(SILENT_MS))
+                .filter(why -> nowMs - answeredMs >= SILENT_MS);
     }
 
     private static String rates(MigrationProgress progress) {
