@@ -67,7 +67,8 @@ final class KillTimeCheck {
                         + " may take " + Phrases.seconds(killMs) + ", too long for deadlines.act: "
                         + DurationText.of(act) + "; a self-fence would end in a reset of this host",
                 "set agent: {deadlines: {act: " + DurationText.of(advised)
-                        + "}} in the cell file and run qf cell apply (an armed host must be drained for it); a failover by time then takes "
+                        + "}} in the cell file and run qf cell apply (an armed host must be drained for it);"
+                        + " a failover by time then takes "
                         + DurationText.of(advised.minus(act)) + " longer"));
     }
 

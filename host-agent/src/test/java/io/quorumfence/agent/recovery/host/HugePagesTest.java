@@ -30,7 +30,8 @@ class HugePagesTest {
     private static String amounts(String pages, String more) throws IOException {
         String xml = """
                 <domain type='test'><name>huge</name><memory unit='GiB'>7</memory><vcpu>3</vcpu>
-                <os><type>hvm</type></os><memoryBacking><hugepages>%s</hugepages></memoryBacking>%s</domain>""".formatted(pages, more);
+                <os><type>hvm</type></os>
+                <memoryBacking><hugepages>%s</hugepages></memoryBacking>%s</domain>""".formatted(pages, more);
         String printed = Libvirt.once(
                 "test:///default",
                 client -> Libvirt.using(client.domainDefineXML(xml), Domain::free, domain -> {
