@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * One migration by the agent, with the TLS keys of a new cell, that sends more memory than GnuTLS encrypts with one key.
+ * One migration by the agent, with the TLS keys of a new cell, that sends more memory than GnuTLS encrypts per key.
  * {@code -Dqf.migration.gib} sets the amount. The result goes to it-tests/target/long-migration-SUITE.json.
  */
 @Nightly

@@ -1,8 +1,8 @@
 package io.quorumfence.agent.recovery;
 
 import io.quorumfence.agent.recovery.core.MigrationStep;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.agent.recovery.host.MigrationAccess;
-import io.quorumfence.agent.recovery.host.MigrationJob;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import java.io.IOException;

@@ -71,7 +71,7 @@ final class VmMigrator {
             throw new IOException(
                     notes.isAborted(order.vm())
                             ? UNSUPERVISED
-                            : "it failed or was aborted, and the agent missed libvirt's reason because it had restarted;"
+                            : "it failed or was aborted, and the agent missed libvirt's reason because it restarted;"
                                     + " see the VM's log in /var/log/libvirt/qemu");
         }
     }

@@ -2,7 +2,7 @@ package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.recovery.core.MigrationStep;
 import io.quorumfence.agent.recovery.core.VmMover;
-import io.quorumfence.agent.recovery.host.MigrationJob;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.VmFailure;

@@ -1,13 +1,13 @@
 package io.quorumfence.agent.recovery.core;
 
-import io.quorumfence.agent.recovery.host.MigrationJob;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import java.util.Optional;
 
 /**
  * Derives the rate and the progress of one migration from its statistics.
  *
- * <p>The remaining memory is no measure of progress, because it falls to almost nothing in every pass. A migration makes
- * progress while it sends a pass that is smaller than all earlier ones.
+ * <p>The remaining memory is no measure of progress, because it falls to almost nothing in every pass. A migration
+ * makes progress while it sends a pass that is smaller than all earlier ones.
  */
 final class MigrationProgress {
     private static final double SMALLER = 0.95;

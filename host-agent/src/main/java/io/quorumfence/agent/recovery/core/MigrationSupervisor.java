@@ -1,7 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
-import io.quorumfence.agent.recovery.host.MigrationJob;
-import io.quorumfence.agent.recovery.host.MigrationJob.State;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob.State;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;

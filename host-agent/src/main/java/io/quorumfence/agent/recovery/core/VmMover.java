@@ -1,7 +1,7 @@
 package io.quorumfence.agent.recovery.core;
 
 import io.quorumfence.agent.recovery.host.Definition;
-import io.quorumfence.agent.recovery.host.MigrationJob;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
@@ -47,8 +47,8 @@ public final class VmMover {
     }
 
     /**
-     * After an accepted order the adapter calls {@link #send} with a fresh description, {@link #supervise} while libvirt
-     * migrates, and at last {@link #ended} or {@link #aborted}.
+     * After an accepted order the adapter calls {@link #send} with a fresh description, {@link #supervise} while
+     * libvirt migrates, and at last {@link #ended} or {@link #aborted}.
      */
     public Receipt order(Migrate order) {
         if (here(order).isEmpty()) {

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.host.DomainHandle;
 import io.quorumfence.agent.host.DomainStatus;
 import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

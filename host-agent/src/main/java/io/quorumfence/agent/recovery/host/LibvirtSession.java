@@ -142,7 +142,7 @@ final class LibvirtSession implements Hypervisor.Session {
         long options = (order.unsafe() ? UNSAFE : 0) | (route.encryptsMemory() ? TLS | PARALLEL : 0);
         with(order.vm(), domain -> {
             try {
-                if (order.limitsOrDefault().maxPauseMs() < MigrationJob.DEFAULT_PAUSE_MS) {
+                if (order.limitsOrDefault().maxPauseMs() < Hypervisor.MigrationJob.DEFAULT_PAUSE_MS) {
                     domain.migrateSetMaxDowntime(order.limitsOrDefault().maxPauseMs());
                 }
                 migrate(order.vm(), domain, route.uri(order.destination(), address), address, options);

@@ -4,8 +4,8 @@ import static io.quorumfence.agent.recovery.core.CoreHost.H2;
 import static io.quorumfence.agent.recovery.core.CoreHost.VM;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorumfence.agent.recovery.host.MigrationJob;
-import io.quorumfence.agent.recovery.host.MigrationJob.State;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob;
+import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob.State;
 import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.RecoveryCalls.Transport;
