@@ -18,7 +18,7 @@ public record VmFailure(HostId host, Kind kind, int count, String reason) {
     }
 
     /**
-     * Who aborted a migration. An abort says nothing against the destination.
+     * Who aborted a migration. Only the reasons {@link #unreached} and {@link #unready} blame the destination.
      *
      * <p>Release 0.4 cannot read a new {@link Kind}, and drops a new field when it relays an entry. So an abort is a
      * failure of kind {@link Kind#MIGRATION} whose reason begins with fixed words, which must never change. It counts
@@ -36,6 +36,16 @@ public record VmFailure(HostId host, Kind kind, int count, String reason) {
 
         Abort(String prefix) {
             this.prefix = prefix;
+        }
+
+        /** Begins the agent's reason if the destination has stopped taking memory. */
+        public static String unreached(HostId destination) {
+            return "no memory reached " + destination;
+        }
+
+        /** Begins the agent's reason if the destination never began to take memory. */
+        public static String unready(HostId destination) {
+            return destination + " was not ready";
         }
 
         /** The reason of the failure that records this abort. */

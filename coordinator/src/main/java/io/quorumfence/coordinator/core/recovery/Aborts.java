@@ -35,7 +35,7 @@ final class Aborts {
 
     /** The agent also aborts when the destination stops answering. That rules out only this destination. */
     private static boolean blamesDestination(VmFailure failure) {
-        return Stream.of("no memory reached " + failure.host(), failure.host() + " was not ready")
+        return Stream.of(Abort.unreached(failure.host()), Abort.unready(failure.host()))
                 .map(Abort.AGENT::reason)
                 .anyMatch(failure.reason()::startsWith);
     }

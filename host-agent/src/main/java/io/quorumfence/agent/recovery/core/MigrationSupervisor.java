@@ -5,6 +5,7 @@ import io.quorumfence.agent.recovery.host.Hypervisor.MigrationJob.State;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.recovery.MigrationReport;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
+import io.quorumfence.model.recovery.VmFailure.Abort;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +133,7 @@ final class MigrationSupervisor {
 
     private Optional<String> reasonToAbort(long nowMs) {
         if (progress == null) {
-            String unready = order.destination() + " was not ready for the VM after " + Phrases.roughly(PREPARE_MS);
+            String unready = Abort.unready(order.destination()) + " for the VM after " + Phrases.roughly(PREPARE_MS);
             return silence(nowMs).or(() -> Optional.of(unready).filter(why -> nowMs - knownMs >= PREPARE_MS));
         }
         long stalledMs = nowMs - progress.progressMs();
@@ -147,7 +148,7 @@ final class MigrationSupervisor {
         long stallMs = order.limitsOrDefault().stallMs();
         long blockedMs = nowMs - progress.flowedMs();
         if (blockedMs >= Math.min(stallMs, SILENT_MS)) {
-            return Optional.of("no memory reached " + order.destination() + " for " + Phrases.roughly(blockedMs));
+            return Optional.of(Abort.unreached(order.destination()) + " for " + Phrases.roughly(blockedMs));
         }
         double factor = Math.max(1, Math.min(STALL_FACTOR_MAX, (double) progress.passMs() / PASS_MS));
         // Only a VM that has to leave waits for the throttle to take effect.
