@@ -45,8 +45,9 @@ follow_lab() {
 
 # One line for each reason to skip a test, apart from the tier.
 summarise_skips() {
-  { grep -hso '<skipped message="[^"]*' "$root"/*/target/surefire-reports/TEST-*.xml || true; } |
-    sed -E -e '/qf\.test\.tier|nightly|retried: /d' -e 's/^[^"]*"(.*Assumption failed: )?(skipped: )?//' |
+  { grep -hsoE '<skipped (message="[^"]*|type=.*)' "$root"/*/target/surefire-reports/TEST-*.xml || true; } |
+    sed -E -e '/qf\.test\.tier|nightly|retried: /d' \
+      -e 's/^<skipped (message="|.*AbortedException: )(.*Assumption failed: )?(skipped: )?//' |
     sort | uniq -c | sed -E "s/^ *([0-9]+) /skipped, \\1: /; s/&apos;/'/g"
 }
 

@@ -255,7 +255,7 @@ class LauncherTest {
         assertThat(screen)
                 .doesNotContain("an error that a test expects")
                 .containsPattern("build: passed, \\d+ s\ntests: passed, \\d+ s\nfailover in the lab: passed, \\d+ s")
-                .contains("slowest classes: SlowTest 1234 s");
+                .contains("slowest classes: SlowTest 1234 s", "skipped, 4: needs root");
     }
 
     @Test

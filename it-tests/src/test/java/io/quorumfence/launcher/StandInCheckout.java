@@ -113,6 +113,8 @@ final class StandInCheckout {
                     if [ -z "${skips:-}" ]; then
                         echo '<testsuite xmlns:xsi="x" name="p.SlowTest" time="1,234.5" tests="3">' \\
                             >MODULE/target/surefire-reports/TEST-p.SlowTest.xml
+                        echo '  <skipped type="x"><![CDATA[o.TestAbortedException: Assumption failed: needs root' \\
+                            >>MODULE/target/surefire-reports/TEST-p.SlowTest.xml
                         echo '12:00:00.000 ERROR [main] an error that a test expects'
                         echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 1 -- in p.SlowTest'
                         echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 1'

@@ -120,7 +120,10 @@ class OperationFilesLawTest {
         }
         Command.Output said = Command.of(List.of("systemd-analyze", "verify"), units.toArray())
                 .run();
-        assertThat(said.err() + said.out()).isEmpty();
+        // It says that about the machine, if systemd has never run there and the user is not root.
+        assertThat((said.err() + said.out()).lines())
+                .filteredOn(line -> !line.startsWith("Failed to create directory '/run/systemd/'"))
+                .isEmpty();
         assertThat(said.code()).isZero();
     }
 

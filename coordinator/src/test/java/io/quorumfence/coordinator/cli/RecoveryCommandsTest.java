@@ -13,6 +13,7 @@ import io.quorumfence.model.recovery.Machine.Hold;
 import io.quorumfence.model.recovery.Part;
 import io.quorumfence.model.recovery.VmEntry.State;
 import io.quorumfence.model.recovery.VmFailure;
+import io.quorumfence.testkit.Extended;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators see and type for recovery, through a real coordinator. */
+@Extended
 class RecoveryCommandsTest {
     private static final List<Part> LOCAL_DISK = List.of(Part.of("path /local/a.img", Part.Use.DISK));
 

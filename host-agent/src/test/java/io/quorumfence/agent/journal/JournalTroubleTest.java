@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** On file systems of a box's own: one that is full, and one whose server does not answer. */
 @Timeout(120)
-@EnabledIf(value = "canMakeNamespaces", disabledReason = "needs root")
+@EnabledIf(value = "canMakeNamespaces", disabledReason = "needs root and namespaces")
 class JournalTroubleTest {
     private final AlarmLog alarm = new AlarmLog();
 
@@ -80,7 +80,7 @@ class JournalTroubleTest {
     }
 
     @Test
-    @EnabledIf(value = "hasBindfs", disabledReason = "needs bindfs")
+    @EnabledIf(value = "hasBindfs", disabledReason = "needs bindfs and FUSE")
     void aDiskThatHangsBlocksNobodyAndIsCaughtUpWithLater() throws Exception {
         try (PidBox box = PidBox.start("sh -c 'mkdir /run/a /run/b && exec bindfs -f /run/a /run/b'")) {
             Path dir = box.path("/run/b/j");

@@ -67,7 +67,8 @@ final class KeeperPage {
     }
 
     /** Now, as far as the keeper's last tick tells: at most one period ago while it runs. */
-    long now() {
+    long now() throws InterruptedException {
+        Litter.await("the keeper's first tick", () -> get(TICK) != 0);
         return get(TICK);
     }
 

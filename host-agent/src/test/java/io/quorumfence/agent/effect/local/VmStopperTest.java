@@ -35,7 +35,7 @@ class VmStopperTest {
     private final BlockingQueue<Observation> seen = new LinkedBlockingQueue<>();
 
     @Test
-    @EnabledIf(value = "canMakeNamespaces", disabledReason = "needs root")
+    @EnabledIf(value = "canMakeNamespaces", disabledReason = "needs root and namespaces")
     void theRealHelperEndsTheVmAndVerifiesIt() throws Exception {
         try (PidBox box = PidBox.start("sleep 600")) {
             Process vm = box.vm(FakeQemu.program(run, "qemu-system-fake"), VM);
@@ -50,7 +50,7 @@ class VmStopperTest {
     }
 
     @Test
-    @EnabledIf(value = "canMakeNamespaces", disabledReason = "needs root")
+    @EnabledIf(value = "canMakeNamespaces", disabledReason = "needs root and namespaces")
     void nothingIsStoppedForAnotherIncarnation() throws Exception {
         try (PidBox box = PidBox.start("sleep 600")) {
             Process vm = box.vm(FakeQemu.program(run, "qemu-system-fake"), VM);

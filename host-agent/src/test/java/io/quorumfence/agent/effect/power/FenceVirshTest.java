@@ -43,7 +43,7 @@ class FenceVirshTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(VirshHost.isPossible(), "needs root, fence-agents, libvirt and openssh-server");
+        assumeTrue(VirshHost.isPossible(), "needs root, namespaces, fence-agents, libvirt and openssh-server");
         above = VirshHost.start(shared);
     }
 

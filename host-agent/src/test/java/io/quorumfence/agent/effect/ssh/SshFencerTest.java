@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against a real OpenSSH server, whose forced command is the real fence helper or a script that stands in for one. */
 @Timeout(120)
-@EnabledIf(value = "canRunSshd", disabledReason = "needs root and an OpenSSH server")
+@EnabledIf(value = "canRunSshd", disabledReason = "needs root, namespaces and an OpenSSH server")
 class SshFencerTest {
     private static final NanoClock CLOCK = new RawClock();
     private static final HostId SUSPECT = new HostId("h2");

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The table of docs/sibling-ssh.md against one real OpenSSH server: what comes back, and what it is taken for. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@EnabledIf(value = "canRunSshd", disabledReason = "needs root and an OpenSSH server")
+@EnabledIf(value = "canRunSshd", disabledReason = "needs root, namespaces and an OpenSSH server")
 class SshVerdictTest {
     private static final NanoClock CLOCK = new RawClock();
     private static final HostId SUSPECT = new HostId("h2");

@@ -14,6 +14,7 @@ import io.quorumfence.model.observation.LocalObservation.VmsListed;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.testkit.RetriedTest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,8 +76,8 @@ class VmWatchTest {
 
     /** The binding alone: libvirt's test driver has neither a daemon nor processes. */
     @Test
-    void listsLibvirtsActiveDomains() {
-        try (VmWatch watch = VmWatch.start(VmWatchSpec.libvirt("test:///default", POLL, dir), seen::add)) {
+    void listsLibvirtsActiveDomains() throws IOException {
+        try (VmWatch watch = VmWatch.start(testDriver(POLL), seen::add)) {
             VmsListed list = await(VmsListed::complete);
             assertThat(list.vms()).contains(new VmSeen(TEST_DRIVERS, "test", 0, 0, "running"));
             assertThat(watch.note()).isEmpty();
@@ -84,8 +85,8 @@ class VmWatchTest {
     }
 
     @Test
-    void aLifecycleEventBringsANewListAtOnce() throws LibvirtException {
-        try (VmWatch watch = VmWatch.start(VmWatchSpec.libvirt("test:///default", NEVER, dir), seen::add)) {
+    void aLifecycleEventBringsANewListAtOnce() throws LibvirtException, IOException {
+        try (VmWatch watch = VmWatch.start(testDriver(NEVER), seen::add)) {
             // The first list can be incomplete on a busy machine, and this watch does not poll.
             Await.until("a complete list", () -> {
                 boolean complete = await(list -> true).complete();
@@ -123,7 +124,7 @@ class VmWatchTest {
     }
 
     @RetriedTest(reason = "measures that the answer comes within 1.5 s")
-    @EnabledIf(value = "canRunLibvirtd", disabledReason = "needs root and libvirtd")
+    @EnabledIf(value = "canRunLibvirtd", disabledReason = "needs root, namespaces and libvirtd")
     void aStoppedLibvirtdIsAnsweredForInTimeAndFoundAgainWhenItGoesOn() throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir);
                 VmWatch watch = VmWatch.start(VmWatchSpec.libvirt(libvirtd.testUri(), POLL, dir), seen::add)) {
@@ -141,7 +142,7 @@ class VmWatchTest {
 
     /** Without keepalive this call would never return. */
     @RetriedTest(reason = "measures the keepalive timeout")
-    @EnabledIf(value = "canRunLibvirtd", disabledReason = "needs root and libvirtd")
+    @EnabledIf(value = "canRunLibvirtd", disabledReason = "needs root, namespaces and libvirtd")
     void aCallToAStoppedLibvirtdFailsAfterAFewSeconds() throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir)) {
             LibvirtLink link = new LibvirtLink(libvirtd.testUri(), () -> {});
@@ -155,7 +156,7 @@ class VmWatchTest {
     }
 
     @Test
-    @EnabledIf(value = "canRunLibvirtd", disabledReason = "needs root and libvirtd")
+    @EnabledIf(value = "canRunLibvirtd", disabledReason = "needs root, namespaces and libvirtd")
     void aLibvirtdThatDiedIsFoundAgainWhenItIsBack() throws Exception {
         PrivateLibvirtd first = PrivateLibvirtd.start(dir);
         try (VmWatch watch = VmWatch.start(VmWatchSpec.libvirt(first.testUri(), POLL, dir), seen::add)) {
@@ -197,6 +198,15 @@ class VmWatchTest {
 
     static boolean canRunLibvirtd() {
         return PrivateLibvirtd.isPossible();
+    }
+
+    /** Without this machine's processes: a qemu of another user cannot be read, and leaves every list incomplete. */
+    private VmWatchSpec testDriver(Duration poll) throws IOException {
+        Path proc = Files.createDirectory(dir.resolve("proc"));
+        Files.createSymbolicLink(
+                proc.resolve(String.valueOf(ProcessHandle.current().pid())), Path.of("/proc/self"));
+        return new VmWatchSpec(
+                VmWatchSpec.Driver.LIBVIRT, "test:///default", poll, Set.of(), proc, dir.resolve("late"));
     }
 
     private VmsListed await(Predicate<VmsListed> wanted) {

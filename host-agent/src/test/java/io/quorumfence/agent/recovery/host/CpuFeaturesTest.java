@@ -77,7 +77,7 @@ class CpuFeaturesTest {
     }
 
     @Test
-    @EnabledIf(value = "hasQemu", disabledReason = "needs root, libvirtd and qemu")
+    @EnabledIf(value = "hasQemu", disabledReason = "needs root, namespaces, libvirtd and qemu")
     void readsTheFeaturesOfEachCpuModeFromARealDaemon(@TempDir Path directory) throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(directory)) {
             LibvirtCpus libvirt = new LibvirtCpus(libvirtd.uriOf("qemu"));

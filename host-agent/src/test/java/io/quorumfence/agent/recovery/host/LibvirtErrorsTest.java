@@ -51,7 +51,7 @@ class LibvirtErrorsTest {
     }
 
     @Test
-    @EnabledIf(value = DAEMON, disabledReason = "needs root and libvirtd")
+    @EnabledIf(value = DAEMON, disabledReason = "needs root, namespaces and libvirtd")
     void listsResourcesAcrossARestartAndCallsThemUnknownWithoutADaemon() throws IOException {
         Hypervisor hypervisor;
         try (PrivateLibvirtd first = PrivateLibvirtd.start(dir)) {
@@ -78,7 +78,7 @@ class LibvirtErrorsTest {
     }
 
     @Test
-    @EnabledIf(value = DAEMON, disabledReason = "needs root and libvirtd")
+    @EnabledIf(value = DAEMON, disabledReason = "needs root, namespaces and libvirtd")
     void aHungDriverHoldsNoCallerAndItsLastAnswerExpires() throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir)) {
             DriverListing networks =
@@ -94,7 +94,7 @@ class LibvirtErrorsTest {
     }
 
     @Test
-    @EnabledIf(value = DAEMON, disabledReason = "needs root and libvirtd")
+    @EnabledIf(value = DAEMON, disabledReason = "needs root, namespaces and libvirtd")
     void readsSecretsFromTheRealDriver() throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir)) {
             LibvirtClient client = LibvirtClient.connect(libvirtd.uriOf("secret"));
@@ -112,7 +112,7 @@ class LibvirtErrorsTest {
     }
 
     @Test
-    @EnabledIf(value = DAEMON, disabledReason = "needs root and libvirtd")
+    @EnabledIf(value = DAEMON, disabledReason = "needs root, namespaces and libvirtd")
     void aConnectionWithListenersIsClosedAfterAnError() throws Exception {
         try (PrivateLibvirtd libvirtd = PrivateLibvirtd.start(dir)) {
             Libvirt libvirt = new Libvirt(libvirtd.testUri(), client -> {
