@@ -12,8 +12,12 @@ git -C "$checkout" cat-file -e "$RELEASE^{commit}" 2>/dev/null || {
     echo "commit $RELEASE is not in this checkout; fetch the whole history (git fetch --unshallow)" >&2
     exit 1
 }
+# Not in place, because releases up to 0.4 do not build below a path with spaces.
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+mkdir "$work/tree"
+git -C "$checkout" archive "$RELEASE" | tar -x -C "$work/tree"
+(cd "$work/tree" && mvn -B -q -ntp -Dquick -Dmaven.test.skip=true -pl host-agent,coordinator -am package 9>&-) >&2
 rm -rf "$out"
-mkdir "$out"
-git -C "$checkout" archive "$RELEASE" | tar -x -C "$out"
-(cd "$out" && mvn -B -q -ntp -Dquick -Dmaven.test.skip=true -pl host-agent,coordinator -am package 9>&-) >&2
+mv "$work/tree" "$out"
 echo "$RELEASE" >"$out/built"
