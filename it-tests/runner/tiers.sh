@@ -99,7 +99,8 @@ test_ci() {
     if [ -z "$QF_NO_LAB" ]; then
       phase "failover in the lab" run_scenarios ci "$root/it-tests/scenarios" || true
     else
-      echo "fallback: the failover runs on loopback, without real VMs ($QF_NO_LAB)" >>"$log"
+      # Maven's last line has no end.
+      printf '\nfallback: the failover runs on loopback, without real VMs (%s)\n' "$QF_NO_LAB" >>"$log"
       phase "failover on loopback" \
         run_classes nightly -Dtest=LoopbackDemoTest -Dsurefire.failIfNoSpecifiedTests=false || true
     fi

@@ -1,4 +1,4 @@
-tier: nightly
+tier: extended
 hosts: 2
 profile: normal
 version: fe2305f0

@@ -1,4 +1,4 @@
-tier: nightly
+tier: extended
 recovery: {mode: restart, returnVms: maintenance, migrateAtShutdown: true}
 settings: {hook: {mode: enforce}}
 vms:

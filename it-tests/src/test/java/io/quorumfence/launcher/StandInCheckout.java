@@ -130,7 +130,7 @@ final class StandInCheckout {
             }
         }
         body.append("[ -z \"${skips:-}\" ] && [ -n \"${TESTS_SAY:-}\" ] || TESTS_SAY='[INFO] BUILD SUCCESS'\n");
-        tool("mvn", body + "echo \"$TESTS_SAY\"");
+        tool("mvn", body + "printf '%s\\n\\e[0m' \"$TESTS_SAY\"");
     }
 
     Run qf(String... arguments) {
