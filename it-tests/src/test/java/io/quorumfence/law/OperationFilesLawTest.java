@@ -118,13 +118,24 @@ class OperationFilesLawTest {
                     .replace("/usr/libexec/quorumfence", programs.toString());
             units.add(Files.writeString(directory.resolve("quorumfence-" + name + ".service"), text));
         }
-        Command.Output said = Command.of(List.of("systemd-analyze", "verify"), units.toArray())
-                .run();
-        // It says that about the machine, if systemd has never run there and the user is not root.
-        assertThat((said.err() + said.out()).lines())
-                .filteredOn(line -> !line.startsWith("Failed to create directory '/run/systemd/'"))
-                .isEmpty();
+        Command.Output said = verifier().with(units.toArray()).run();
+        assertThat(said.err() + said.out()).isEmpty();
         assertThat(said.code()).isZero();
+    }
+
+    /** systemd-analyze needs /run/systemd. Where systemd has never run, a user without root brings a /run along. */
+    private Command verifier() throws IOException {
+        Path probe = Files.writeString(directory.resolve("probe.service"), "[Service]\nExecStart=/bin/true\n");
+        if (Command.of("systemd-analyze", "verify", probe).run().code() == 0) {
+            return Command.of("systemd-analyze", "verify");
+        }
+        String script = "mount -t tmpfs run /run && exec systemd-analyze verify \"$@\"";
+        List<String> isolated = List.of("unshare", "--map-root-user", "--mount", "sh", "-c", script, "sh");
+        Command.Output tried = Command.of(isolated, probe).run();
+        assumeTrue(
+                tried.code() == 0,
+                "systemd-analyze does not work here: " + tried.err().strip());
+        return Command.of(isolated.toArray());
     }
 
     /** Its unit is stopped by an upgrade or by hand, too: then the agent goes on. The lab shuts hosts down for real. */
