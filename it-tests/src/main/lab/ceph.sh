@@ -5,12 +5,15 @@
 #   ceph.sh DIR ADDRESS PORT [DISK...]
 #
 # Each DISK, a file NAME.raw, becomes the image rbd/NAME. The file then follows the image, for the lab's observers.
-# qemu needs DIR/vm.conf and DIR/vm.keyring in /etc/quorumfence.
+# qemu needs DIR/vm.conf and DIR/vm.keyring in /etc/quorumfence, or DIR/libvirt.key as the user libvirt.
 set -euo pipefail
 umask 077
 dir=$1 address=$2 monitor=v2:$2:$3
-here=$(dirname "$(readlink -f "$0")")
+# shellcheck disable=SC1091
+. "$(dirname "$(readlink -f "$0")")/ceph-clients.sh"
 shift 3
+watch_seconds=10
+[ -z "${QF_RBD_LOCKS:-}" ] || watch_seconds=30 # Ceph's default
 fsid=$(cat /proc/sys/kernel/random/uuid)
 mkdir -p "$dir/osd"
 cd "$dir"
@@ -29,17 +32,13 @@ osd_data=$dir/osd
 osd_objectstore=bluestore
 bluestore_block_size=1G
 osd_pool_default_size=1
-osd_client_watch_timeout=10
+osd_client_watch_timeout=$watch_seconds
 [osd]
 public_addr=$address
 cluster_addr=$address
 END
 
-ceph-authtool --create-keyring client.keyring --gen-key -n client.quorumfence \
-    --cap mon 'allow r, allow command "osd blocklist"' --cap osd 'allow rw pool=quorum'
-cp client.keyring keyring
-ceph-authtool keyring --gen-key -n mon. --cap mon 'allow *'
-ceph-authtool keyring --gen-key -n client.admin --cap mon 'allow *' --cap osd 'allow *'
+ceph_users
 ceph-authtool keyring --gen-key -n osd.0 --cap mon 'allow profile osd' --cap osd 'allow *'
 monmaptool --create --fsid "$fsid" --addv a "[$monitor]" monmap
 ceph-mon -i a --mkfs --monmap monmap
@@ -48,15 +47,6 @@ ceph osd create
 ceph-osd -i 0 --mkfs
 ceph-osd -i 0 -f &
 echo $! >osd.pid
-ceph osd pool create quorum 1
-rados -p quorum put ready client.conf
-if [ $# -gt 0 ]; then
-    ceph osd pool create rbd 1
-    # Without exclusive-lock, so that Ceph does nothing against a second writer.
-    for disk in "$@"; do rbd create --image-feature layering --size 1M "$(basename "$disk" .raw)"; done
-    ceph auth get client.admin -o vm.keyring
-    { cat client.conf && echo keyring=/etc/quorumfence/vm.keyring; } >vm.conf
-    /usr/bin/python3 "$here/rbd-follow.py" "$@" &
-fi
+ceph_pools 1 "$@"
 touch ready
 wait

@@ -177,7 +177,9 @@ public final class Lab implements Ground {
         }
         String guest = !plan.recovery().isEmpty() ? VmFiles.portable(vm, uuid) : VmFiles.domain(vm, uuid, host);
         String domain = isIdle(vm) ? VmFiles.idle(vm, uuid) : guest;
-        return plan.has(LabPlan.Option.RBD_DISKS) ? VmFiles.onRbd(domain, vm) : domain;
+        return plan.has(LabPlan.Option.RBD_DISKS)
+                ? VmFiles.onRbd(domain, vm, plan.has(LabPlan.Option.RBD_LOCKS))
+                : domain;
     }
 
     /**

@@ -64,7 +64,11 @@ public record LabPlan(
         /** With {@link #RELEASED}: on the third release instead. */
         THIRD_RELEASE,
         /** With {@link #RELEASED}: on the fourth release instead. */
-        FOURTH_RELEASE
+        FOURTH_RELEASE,
+        /** With {@link #RBD_DISKS}: images have the exclusive lock, and qemu logs in with a secret of libvirt. */
+        RBD_LOCKS,
+        /** Ceph's monitors and OSDs run on the first three hosts. */
+        CEPH_ON_HOSTS
     }
 
     /** Every VM has the UUID that the lab gives it. */

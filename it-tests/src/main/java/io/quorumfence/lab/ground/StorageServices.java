@@ -7,7 +7,8 @@ import java.util.stream.Collectors;
 
 /**
  * The services behind quorum storages and VM disks, all on the storage plane. Ceph and NFS have machines of their own.
- * etcd has a member on each of the first three hosts, and the first one leads when the lab is up.
+ * Ceph can also run on the hosts. etcd has a member on each of the first three hosts, and the first one leads
+ * when the lab is up.
  */
 record StorageServices(Lab lab, Checkout checkout) {
     private static final String NFS_ADDRESS = "10.77.2.251";
@@ -48,9 +49,15 @@ record StorageServices(Lab lab, Checkout checkout) {
         return lab.plan().storages().stream().anyMatch(storage -> storage.kind() == kind);
     }
 
+    private boolean hasCeph() {
+        return has(LabPlan.Storage.Kind.RADOS)
+                || lab.plan().has(LabPlan.Option.RBD_DISKS)
+                || lab.plan().has(LabPlan.Option.CEPH_ON_HOSTS);
+    }
+
     /** Before the hosts are powered on. */
     void prepare() {
-        if (has(LabPlan.Storage.Kind.RADOS) || lab.plan().has(LabPlan.Option.RBD_DISKS)) {
+        if (hasCeph()) {
             lab.ceph().start();
         }
         if (lab.plan().has(LabPlan.Option.NFS_DISKS)) {
@@ -102,6 +109,9 @@ record StorageServices(Lab lab, Checkout checkout) {
 
     /** After the hosts are powered on. */
     void await() {
+        if (hasCeph()) {
+            lab.ceph().awaitReady();
+        }
         if (has(LabPlan.Storage.Kind.ETCD)) {
             LabBoot.until(this::firstHostLeads, START, "etcd elects no leader");
         }

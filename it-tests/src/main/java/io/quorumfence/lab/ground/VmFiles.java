@@ -67,13 +67,17 @@ public final class VmFiles {
     }
 
     /** The same domain with its disk in the lab's Ceph. */
-    static String onRbd(String domain, String vm) {
-        return domain.replace(
+    static String onRbd(String domain, String vm, boolean withSecret) {
+        String login = withSecret
+                ? "<config file='/etc/quorumfence/client.conf'/><auth username='libvirt'><secret type='ceph' uuid='"
+                        + Ceph.SECRET + "'/></auth>"
+                : "<config file='/etc/quorumfence/vm.conf'/>";
+        String own = withSecret ? domain.replace("<shareable/>", "") : domain;
+        return own.replace(
                         "<disk type='file' device='disk'>\n      <driver", "<disk type='network' device='disk'><driver")
                 .replace(
                         "<source file='/qf/vm/" + vm + ".raw'/>",
-                        "<source protocol='rbd' name='rbd/" + vm
-                                + "'><config file='/etc/quorumfence/vm.conf'/></source>");
+                        "<source protocol='rbd' name='rbd/" + vm + "'>" + login + "</source>");
     }
 
     /** The least that is a VM to libvirt and to a fence: a QEMU that holds its disk. It never runs: no kernel. */

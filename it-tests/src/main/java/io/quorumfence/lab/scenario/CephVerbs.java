@@ -12,6 +12,8 @@ final class CephVerbs {
 
     static void addTo(Map<String, Verb> verbs) {
         verbs.put("ceph", CephVerbs::command);
+        verbs.put("stop-osd", osd(false));
+        verbs.put("start-osd", osd(true));
         verbs.put("stall-qemu", signal("stall-qemu", "STOP"));
         verbs.put("continue-qemu", signal("continue-qemu", "CONT"));
     }
@@ -19,6 +21,8 @@ final class CephVerbs {
     static void addConditions(Map<String, BiFunction<Yaml, Cast, Condition>> all) {
         all.put("watched", watched("has a watcher", true));
         all.put("not-watched", watched("has no watcher", false));
+        all.put("osd-up", osdIs("up", true));
+        all.put("osd-down", osdIs("down", false));
         all.put("blocklisted", blocklisted("is on", true));
         all.put("not-blocklisted", blocklisted("is off", false));
     }
@@ -28,6 +32,24 @@ final class CephVerbs {
         return (stage, step) -> {
             ceph(stage).admin("ceph", words);
             return System.nanoTime();
+        };
+    }
+
+    private static Verb osd(boolean run) {
+        return (value, cast) -> {
+            String host = cast.host(value);
+            return (stage, step) -> {
+                ceph(stage).runOsd(host, run);
+                return System.nanoTime();
+            };
+        };
+    }
+
+    private static BiFunction<Yaml, Cast, Condition> osdIs(String word, boolean wanted) {
+        return (value, cast) -> {
+            String host = cast.host(value);
+            return new Condition(
+                    "the OSD of " + host + " is " + word, stage -> ceph(stage).isOsdUp(host) == wanted);
         };
     }
 

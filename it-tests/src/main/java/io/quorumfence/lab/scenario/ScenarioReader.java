@@ -119,9 +119,18 @@ final class ScenarioReader {
 
     private static Set<LabPlan.Option> options(Keys scenario) {
         Set<LabPlan.Option> options = EnumSet.noneOf(LabPlan.Option.class);
-        String disks = scenario.oneOf("vm-disks", List.of("file", "rbd", "nfs"), "file");
+        String disks = scenario.oneOf("vm-disks", List.of("file", "rbd", "rbd-locked", "nfs"), "file");
         if (!disks.equals("file")) {
-            options.add(disks.equals("rbd") ? LabPlan.Option.RBD_DISKS : LabPlan.Option.NFS_DISKS);
+            options.add(disks.equals("nfs") ? LabPlan.Option.NFS_DISKS : LabPlan.Option.RBD_DISKS);
+        }
+        if (disks.equals("rbd-locked")) {
+            options.add(LabPlan.Option.RBD_LOCKS);
+        }
+        if (scenario.oneOf("ceph", List.of("outside", "hosts"), "outside").equals("hosts")) {
+            if (scenario.number("hosts", 3) < 3) {
+                throw scenario.need("ceph").wrong("Ceph on the hosts needs at least three hosts");
+            }
+            options.add(LabPlan.Option.CEPH_ON_HOSTS);
         }
         List<String> versions = new ArrayList<>(List.of("current", "released", "latest-release"));
         versions.addAll(new TreeSet<>(LabPlan.RELEASES.keySet()));
