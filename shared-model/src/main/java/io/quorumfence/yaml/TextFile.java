@@ -13,7 +13,7 @@ public final class TextFile {
     private TextFile() {}
 
     public static String read(Path path) throws IOException {
-        return decode(Files.readAllBytes(path));
+        return decode(SmallFile.bytes(path));
     }
 
     public static String decode(byte[] content) {

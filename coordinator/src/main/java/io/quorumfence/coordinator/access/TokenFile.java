@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.access;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.config.TokenLists;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -152,7 +153,7 @@ public final class TokenFile {
 
     private List<String> lines() {
         try {
-            String text = new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
+            String text = new String(SmallFile.bytes(path), StandardCharsets.UTF_8);
             if (text.indexOf('\0') >= 0) {
                 throw new IOException("it is UTF-16 or binary; save it as UTF-8");
             }
@@ -205,7 +206,7 @@ public final class TokenFile {
     }
 
     private UncheckedIOException failure(String verb, IOException cause) {
-        String why = cause.getMessage();
+        String why = cause instanceof SmallFile.TooLarge large ? large.getReason() : cause.getMessage();
         if (cause instanceof NoSuchFileException) {
             why = "no such file; qf token create makes it";
         } else if (cause instanceof AccessDeniedException) {

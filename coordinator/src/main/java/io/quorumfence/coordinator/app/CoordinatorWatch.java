@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.app;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.config.CoordinatorList;
 import io.quorumfence.coordinator.core.CoordinatorCensus;
@@ -82,7 +83,7 @@ final class CoordinatorWatch {
 
     private static List<URI> read(Path list) {
         try {
-            return Files.exists(list) ? CoordinatorList.addresses(Files.readString(list)) : List.of();
+            return Files.exists(list) ? CoordinatorList.addresses(SmallFile.text(list)) : List.of();
         } catch (IOException | IllegalArgumentException e) {
             LOG.debug("no coordinators are counted, because {} cannot be read: {}", list, e.getMessage());
             return List.of();

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.wire.CellCertificate;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -184,9 +185,11 @@ final class Credentials {
 
     static String text(Path file) {
         try {
-            return Files.readString(file).replace("\uFEFF", "").strip();
-        } catch (IOException e) {
-            throw new CliFault(Exit.USAGE, file + " is not a readable UTF-8 file");
+            return SmallFile.text(file).replace("\uFEFF", "").strip();
+        } catch (SmallFile.TooLarge e) {
+throw new CliFault(Exit.USAGE, String.valueOf(e.getMessage()));
+} catch (IOException e) {
+throw new CliFault(Exit.USAGE, file + " is not a readable UTF-8 file");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
 import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.render.ApiJson;
@@ -100,10 +101,12 @@ final class StartRequestCommand implements Callable<Integer> {
         try {
             boolean isInput = file.toString().equals("-");
             String text =
-                    isInput ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8) : Files.readString(file);
+                    isInput ? SmallFile.standardInput() : SmallFile.text(file);
             body.put("requests", new JsonArray(text));
-        } catch (IOException e) {
-            throw new CliFault(Exit.USAGE, "--batch " + file + " cannot be read");
+        } catch (SmallFile.TooLarge e) {
+throw new CliFault(Exit.USAGE, "--batch " + e.getMessage());
+} catch (IOException e) {
+throw new CliFault(Exit.USAGE, "--batch " + file + " cannot be read");
         } catch (DecodeException e) {
             throw new CliFault(Exit.USAGE, "--batch " + file + " is not a JSON list of start requests");
         }

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.config;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.AccessConfig.ServerTls;
 import io.quorumfence.coordinator.access.Role;
@@ -57,8 +58,8 @@ final class AccessSection {
         try {
             String algorithm = certificate.getPublicKey().getAlgorithm();
             X509KeyManager keys = (X509KeyManager) new PemKeyCertOptions()
-                    .addCertValue(Buffer.buffer(Files.readAllBytes(files.certificate())))
-                    .addKeyValue(Buffer.buffer(Files.readAllBytes(files.key())))
+                    .addCertValue(Buffer.buffer(SmallFile.bytes(files.certificate())))
+                    .addKeyValue(Buffer.buffer(SmallFile.bytes(files.key())))
                     .getKeyManagerFactory(null)
                     .getKeyManagers()[0];
             Signature signature = Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");

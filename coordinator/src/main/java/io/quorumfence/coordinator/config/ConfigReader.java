@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.config;
 
+import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.agents.AgentLimits;
 import io.quorumfence.coordinator.agents.TlsFiles;
@@ -43,8 +44,7 @@ public final class ConfigReader {
         } catch (IllegalArgumentException e) {
             throw new ConfigFault(file + ": " + e.getMessage());
         } catch (IOException e) {
-            throw new ConfigFault(
-                    "cannot read " + path + ": " + (Files.exists(path) ? e.getMessage() : "there is no such file"));
+            throw new ConfigFault("cannot read " + (Files.exists(path) ? Causes.ofFile(path, e) : path + ": there is no such file"));
         }
     }
 

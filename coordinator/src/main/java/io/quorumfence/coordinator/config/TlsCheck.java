@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.config;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.wire.CellCertificate;
@@ -31,12 +32,14 @@ public final class TlsCheck {
         judge("security.tls.ca", files.ca(), member.authority());
         judge("security.tls.certificate", files.certificate(), member.own());
         try {
-            String key = Files.readString(files.key(), StandardCharsets.US_ASCII);
+            String key = SmallFile.text(files.key(), StandardCharsets.US_ASCII);
             if (!key.contains("-----BEGIN PRIVATE KEY-----")) {
                 throw new ConfigFault("security.tls.key: " + files.key() + " is not a private key in PKCS8 PEM form");
             }
-        } catch (IOException e) {
-            throw new ConfigFault("security.tls.key: " + files.key() + " cannot be read as PEM text");
+        } catch (SmallFile.TooLarge e) {
+throw new ConfigFault("security.tls.key: " + e.getMessage());
+} catch (IOException e) {
+throw new ConfigFault("security.tls.key: " + files.key() + " cannot be read as PEM text");
         }
     }
 
@@ -76,8 +79,10 @@ public final class TlsCheck {
 
     static List<X509Certificate> read(String key, Path path) {
         try {
-            return CellCertificate.read(Files.readAllBytes(path));
-        } catch (CertificateException | IOException e) {
+            return CellCertificate.read(SmallFile.bytes(path));
+        } catch (SmallFile.TooLarge e) {
+throw new ConfigFault(key + ": " + e.getMessage());
+} catch (CertificateException | IOException e) {
             throw new ConfigFault(key + ": " + path + " holds no certificate in PEM form");
         }
     }

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.notify;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.core.notify.Notifier;
 import io.quorumfence.coordinator.render.ApiJson;
@@ -66,7 +67,7 @@ final class NoticeFile {
 
     private List<Notice> read() throws IOException {
         return Files.exists(path)
-                ? ApiReader.read(new JsonObject(Files.readString(path)), Sender.class)
+                ? ApiReader.read(new JsonObject(new String(SmallFile.state(path), StandardCharsets.UTF_8)), Sender.class)
                         .notices()
                 : List.of();
     }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.cli;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.effect.storage.StorageInitException;
 import io.quorumfence.agent.setup.LocalStorages;
@@ -43,7 +44,7 @@ final class CellStoragesCommand implements Callable<Integer> {
     public Integer call() {
         return Operation.reported(spec, () -> {
             try {
-                String storages = new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
+                String storages = SmallFile.standardInput();
                 spec.commandLine().getOut().println(run(new LocalStorages(FILE, storages)));
                 return 0;
             } catch (StorageInitException e) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.config;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.effect.local.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ public record LastGoodConfig(String yaml, String properties) {
 
     /** A broken file cannot name its run directory, so one that is not the default is noted beside the file. */
     private static Path runOf(Path file) throws IOException {
-        return Files.exists(pointer(file)) ? Path.of(Files.readString(pointer(file))) : DEFAULT_RUN;
+        return Files.exists(pointer(file)) ? Path.of(SmallFile.text(pointer(file))) : DEFAULT_RUN;
     }
 
     private static Path pointer(Path file) {

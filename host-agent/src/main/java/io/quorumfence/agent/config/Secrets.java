@@ -1,5 +1,6 @@
 package io.quorumfence.agent.config;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.model.HostId;
@@ -43,7 +44,7 @@ public final class Secrets {
 
     private static MacKey macKey(String key, Path file) {
         try {
-            return MacKey.ofHex(Files.readString(file));
+            return MacKey.ofHex(SmallFile.text(file));
         } catch (IOException e) {
             throw unreadable(key, file, e);
         } catch (IllegalArgumentException e) {
@@ -79,7 +80,7 @@ public final class Secrets {
 
     private static void privateKey(Path file) {
         try {
-            if (!Files.readString(file, StandardCharsets.ISO_8859_1).contains("-----BEGIN PRIVATE KEY-----")) {
+            if (!SmallFile.text(file, StandardCharsets.ISO_8859_1).contains("-----BEGIN PRIVATE KEY-----")) {
                 throw new StartException("security.tls.key: " + file
                         + " is not a private key in PKCS#8 PEM form; convert it with openssl pkcs8 -topk8"
                         + " -nocrypt");
@@ -96,7 +97,7 @@ public final class Secrets {
 
     private static List<X509Certificate> certificates(String key, Path file) {
         try {
-            return CellCertificate.read(Files.readAllBytes(file));
+            return CellCertificate.read(SmallFile.bytes(file));
         } catch (CertificateException e) {
             throw new StartException(key + ": " + file + " holds no certificate in PEM form");
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.doctor;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.wire.CellCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import javax.net.ssl.X509TrustManager;
 record IssuedByCell(List<X509Certificate> authorities) implements X509TrustManager {
     static IssuedByCell read(Path file) throws IOException {
         try {
-            return new IssuedByCell(CellCertificate.read(Files.readAllBytes(file)));
+            return new IssuedByCell(CellCertificate.read(SmallFile.bytes(file)));
         } catch (CertificateException e) {
             throw new IOException(file + " holds no certificate in PEM form", e);
         }

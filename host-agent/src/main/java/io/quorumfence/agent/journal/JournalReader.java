@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 
 /** Reads a journal from its oldest line to its newest, for replay and for people. Checks nothing but the shape. */
 public final class JournalReader {
-    private JournalReader() {}
+    private static final int LINE_LIMIT_MIB = 64;
+
+private JournalReader() {}
 
     /**
      * Reads all files of a directory, or one file of it. Lines that are not whole are passed over;
@@ -75,9 +77,11 @@ public final class JournalReader {
                 if (b == '\n') {
                     visitor.line(number++, line.toByteArray(), true);
                     line.reset();
-                } else {
-                    line.write(b);
-                }
+                } else if (line.size() < LINE_LIMIT_MIB << 20) {
+line.write(b);
+} else {
+throw new IOException(file + " is no journal: line " + number + " is longer than " + LINE_LIMIT_MIB + " MiB");
+}
             }
         }
         if (line.size() > 0) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.recovery;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
@@ -148,7 +149,7 @@ final class ReplicaFiles {
 
     static <T extends Record> Optional<T> load(Path file, Class<T> type) {
         try {
-            return Files.exists(file) ? Optional.of(read(Files.readAllBytes(file), type)) : Optional.empty();
+            return Files.exists(file) ? Optional.of(read(SmallFile.state(file), type)) : Optional.empty();
         } catch (IOException e) {
             LOG.warn("recovery skips {}: {}", file, e.getMessage());
             return Optional.empty();

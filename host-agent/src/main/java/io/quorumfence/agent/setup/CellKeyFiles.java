@@ -1,5 +1,13 @@
 package io.quorumfence.agent.setup;
 
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.wire.CellCertificate;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -98,11 +106,9 @@ public final class CellKeyFiles {
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    private X500Principal issuer() throws IOException, GeneralSecurityException {
-        return CellCertificate.read(Files.readAllBytes(cell.resolve("ca.pem")))
-                .get(0)
-                .getSubjectX500Principal();
-    }
+    private X500Principal issuer() throws IOException, GeneralSecurityException { return authority().getSubjectX500Principal(); }
+
+private X509Certificate authority() throws IOException, GeneralSecurityException { return CellCertificate.read(SmallFile.bytes(cell.resolve("ca.pem"))).get(0); }
 
     void makeMacKey(String name) throws IOException {
         byte[] mac = new byte[32];
@@ -113,7 +119,7 @@ public final class CellKeyFiles {
     /** With the same name and key, so that it stays the issuer of all certificates. Further authorities stay. */
     void renewAuthority() throws IOException, GeneralSecurityException, OperatorCreationException {
         Path file = cell.resolve("ca.pem");
-        List<X509Certificate> old = CellCertificate.read(Files.readAllBytes(file));
+        List<X509Certificate> old = CellCertificate.read(SmallFile.bytes(file));
         X509Certificate own = old.get(0);
         PrivateKey key = authorityKey();
         X509Certificate next = certificate(issuer(), "", List.of(), own.getPublicKey(), key, Instant.now());
@@ -149,14 +155,14 @@ public final class CellKeyFiles {
                         own.getPublic(),
                         authorityKey(),
                         Instant.now())));
-        open(tls.resolve("ca.pem"), Files.readString(cell.resolve("ca.pem")));
+        open(tls.resolve("ca.pem"), SmallFile.text(cell.resolve("ca.pem")));
         if (host) {
-            secret(fresh.resolve("mac.key"), Files.readString(cell.resolve("mac.key")));
-            secret(fresh.resolve("ssh.key"), Files.readString(cell.resolve("ssh.key")));
+            secret(fresh.resolve("mac.key"), SmallFile.text(cell.resolve("mac.key")));
+            secret(fresh.resolve("ssh.key"), SmallFile.text(cell.resolve("ssh.key")));
             Path siblings = Files.createDirectories(fresh.resolve("fence/.ssh"));
             open(
                     siblings.resolve("authorized_keys"),
-                    FencingKey.OPTIONS + Files.readString(cell.resolve("ssh.key.pub")));
+                    FencingKey.OPTIONS + SmallFile.text(cell.resolve("ssh.key.pub")));
         }
         // It is laid over /etc/quorumfence, where others than root read what is theirs.
         try (Stream<Path> all = Files.walk(fresh)) {
@@ -190,7 +196,7 @@ public final class CellKeyFiles {
         Path fresh = Files.createTempDirectory(directory, "." + name);
         secret(fresh.resolve("client.key"), pem(own.getPrivate()));
         open(fresh.resolve("client.pem"), pem(certificate));
-        open(fresh.resolve("ca.pem"), Files.readString(keys.cell.resolve("ca.pem")));
+        open(fresh.resolve("ca.pem"), SmallFile.text(keys.cell.resolve("ca.pem")));
         Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -198,7 +204,7 @@ public final class CellKeyFiles {
         if (Files.notExists(cell.resolve("ca.key"))) {
             throw new IOException(cell.resolve("ca.key") + " is missing. If it is lost, see docs/security.md#keys");
         }
-        String text = Files.readString(cell.resolve("ca.key")).replaceAll("-----[A-Z ]+-----|\\s", "");
+        String text = SmallFile.text(cell.resolve("ca.key")).replaceAll("-----[A-Z ]+-----|\\s", "");
         return KeyFactory.getInstance("EC")
                 .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(text)));
     }
@@ -215,7 +221,13 @@ public final class CellKeyFiles {
                 subject,
                 own);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(name.isEmpty()));
-        if (!name.isEmpty()) {
+boolean isRenewal = Files.exists(cell.resolve("ca.pem")) && authority().getPublicKey().equals(own);
+// Strict clients, such as Python 3.13, refuse a chain without key identifiers and usages.
+builder.addExtension(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(isRenewal ? authorityKeyId() : keyId(own)));
+builder.addExtension(Extension.keyUsage, true, new KeyUsage(name.isEmpty() ? KeyUsage.keyCertSign | KeyUsage.cRLSign : KeyUsage.digitalSignature));
+if (!name.isEmpty()) {
+builder.addExtension(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(authorityKeyId()));
+builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
             GeneralNames names = new GeneralNames(Stream.concat(
                             Stream.of(new GeneralName(GeneralName.dNSName, name)),
                             addresses.stream().map(address -> new GeneralName(GeneralName.iPAddress, address)))
@@ -226,7 +238,18 @@ public final class CellKeyFiles {
                 .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer)));
     }
 
-    private KeyPair keyPair() throws GeneralSecurityException {
+    /** A site's own authority may have derived its identifier differently. Those of 0.4 and earlier have none. */
+private byte[] authorityKeyId() throws IOException, GeneralSecurityException {
+X509Certificate authority = authority();
+SubjectKeyIdentifier stated = SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(authority).getExtensions());
+return stated == null ? keyId(authority.getPublicKey()) : stated.getKeyIdentifier();
+}
+
+private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
+return new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key).getKeyIdentifier();
+}
+
+private KeyPair keyPair() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);
         return generator.generateKeyPair();

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.wire.Sha256;
 import java.io.IOException;
@@ -90,7 +91,7 @@ public record CellKeys(Path directory) {
 
     /** A script that lets a host, and root's qf there, trust this authority and the given further ones. */
     String trusting(String further) throws IOException {
-        String all = Files.readString(shared("ca.pem")) + further;
+        String all = SmallFile.text(shared("ca.pem")) + further;
         String saved = "~/.config/quorumfence/ca.pem";
         return "if cmp -s " + saved + " " + GeneratedFiles.CA + "; then\n" + Scripts.replace(saved, "644", all) + "fi\n"
                 + Scripts.replace(GeneratedFiles.CA, "644", all);
@@ -132,7 +133,7 @@ public record CellKeys(Path directory) {
         return Scripts.replace(
                 GeneratedFiles.ETC + file,
                 file.endsWith(".key") ? "600" : "644",
-                Files.readString(folder.resolve(file)));
+                SmallFile.text(folder.resolve(file)));
     }
 
     void makeNextMacKey() throws IOException {
@@ -141,7 +142,7 @@ public record CellKeys(Path directory) {
 
     /** Ends a rotation: the next key replaces the old one in every folder, and last in the cell's. */
     void adoptNextMacKey() throws IOException {
-        String key = Files.readString(shared(NEXT_MAC_KEY));
+        String key = SmallFile.text(shared(NEXT_MAC_KEY));
         try (Stream<Path> folders = Files.list(directory)) {
             for (Path copy : folders.map(folder -> folder.resolve("mac.key")).toList()) {
                 if (Files.exists(copy) && !copy.equals(shared("mac.key"))) {
@@ -191,14 +192,14 @@ public record CellKeys(Path directory) {
                 script.append(Scripts.create(
                         GeneratedFiles.ETC + folder.relativize(file),
                         file.toString().endsWith(".key") ? "600" : "644",
-                        Files.readString(file)));
+                        SmallFile.text(file)));
             }
         }
         return script.toString();
     }
 
     static String digest(Path file) throws IOException {
-        return digest(Files.readString(file));
+        return digest(SmallFile.text(file));
     }
 
     static String digest(String text) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.config.TokenLists;
@@ -67,9 +68,9 @@ record CoordinatorSetup(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         String file = tokens.isEmpty() ? firstToken(host) : new TokenLists(tokens).common();
         String script = keys.forCoordinator(host)
                 + Scripts.replace(GeneratedFiles.TOKENS, "644", file)
-                + Scripts.create(CLIENT + "ca.pem", "644", Files.readString(keys.shared("ca.pem")))
+                + Scripts.create(CLIENT + "ca.pem", "644", SmallFile.text(keys.shared("ca.pem")))
                 + Scripts.create(CLIENT + "coordinator", "644", url(host) + "\n");
-        String admin = Files.exists(keys.adminToken()) ? Files.readString(keys.adminToken()) : "";
+        String admin = Files.exists(keys.adminToken()) ? SmallFile.text(keys.adminToken()) : "";
         if (tokens.isEmpty()) {
             script += Scripts.replace(CLIENT + "token", "600", admin);
         } else if (file.contains(" operate sha256:" + CellKeys.digest(admin.strip()))) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.wire.CellCertificate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ record KeyState(Path directory, String macKey, String nextMacKey, String authori
     }
 
     private static String text(Path file) throws IOException {
-        return Files.exists(file) ? Files.readString(file) : "";
+        return Files.exists(file) ? SmallFile.text(file) : "";
     }
 
     private static String digest(Path file) throws IOException {

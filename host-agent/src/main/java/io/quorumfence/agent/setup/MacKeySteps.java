@@ -1,5 +1,6 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.model.message.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +81,7 @@ record MacKeySteps(CellState state, ApplyOptions options) {
     private void rotate(Plan plan) {
         plan.note(AgentSteps.RESTART_NOTE);
         pass(Stage.ACCEPTS_NEW, "accept the new MAC key on ", plan, (host, tools) -> {
-            String key = Files.readString(tools.keys().shared(CellKeys.NEXT_MAC_KEY));
+            String key = SmallFile.text(tools.keys().shared(CellKeys.NEXT_MAC_KEY));
             tools.run(host, Scripts.replace(NEXT, "600", key));
             name(host, tools, KEY, List.of(NEXT));
         });

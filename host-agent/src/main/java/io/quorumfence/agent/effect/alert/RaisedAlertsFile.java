@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.alert;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.effect.alert.AlertLedger.Key;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
@@ -78,7 +79,7 @@ public final class RaisedAlertsFile {
     void load() {
         try {
             if (Files.exists(file)) {
-                saved = Messages.readResponse(Messages.parse(Files.readAllBytes(file)), Saved.class);
+                saved = Messages.readResponse(Messages.parse(SmallFile.state(file)), Saved.class);
                 saved.alerts().forEach(this::inherit);
             }
         } catch (IOException | InvalidMessage | IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.alert;
 
+import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -64,7 +65,7 @@ final class WebhookChannel implements AlertChannel {
 
     private Optional<String> authorization() throws IOException {
         if (tokenFile.isPresent()) {
-            return Optional.of("Bearer " + Files.readString(tokenFile.get()).strip());
+            return Optional.of("Bearer " + SmallFile.text(tokenFile.get()).strip());
         }
         String user = url.getUserInfo();
         return user == null

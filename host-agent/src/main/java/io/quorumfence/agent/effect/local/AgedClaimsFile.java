@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.AgedClaim;
@@ -41,7 +42,7 @@ public final class AgedClaimsFile {
     public void load(Consumer<Observation> inbox) {
         lane.execute(() -> {
             try {
-                inbox.accept(new AgedClaimsLoaded(LINE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                inbox.accept(new AgedClaimsLoaded(LINE.matcher(SmallFile.text(file, StandardCharsets.ISO_8859_1))
                         .results()
                         .map(line -> new AgedClaim(
                                 new FenceToken(Long.parseLong(line.group(1))),

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.config.Hook;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ record HookFile(Path file, Path run, Hook hook) {
             return found.isRegularFile()
                     && found.permissions().equals(OWNERS)
                     && found.owner().equals(Files.getOwner(run))
-                    && text.equals(Files.readString(file, StandardCharsets.ISO_8859_1));
+                    && text.equals(SmallFile.text(file, StandardCharsets.ISO_8859_1));
         } catch (NoSuchFileException e) {
             return false;
         }

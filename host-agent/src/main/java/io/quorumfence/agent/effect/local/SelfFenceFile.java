@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.local;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.SelfFenceMemory;
@@ -139,7 +140,7 @@ public final class SelfFenceFile implements AutoCloseable {
 
     private static Optional<SelfFenceMemory> read(Path file) throws IOException {
         try {
-            String content = Files.readString(file, StandardCharsets.US_ASCII);
+            String content = SmallFile.text(file, StandardCharsets.US_ASCII);
             return content.equals(NONE) ? Optional.empty() : Optional.of(memory(content));
         } catch (NoSuchFileException e) {
             return Optional.empty();

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.power;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.host.Program;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.PowerAction;
@@ -130,7 +131,7 @@ final class DeviceCall {
     private String secret() throws SecretException {
         try {
             String text = device.secretFile().isPresent()
-                    ? first(Files.readAllBytes(device.secretFile().get()))
+                    ? first(SmallFile.bytes(device.secretFile().get()))
                     : ofCommand(device.secretCommand());
             if (text.isEmpty()) {
                 throw new SecretException("its password is empty");

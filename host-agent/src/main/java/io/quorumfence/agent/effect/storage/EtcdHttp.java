@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.RemoteStorage;
@@ -54,7 +55,7 @@ final class EtcdHttp {
 
     private static Buffer read(Optional<String> file) throws IOException {
         try {
-            return Buffer.buffer(Files.readAllBytes(Path.of(file.orElseThrow())));
+            return Buffer.buffer(SmallFile.bytes(Path.of(file.orElseThrow())));
         } catch (IOException e) {
             throw new IOException("a file of the storage's tls section cannot be used: " + Causes.of(e), e);
         }

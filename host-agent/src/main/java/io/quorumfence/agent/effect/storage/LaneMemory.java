@@ -1,5 +1,6 @@
 package io.quorumfence.agent.effect.storage;
 
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ final class LaneMemory {
     /** Empty when there is none of this boot. */
     static Optional<LaneMemory> load(Path file) throws LaneShutException {
         try {
-            Matcher text = FORM.matcher(Files.readString(file, StandardCharsets.US_ASCII));
+            Matcher text = FORM.matcher(SmallFile.text(file, StandardCharsets.US_ASCII));
             if (!text.matches()) {
                 return Optional.empty();
             }
