@@ -34,18 +34,28 @@ class Mailbox:
     async def handle_RCPT(self, server, session, envelope, address, options):
         if address.startswith("gone"):
             return "550 no such user"
+        if address.startswith("grey") and (HOME / "greylisting").exists():
+            return "450 try again later"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
     async def handle_DATA(self, server, session, envelope):
         mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
-        note("mail", dict(mail.items(), text=mail.get_content().replace("\r", "")))
+        if "spam" in mail["Subject"]:
+            return "554 message refused"
+        text = mail.get_content().replace("\r", "")
+        note("mail", dict(mail.items(), text=text, ehlo=session.host_name, recipients=envelope.rcpt_tos))
         return "250 OK"
 
 
 class Chat(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.path.startswith("/status/"):
+            self.send_response(int(self.path.rsplit("/", 1)[1]))
+            self.send_header("Retry-After", "90")
+            self.end_headers()
+            return
         if self.path != "/" + SECRET:
             self.send_error(404, self.path)
             return

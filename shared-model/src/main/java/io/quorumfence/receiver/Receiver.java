@@ -12,7 +12,22 @@ import java.util.Optional;
  * @param least it gets no message of a lower severity
  * @param ca the authorities of the server's certificate; empty for those that Java trusts
  */
-public record Receiver(String name, Severity least, Target target, Optional<Path> ca) {
+public record Receiver(String name, Severity least, Target target, Optional<Path> ca, Options options) {
+    public Receiver(String name, Severity least, Target target, Optional<Path> ca) {
+        this(name, least, target, ca, new Options(Optional.empty(), Optional.empty(), false));
+    }
+
+    /**
+     * Settings that few sites need.
+     *
+     * @param ehlo the name with which the coordinator greets a mail server
+     * @param sendsCards a chat message is an Adaptive Card, as workflows of Microsoft Teams need it
+     */
+    public record Options(Optional<Proxy> proxy, Optional<String> ehlo, boolean sendsCards) {}
+
+    /** An HTTP proxy. */
+    public record Proxy(String host, int port, Optional<Login> login) {}
+
     /** The protocol and its settings. */
     public sealed interface Target {
         default Optional<Login> login() {

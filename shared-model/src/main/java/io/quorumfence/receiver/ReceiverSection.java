@@ -42,11 +42,43 @@ public final class ReceiverSection {
                 "mail", ReceiverSection::mail,
                 "chat", ReceiverSection::chat,
                 "alertmanager", ReceiverSection::alertmanager));
+        Severity least = entry.choice("severity", Severity.WARNING, YamlSection.words(Severity.values()));
+        Receiver.Target target = entry.needChoice("type", types).apply(entry);
         return new Receiver(
                 name,
-                entry.choice("severity", Severity.WARNING, YamlSection.words(Severity.values())),
-                entry.needChoice("type", types).apply(entry),
-                entry.absolute("ca"));
+                least,
+                target,
+                entry.absolute("ca"),
+                new Receiver.Options(
+                        proxy(entry),
+                        target instanceof Receiver.Mail ? ehlo(entry) : Optional.empty(),
+                        target instanceof Receiver.Chat
+                                && entry.choice("format", false, new TreeMap<>(Map.of("text", false, "card", true)))));
+    }
+
+    /** The error does not repeat the value, which may hold a password. */
+    private static Optional<Receiver.Proxy> proxy(YamlSection entry) {
+        return entry.text("proxy").map(String::strip).map(text -> {
+            URI url = ReceiverSecrets.url(text.contains("://") ? text : "http://" + text)
+                    .filter(found -> found.getScheme().equals("http")
+                            && found.getPort() > 0
+                            && found.getRawPath().length() <= 1)
+                    .orElseThrow(() -> entry.wrong(
+                            "proxy",
+                            "must be like http://HOST:3128; a login goes into proxyUser and proxyPasswordFile"));
+            return new Receiver.Proxy(
+                    url.getHost().replaceAll("[\\[\\]]", ""),
+                    url.getPort(),
+                    login(entry, "proxyUser", "proxyPassword"));
+        });
+    }
+
+    private static Optional<String> ehlo(YamlSection entry) {
+        Optional<String> name = entry.text("ehlo");
+        if (name.filter(text -> !text.matches("[A-Za-z0-9.-]{1,253}")).isPresent()) {
+            throw entry.wrong("ehlo", "must be a host name like kvm.example.org");
+        }
+        return name;
     }
 
     private static Receiver.Target mail(YamlSection entry) {
@@ -95,8 +127,12 @@ public final class ReceiverSection {
     }
 
     private static Optional<Receiver.Login> login(YamlSection entry) {
-        return entry.has("user") || entry.has("passwordFile")
-                ? Optional.of(new Receiver.Login(entry.needText("user"), secretFile(entry, "password")))
+        return login(entry, "user", "password");
+    }
+
+    private static Optional<Receiver.Login> login(YamlSection entry, String user, String password) {
+        return entry.has(user) || entry.has(password + "File")
+                ? Optional.of(new Receiver.Login(entry.needText(user), secretFile(entry, password)))
                 : Optional.empty();
     }
 

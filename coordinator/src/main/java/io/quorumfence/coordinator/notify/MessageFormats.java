@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.view.Notice;
 import io.quorumfence.coordinator.view.Notice.Content;
 import io.quorumfence.coordinator.view.Notice.Phase;
 import io.quorumfence.coordinator.view.Notice.Topic;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,6 +54,25 @@ record MessageFormats(String cell) {
                         Stream.of(line.split(" +")).map(MessageFormats::inert).collect(Collectors.joining(" ")))
                 .collect(Collectors.joining("\n"));
         return JsonObject.of("text", text, "unfurl_links", false, "unfurl_media", false);
+    }
+
+    /** An Adaptive Card. Unlike a text block, a text run knows no markup. */
+    JsonObject card(Notice notice) {
+        List<JsonObject> blocks = Stream.of(
+                        List.of(cell + " " + headline(notice)), notice.content().lines(), List.of(footer(notice)))
+                .flatMap(List::stream)
+                .map(line -> JsonObject.of(
+                        "type",
+                        "RichTextBlock",
+                        "inlines",
+                        JsonArray.of(JsonObject.of("type", "TextRun", "text", line))))
+                .toList();
+        JsonObject card = JsonObject.of("type", "AdaptiveCard", "version", "1.2", "body", new JsonArray(blocks));
+        return JsonObject.of(
+                "type",
+                "message",
+                "attachments",
+                JsonArray.of(JsonObject.of("contentType", "application/vnd.microsoft.card.adaptive", "content", card)));
     }
 
     /** Both expand {@code <!channel>} even in code, and only Slack decodes {@code &lt;} there. */

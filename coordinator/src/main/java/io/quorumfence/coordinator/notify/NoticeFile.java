@@ -1,12 +1,12 @@
 package io.quorumfence.coordinator.notify;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.core.notify.Notifier;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.render.ApiReader;
 import io.quorumfence.coordinator.view.Notice;
 import io.quorumfence.coordinator.view.Notifications.Sender;
+import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -67,7 +67,8 @@ final class NoticeFile {
 
     private List<Notice> read() throws IOException {
         return Files.exists(path)
-                ? ApiReader.read(new JsonObject(new String(SmallFile.state(path), StandardCharsets.UTF_8)), Sender.class)
+                ? ApiReader.read(
+                                new JsonObject(new String(SmallFile.state(path), StandardCharsets.UTF_8)), Sender.class)
                         .notices()
                 : List.of();
     }

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,6 +88,7 @@ public final class NotificationLoop {
                     .ifPresent(picture -> notifier.step(
                                     CellReport.of(picture), System.currentTimeMillis(), System.nanoTime())
                             .forEach(this::send));
+            notifier.probes().forEach(this::probe);
             file.save(notifier);
         });
     }
@@ -99,7 +101,8 @@ public final class NotificationLoop {
     /** Sends a test message to each receiver, at that receiver's least severity and past its queue. */
     public List<Future<TestResult>> test() {
         return receivers.values().stream()
-                .map(receiver -> deliver(receiver, List.of(testMessage(receiver)))
+                .map(receiver -> deliver(
+                                receiver, started -> started.send(receiver, List.of(testMessage(receiver)), List.of()))
                         .map(result -> {
                             notifier.tested(receiver.name(), result, System.currentTimeMillis());
                             return new TestResult(cell.value(), coordinator, receiver.name(), result.trouble());
@@ -135,8 +138,14 @@ public final class NotificationLoop {
                 }));
     }
 
+    private void probe(String name) {
+        Receiver receiver = Objects.requireNonNull(receivers.get(name));
+        deliver(receiver, started -> started.probe(receiver)).onSuccess(result -> notifier.probed(name, result));
+    }
+
     private void send(Notifier.Send send) {
-        deliver(Objects.requireNonNull(receivers.get(send.receiver())), send.notices())
+        Receiver receiver = Objects.requireNonNull(receivers.get(send.receiver()));
+        deliver(receiver, started -> started.send(receiver, send.notices(), send.only()))
                 .onSuccess(result -> {
                     notifier.sent(send, result, System.currentTimeMillis());
                     if (result.accepted() && !send.isRefresh()) {
@@ -151,14 +160,12 @@ public final class NotificationLoop {
                 });
     }
 
-    private Future<Notifier.Result> deliver(Receiver receiver, List<Notice> notices) {
-        return delivery.future()
-                .compose(started -> started.send(receiver, notices))
-                .onSuccess(result -> {
-                    String before = troubles.put(receiver.name(), result.trouble());
-                    if (!result.trouble().isEmpty() && !result.trouble().equals(before)) {
-                        LOG.warn("Cannot notify {}: {}", receiver.name(), result.trouble());
-                    }
-                });
+    private Future<Notifier.Result> deliver(Receiver receiver, Function<Delivery, Future<Notifier.Result>> attempt) {
+        return delivery.future().compose(attempt).onSuccess(result -> {
+            String before = troubles.put(receiver.name(), result.trouble());
+            if (!result.trouble().isEmpty() && !result.trouble().equals(before)) {
+                LOG.warn("Cannot notify {}: {}", receiver.name(), result.trouble());
+            }
+        });
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.view;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/notifications}: an entry for each cell that has receivers. Coordinators read it from each other. */
 public record Notifications(List<Sender> cells) {
@@ -29,8 +30,18 @@ public record Notifications(List<Sender> cells) {
      *
      * @param turn the coordinator with the lowest sends
      * @param trouble empty unless that attempt failed
+     * @param probeTrouble absent unless its latest probe failed
      */
-    public record ReceiverState(String receiver, long turn, long triedMs, String trouble) {}
+    public record ReceiverState(
+            String receiver,
+            long turn,
+            long triedMs,
+            String trouble,
+            @Nullable String probeTrouble) {
+        public ReceiverState(String receiver, long turn, long triedMs, String trouble) {
+            this(receiver, turn, triedMs, trouble, null);
+        }
+    }
 
     /** {@code POST /v1/notifications/test}. */
     public record TestResults(List<TestResult> results) {}

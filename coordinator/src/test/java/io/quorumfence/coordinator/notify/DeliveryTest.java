@@ -19,6 +19,8 @@ import io.quorumfence.yaml.YamlSection;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,13 +79,20 @@ class DeliveryTest {
         }
     }
 
-    private static Notifier.Result send(String settings, String text) {
-        Receiver receiver = YamlSection.read(
+    private static Receiver receiver(String settings) {
+        return YamlSection.read(
                         "f",
                         "receivers: [{name: r, " + settings + "}]",
                         new Dialect(Map.of(), true),
                         ReceiverSection::read)
                 .get(0);
+    }
+
+    private static Notifier.Result probe(String settings) {
+        return Waits.on(delivery.probe(receiver(settings)));
+    }
+
+    private static Notifier.Result send(String settings, String text, String... only) {
         Notice notice = new Notice(
                 "c1.x.1",
                 1,
@@ -94,7 +103,7 @@ class DeliveryTest {
                 List.of(),
                 List.of(),
                 List.of());
-        return Waits.on(delivery.send(receiver, List.of(notice)));
+        return Waits.on(delivery.send(receiver(settings), List.of(notice), List.of(only)));
     }
 
     private static String mail(int kind) {
@@ -169,5 +178,99 @@ class DeliveryTest {
         send(chat("localhost", SECRET), "db-1, <!channel> @all *a* [b](http://c) `d www.e.test at 03:12.");
         assertThat(last("chat").getString("text").lines())
                 .contains("db-1, `‹!channel›` `@all` `*a*` `[b](http://c)` `'d` `www.e.test` at 03:12.");
+    }
+
+    @Test
+    void aProbeChecksTheConnectionAndTheLoginAndSendsNothing() throws IOException {
+        send(mail(STARTTLS), "before the probes");
+        send(chat("localhost", SECRET), "before the probes");
+        Files.writeString(home.resolve("wrong"), SECRET + "x");
+
+        assertThat(probe(mail(STARTTLS)).trouble()).isEmpty();
+        assertThat(probe(mail(IMPLICIT)).trouble()).isEmpty();
+        assertThat(probe(chat("localhost", SECRET)).trouble()).isEmpty();
+        assertThat(probe(mail(STARTTLS).replace("/password", "/wrong")).trouble())
+                .contains("535")
+                .doesNotContain(SECRET);
+        assertThat(probe(chat("127.0.0.1", SECRET)).trouble()).contains("certificate is not accepted");
+
+        assertThat(last("mail").getString("text")).contains("before the probes");
+        assertThat(last("chat").getString("text")).contains("before the probes");
+    }
+
+    @Test
+    void anAddressThatIsDeferredGetsTheMessageLaterAndAlone() throws IOException {
+        String settings = mail(STARTTLS).replace("[ops", "[grey@x.test, gone@x.test, ops");
+        Files.createFile(home.resolve("greylisting"));
+        Notifier.Result first = send(settings, "x");
+        assertThat(first.accepted()).isTrue();
+        assertThat(first.trouble()).isEqualTo("the server refuses gone@x.test; the server defers grey@x.test");
+        assertThat(first.retry().deferred()).containsExactly("grey@x.test");
+
+        Files.delete(home.resolve("greylisting"));
+        assertThat(send(settings, "x", "grey@x.test")).isEqualTo(new Notifier.Result(true, ""));
+        assertThat(last("mail").getJsonArray("recipients")).containsExactly("grey@x.test");
+    }
+
+    @Test
+    void aRefusalOfOneMessageDiffersFromAReceiverThatIsBrokenOrBusy() throws IOException {
+        Files.writeString(home.resolve("wrong"), SECRET + "x");
+        assertThat(send(mail(STARTTLS), "spam").retry().isRefused()).isTrue();
+        assertThat(send(mail(STARTTLS).replace("/password", "/wrong"), "x")
+                        .retry()
+                        .isRefused())
+                .isFalse();
+        assertThat(send(chat("localhost", "status/413"), "x").retry().isRefused())
+                .isTrue();
+        assertThat(send(chat("localhost", "status/429"), "x").retry())
+                .isEqualTo(new Notifier.Retry(false, 90_000, List.of()));
+    }
+
+    @Test
+    void theGreetingAndTheFormatCanBeChosen() throws IOException {
+        send(mail(STARTTLS) + ", ehlo: kvm.example.org", "x");
+        assertThat(last("mail").getString("ehlo")).isEqualTo("kvm.example.org");
+
+        send(chat("localhost", SECRET) + ", format: card", "*db* is down");
+        JsonObject card =
+                last("chat").getJsonArray("attachments").getJsonObject(0).getJsonObject("content");
+        assertThat(card.getString("type")).isEqualTo("AdaptiveCard");
+        assertThat(card.getJsonArray("body")
+                        .getJsonObject(1)
+                        .getJsonArray("inlines")
+                        .getJsonObject(0))
+                .isEqualTo(JsonObject.of("type", "TextRun", "text", "*db* is down"));
+    }
+
+    @Test
+    void chatAndMailPassThroughAProxyThatWantsALogin() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/tinyproxy")), "skipped: tinyproxy-bin is not installed");
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        Path log = home.resolve("proxy.log");
+        Path config = Files.writeString(
+                home.resolve("proxy.conf"),
+                "Listen 127.0.0.1\nPort %d\nTimeout 30\nLogLevel Connect\nBasicAuth qf %s\n".formatted(port, SECRET));
+        Process proxy = new ProcessBuilder("/usr/bin/tinyproxy", "-d", "-c", config.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            String through = ", proxy: '127.0.0.1:" + port + "'";
+            String login = through + ", proxyUser: qf, proxyPasswordFile: " + home.resolve("password");
+            String chat = chat("localhost", SECRET);
+            Waits.until("the proxy listens", () -> probe(chat + login).accepted());
+
+            assertThat(send(chat + login, "by proxy").trouble()).isEmpty();
+            assertThat(send(mail(STARTTLS) + login, "by proxy").trouble()).isEmpty();
+            assertThat(last("chat").getString("text")).contains("by proxy");
+            assertThat(last("mail").getString("text")).contains("by proxy");
+            assertFails(chat + through, "407");
+            assertFails(mail(STARTTLS) + through, "407");
+        } finally {
+            proxy.destroy();
+        }
     }
 }

@@ -48,7 +48,7 @@ record ReceiverFile(String receiver, String key, Path source, String copy) {
 
     private static List<ReceiverFile> of(Settings receiver, CellFile cell) {
         String name = receiver.get("name").orElseThrow().toString();
-        return Stream.of("passwordFile", "urlFile", "ca")
+        return Stream.of("passwordFile", "proxyPasswordFile", "urlFile", "ca")
                 .filter(key -> receiver.get(key).isPresent())
                 .map(key -> new ReceiverFile(
                         name, key, Path.of(receiver.text(key)), directory(cell) + name + "." + key.replace("File", "")))
@@ -72,7 +72,7 @@ record ReceiverFile(String receiver, String key, Path source, String copy) {
                 throw new IOException("holds no certificate in PEM form");
             }
             return switch (key) {
-                case "passwordFile" -> ReceiverSecrets.password(text) + "\n";
+                case "passwordFile", "proxyPasswordFile" -> ReceiverSecrets.password(text) + "\n";
                 case "urlFile" -> ReceiverSecrets.webhook(text) + "\n";
                 default -> text;
             };

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -126,13 +127,21 @@ final class NoticeLog {
         return notice.id();
     }
 
-    /** The oldest message that waits for the receiver. Clocks may differ, so within a topic the numbers decide. */
-    Optional<Notice> next(String receiver) {
+    /** The oldest such message that waits for the receiver. Clocks may differ, so within a topic the numbers decide. */
+    Optional<Notice> next(String receiver, Predicate<Notice> wanted) {
         return topics.values().stream()
                 .flatMap(all -> all.stream()
                         .filter(notice -> notice.pending().contains(receiver))
+                        .filter(wanted)
                         .limit(1))
                 .min(Comparator.comparingLong(Notice::atMs));
+    }
+
+    /** Whether the receiver has accepted a message that is at least as new. */
+    boolean isPassed(Notice notice, String receiver) {
+        return all().stream()
+                .anyMatch(other ->
+                        other.atMs() >= notice.atMs() && other.delivered().contains(receiver));
     }
 
     void merge(List<Notice> notices, long wallMs) {

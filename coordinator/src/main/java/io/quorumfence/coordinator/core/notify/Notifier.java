@@ -54,11 +54,34 @@ public final class Notifier {
     /** @param forgets it must be told again and again what is open, as Alertmanager must */
     public record Route(String receiver, Severity least, boolean forgets) {}
 
-    /** Asks the caller to send these, and to report the result with {@link #sent}. Only a refresh has several. */
-    public record Send(String receiver, List<Notice> notices, boolean isRefresh) {}
+    /**
+     * Asks the caller to send these, and to report the result with {@link #sent}. Only a refresh has several.
+     *
+     * @param only the mail addresses that still lack the message; empty for all
+     */
+    public record Send(String receiver, List<Notice> notices, boolean isRefresh, List<String> only) {
+        public Send(String receiver, List<Notice> notices, boolean isRefresh) {
+            this(receiver, notices, isRefresh, List.of());
+        }
+    }
 
     /** @param trouble may accompany acceptance, as when a mail server refuses one of several addresses */
-    public record Result(boolean accepted, String trouble) {}
+    public record Result(boolean accepted, String trouble, Retry retry) {
+        public Result(boolean accepted, String trouble) {
+            this(accepted, trouble, Retry.USUAL);
+        }
+    }
+
+    /**
+     * What the receiver's answer means for the next attempt.
+     *
+     * @param isRefused the receiver objects to this message, and may accept others
+     * @param waitMs the pause that it has asked for; 0 for none
+     * @param deferred the mail addresses that it has refused only for now
+     */
+    public record Retry(boolean isRefused, long waitMs, List<String> deferred) {
+        public static final Retry USUAL = new Retry(false, 0, List.of());
+    }
 
     private record Heard(Sender sender, long atNs) {}
 
@@ -197,18 +220,20 @@ public final class Notifier {
 
     private Optional<Send> next(Route route, long wallMs) {
         String receiver = route.receiver();
-        if (!outbox(receiver).isFree(awakeNs)
-                || !isFirst(
-                        senders().filter(sender -> stateOf(sender, receiver).isPresent()),
-                        Comparator.comparingLong(sender ->
-                                stateOf(sender, receiver).orElseThrow().turn()))) {
+        Outbox outbox = outbox(receiver);
+        if (!outbox.isFree(awakeNs)) {
             return Optional.empty();
         }
-        Optional<Send> send = log.next(receiver)
-                .map(notice -> new Send(receiver, List.of(notice), false))
-                .or(() -> refresh(route, wallMs))
+        boolean hasTurn = isFirst(
+                senders().filter(sender -> stateOf(sender, receiver).isPresent()),
+                Comparator.comparingLong(
+                        sender -> stateOf(sender, receiver).orElseThrow().turn()));
+        Optional<Send> send = (hasTurn
+                        ? outbox.next(log, awakeNs).or(() -> refresh(route, wallMs))
+                        : Optional.<Send>empty())
+                .or(() -> outbox.deferred(awakeNs))
                 .filter(found -> found.notices().stream().map(Notice::id).noneMatch(writtenNs::containsKey));
-        send.ifPresent(any -> outbox(receiver).begin());
+        send.ifPresent(any -> outbox.begin());
         return send;
     }
 
@@ -231,37 +256,58 @@ public final class Notifier {
 
     public void sent(Send send, Result result, long wallMs) {
         String receiver = send.receiver();
-        outbox(receiver).end(result.accepted(), awakeNs);
-        tested(receiver, result, wallMs);
+        outbox(receiver).end(send, result, log, wallMs, awakeNs);
         if (result.accepted() && send.isRefresh()) {
             refreshedNs.put(receiver, awakeNs);
-        } else if (result.accepted()) {
+        } else if (result.accepted() && send.only().isEmpty()) {
             log.merge(List.of(send.notices().get(0).acceptedBy(receiver)), wallMs);
         }
     }
 
     /** Takes the result of a message that bypassed the queue. */
     public void tested(String receiver, Result result, long wallMs) {
-        outbox(receiver).tried(result.trouble(), wallMs);
+        outbox(receiver).tried(result, wallMs);
     }
 
-    /** An alert for each receiver whose latest attempt, by any coordinator, has failed. */
+    /** The receivers that the caller shall now probe, and report with {@link #probed}. A refresh serves as a probe. */
+    public List<String> probes() {
+        return routes.stream()
+                .filter(route -> isReady() && !route.forgets())
+                .map(Route::receiver)
+                .filter(receiver -> outbox(receiver).probe.begin(awakeNs))
+                .toList();
+    }
+
+    public void probed(String receiver, Result result) {
+        outbox(receiver).probe.end(result.trouble(), awakeNs);
+    }
+
+    /** An alert for each receiver whose latest attempt, by any coordinator, has failed, or that one cannot probe. */
     public List<Alert> alerts() {
-        List<Alert> alerts = new ArrayList<>();
-        for (String receiver : outboxes.keySet()) {
-            everyone()
-                    .flatMap(sender -> stateOf(sender, receiver).stream())
-                    .max(Comparator.comparingLong(ReceiverState::triedMs))
-                    .filter(state -> !state.trouble().isEmpty())
-                    .ifPresent(state -> alerts.add(new Alert(
-                            AlertCode.RECEIVER_FAILING.code(),
-                            "Notifications to the receiver " + receiver + " fail: " + Phrases.ended(state.trouble()),
-                            AlertCode.RECEIVER_FAILING.remedy(),
-                            null,
-                            List.of(),
-                            List.of())));
-        }
-        return alerts;
+        return outboxes.keySet().stream()
+                .flatMap(receiver -> trouble(receiver).stream()
+                        .map(trouble -> new Alert(
+                                AlertCode.RECEIVER_FAILING.code(),
+                                "Notifications to the receiver " + receiver + " " + Phrases.ended(trouble),
+                                AlertCode.RECEIVER_FAILING.remedy(),
+                                null,
+                                List.of(),
+                                List.of())))
+                .toList();
+    }
+
+    private Optional<String> trouble(String receiver) {
+        return everyone()
+                .flatMap(sender -> stateOf(sender, receiver).stream())
+                .max(Comparator.comparingLong(ReceiverState::triedMs))
+                .filter(state -> !state.trouble().isEmpty())
+                .map(state -> "fail: " + state.trouble())
+                .or(() -> everyone()
+                        .sorted(Comparator.comparing(Sender::coordinator))
+                        .flatMap(sender -> stateOf(sender, receiver).map(ReceiverState::probeTrouble).stream()
+                                .map(trouble ->
+                                        "would fail on " + sender.coordinator() + ", whose probe failed: " + trouble))
+                        .findFirst());
     }
 
     private boolean isFirst(Stream<Sender> senders, Comparator<Sender> order) {
