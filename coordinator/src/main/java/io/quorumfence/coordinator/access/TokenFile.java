@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.access;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.config.TokenLists;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

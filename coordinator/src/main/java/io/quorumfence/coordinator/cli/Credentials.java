@@ -1,7 +1,7 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.wire.CellCertificate;
+import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
@@ -187,9 +187,9 @@ final class Credentials {
         try {
             return SmallFile.text(file).replace("\uFEFF", "").strip();
         } catch (SmallFile.TooLarge e) {
-throw new CliFault(Exit.USAGE, String.valueOf(e.getMessage()));
-} catch (IOException e) {
-throw new CliFault(Exit.USAGE, file + " is not a readable UTF-8 file");
+            throw new CliFault(Exit.USAGE, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw new CliFault(Exit.USAGE, file + " is not a readable UTF-8 file");
         }
     }
 }

@@ -190,6 +190,8 @@ final class RedeemCommand implements Callable<Integer> {
             if (!Files.isReadable(file)) {
                 throw new CliFault(Exit.USAGE, file + " is not a readable file");
             }
+            // The TLS library would read a file of any size.
+            Credentials.text(file);
         }
         return new TlsFiles(ca, certificate, key);
     }

@@ -1,17 +1,15 @@
 package io.quorumfence.coordinator.cli;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.coordinator.cli.CoordinatorClient.Answer;
 import io.quorumfence.coordinator.config.Spans;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.coordinator.view.StartAnswer;
+import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,13 +98,12 @@ final class StartRequestCommand implements Callable<Integer> {
         JsonObject body = new JsonObject();
         try {
             boolean isInput = file.toString().equals("-");
-            String text =
-                    isInput ? SmallFile.standardInput() : SmallFile.text(file);
+            String text = isInput ? SmallFile.standardInput() : SmallFile.text(file);
             body.put("requests", new JsonArray(text));
         } catch (SmallFile.TooLarge e) {
-throw new CliFault(Exit.USAGE, "--batch " + e.getMessage());
-} catch (IOException e) {
-throw new CliFault(Exit.USAGE, "--batch " + file + " cannot be read");
+            throw new CliFault(Exit.USAGE, "--batch " + e.getMessage());
+        } catch (IOException e) {
+            throw new CliFault(Exit.USAGE, "--batch " + file + " cannot be read");
         } catch (DecodeException e) {
             throw new CliFault(Exit.USAGE, "--batch " + file + " is not a JSON list of start requests");
         }

@@ -44,7 +44,8 @@ public final class ConfigReader {
         } catch (IllegalArgumentException e) {
             throw new ConfigFault(file + ": " + e.getMessage());
         } catch (IOException e) {
-            throw new ConfigFault("cannot read " + (Files.exists(path) ? Causes.ofFile(path, e) : path + ": there is no such file"));
+            throw new ConfigFault(
+                    "cannot read " + (Files.exists(path) ? Causes.ofFile(path, e) : path + ": there is no such file"));
         }
     }
 

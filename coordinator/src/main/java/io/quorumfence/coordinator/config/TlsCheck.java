@@ -1,12 +1,11 @@
 package io.quorumfence.coordinator.config;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.wire.CellCertificate;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -37,9 +36,9 @@ public final class TlsCheck {
                 throw new ConfigFault("security.tls.key: " + files.key() + " is not a private key in PKCS8 PEM form");
             }
         } catch (SmallFile.TooLarge e) {
-throw new ConfigFault("security.tls.key: " + e.getMessage());
-} catch (IOException e) {
-throw new ConfigFault("security.tls.key: " + files.key() + " cannot be read as PEM text");
+            throw new ConfigFault("security.tls.key: " + e.getMessage());
+        } catch (IOException e) {
+            throw new ConfigFault("security.tls.key: " + files.key() + " cannot be read as PEM text");
         }
     }
 
@@ -81,8 +80,8 @@ throw new ConfigFault("security.tls.key: " + files.key() + " cannot be read as P
         try {
             return CellCertificate.read(SmallFile.bytes(path));
         } catch (SmallFile.TooLarge e) {
-throw new ConfigFault(key + ": " + e.getMessage());
-} catch (CertificateException | IOException e) {
+            throw new ConfigFault(key + ": " + e.getMessage());
+        } catch (CertificateException | IOException e) {
             throw new ConfigFault(key + ": " + path + " holds no certificate in PEM form");
         }
     }

@@ -6,11 +6,13 @@ import io.quorumfence.coordinator.agents.TlsFiles;
 import io.quorumfence.coordinator.fake.TestAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,5 +98,29 @@ class CoordinatorMainTest {
 
     private void assertRefused(String start) {
         assertThat(err.toString().lines()).singleElement().asString().startsWith("qf-coordinator: " + start);
+    }
+
+    @Test
+    void aDiskImageInPlaceOfAFileIsRefusedInOneLine() throws IOException {
+        String image = diskImage().toString();
+        for (String file : List.of(image, "/dev/zero")) {
+            assertThat(run("--config", file)).isEqualTo(78);
+            assertRefused("cannot read " + file + ": it is larger than the limit of 16 MiB");
+        }
+        for (String config : List.of(
+                text.replaceFirst("ca: [^,]+", "ca: " + image),
+                text.replaceFirst("key: [^}]+", "key: " + image),
+                text + "access: {tokens: " + image + "}\n")) {
+            assertThat(started(config)).isEqualTo(78);
+            assertThat(err.toString()).hasLineCount(1).contains(image + ": it is larger than the limit of 16 MiB");
+        }
+    }
+
+    private Path diskImage() throws IOException {
+        Path image = directory.resolve("disk.img");
+        try (RandomAccessFile sparse = new RandomAccessFile(image.toFile(), "rw")) {
+            sparse.setLength(3L << 30);
+        }
+        return image;
     }
 }

@@ -3,6 +3,7 @@ package io.quorumfence.agent.cli;
 import io.quorumfence.agent.cli.record.RecordCommand;
 import io.quorumfence.agent.journal.EventSentence;
 import io.quorumfence.agent.journal.Replay;
+import io.quorumfence.cause.Causes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -48,6 +49,9 @@ public final class ReplayCommand implements Callable<Integer> {
                 worst = Math.max(worst, replay(journal));
             } catch (IllegalArgumentException e) {
                 spec.commandLine().getErr().println("qf replay: " + journal + ": " + e.getMessage());
+                worst = RecordCommand.UNAVAILABLE;
+            } catch (IOException e) {
+                spec.commandLine().getErr().println("qf replay: " + Causes.of(e));
                 worst = RecordCommand.UNAVAILABLE;
             }
         }

@@ -1,16 +1,15 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.model.HostId;
 import io.quorumfence.wire.CellCertificate;
 import io.quorumfence.wire.MacKey;
 import io.quorumfence.wire.MacKeys;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -126,6 +125,8 @@ public final class Secrets {
             why = " does not exist; the comments in agent.yaml say how to create it";
         } else if (cause instanceof AccessDeniedException) {
             why = " cannot be read by this user; the agent runs as root";
+        } else if (cause instanceof SmallFile.TooLarge large) {
+            why = " cannot be read: " + large.getReason();
         }
         return StartException.unreadable(key + ": " + file + why, cause);
     }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public final class JournalReader {
     private static final int LINE_LIMIT_MIB = 64;
 
-private JournalReader() {}
+    private JournalReader() {}
 
     /**
      * Reads all files of a directory, or one file of it. Lines that are not whole are passed over;
@@ -78,10 +78,11 @@ private JournalReader() {}
                     visitor.line(number++, line.toByteArray(), true);
                     line.reset();
                 } else if (line.size() < LINE_LIMIT_MIB << 20) {
-line.write(b);
-} else {
-throw new IOException(file + " is no journal: line " + number + " is longer than " + LINE_LIMIT_MIB + " MiB");
-}
+                    line.write(b);
+                } else {
+                    throw new IOException("line " + number + " of " + file + " is longer than " + LINE_LIMIT_MIB
+                            + " MiB, so it is no journal");
+                }
             }
         }
         if (line.size() > 0) {

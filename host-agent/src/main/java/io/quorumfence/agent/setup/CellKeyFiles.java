@@ -1,14 +1,7 @@
 package io.quorumfence.agent.setup;
 
-import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.wire.CellCertificate;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -36,11 +29,18 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -106,9 +106,13 @@ public final class CellKeyFiles {
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    private X500Principal issuer() throws IOException, GeneralSecurityException { return authority().getSubjectX500Principal(); }
+    private X500Principal issuer() throws IOException, GeneralSecurityException {
+        return authority().getSubjectX500Principal();
+    }
 
-private X509Certificate authority() throws IOException, GeneralSecurityException { return CellCertificate.read(SmallFile.bytes(cell.resolve("ca.pem"))).get(0); }
+    private X509Certificate authority() throws IOException, GeneralSecurityException {
+        return CellCertificate.read(SmallFile.bytes(cell.resolve("ca.pem"))).get(0);
+    }
 
     void makeMacKey(String name) throws IOException {
         byte[] mac = new byte[32];
@@ -160,9 +164,7 @@ private X509Certificate authority() throws IOException, GeneralSecurityException
             secret(fresh.resolve("mac.key"), SmallFile.text(cell.resolve("mac.key")));
             secret(fresh.resolve("ssh.key"), SmallFile.text(cell.resolve("ssh.key")));
             Path siblings = Files.createDirectories(fresh.resolve("fence/.ssh"));
-            open(
-                    siblings.resolve("authorized_keys"),
-                    FencingKey.OPTIONS + SmallFile.text(cell.resolve("ssh.key.pub")));
+            open(siblings.resolve("authorized_keys"), FencingKey.OPTIONS + SmallFile.text(cell.resolve("ssh.key.pub")));
         }
         // It is laid over /etc/quorumfence, where others than root read what is theirs.
         try (Stream<Path> all = Files.walk(fresh)) {
@@ -221,13 +223,22 @@ private X509Certificate authority() throws IOException, GeneralSecurityException
                 subject,
                 own);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(name.isEmpty()));
-boolean isRenewal = Files.exists(cell.resolve("ca.pem")) && authority().getPublicKey().equals(own);
-// Strict clients, such as Python 3.13, refuse a chain without key identifiers and usages.
-builder.addExtension(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(isRenewal ? authorityKeyId() : keyId(own)));
-builder.addExtension(Extension.keyUsage, true, new KeyUsage(name.isEmpty() ? KeyUsage.keyCertSign | KeyUsage.cRLSign : KeyUsage.digitalSignature));
-if (!name.isEmpty()) {
-builder.addExtension(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(authorityKeyId()));
-builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
+        boolean isRenewal = Files.exists(cell.resolve("ca.pem"))
+                && authority().getPublicKey().equals(own);
+        // Strict clients, such as Python 3.13, refuse a chain without key identifiers and usages.
+        builder.addExtension(
+                Extension.subjectKeyIdentifier,
+                false,
+                new SubjectKeyIdentifier(isRenewal ? authorityKeyId() : keyId(own)));
+        builder.addExtension(
+                Extension.keyUsage,
+                true,
+                new KeyUsage(name.isEmpty() ? KeyUsage.keyCertSign | KeyUsage.cRLSign : KeyUsage.digitalSignature));
+        if (!name.isEmpty()) {
+            builder.addExtension(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(authorityKeyId()));
+            builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
+                KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+            }));
             GeneralNames names = new GeneralNames(Stream.concat(
                             Stream.of(new GeneralName(GeneralName.dNSName, name)),
                             addresses.stream().map(address -> new GeneralName(GeneralName.iPAddress, address)))
@@ -239,17 +250,18 @@ builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new
     }
 
     /** A site's own authority may have derived its identifier differently. Those of 0.4 and earlier have none. */
-private byte[] authorityKeyId() throws IOException, GeneralSecurityException {
-X509Certificate authority = authority();
-SubjectKeyIdentifier stated = SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(authority).getExtensions());
-return stated == null ? keyId(authority.getPublicKey()) : stated.getKeyIdentifier();
-}
+    private byte[] authorityKeyId() throws IOException, GeneralSecurityException {
+        X509Certificate authority = authority();
+        SubjectKeyIdentifier stated =
+                SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(authority).getExtensions());
+        return stated == null ? keyId(authority.getPublicKey()) : stated.getKeyIdentifier();
+    }
 
-private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
-return new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key).getKeyIdentifier();
-}
+    private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
+        return new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key).getKeyIdentifier();
+    }
 
-private KeyPair keyPair() throws GeneralSecurityException {
+    private KeyPair keyPair() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);
         return generator.generateKeyPair();

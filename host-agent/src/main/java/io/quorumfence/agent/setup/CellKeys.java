@@ -1,8 +1,8 @@
 package io.quorumfence.agent.setup;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.wire.Sha256;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,9 +131,7 @@ public record CellKeys(Path directory) {
 
     private static String replacing(Path folder, String file) throws IOException {
         return Scripts.replace(
-                GeneratedFiles.ETC + file,
-                file.endsWith(".key") ? "600" : "644",
-                SmallFile.text(folder.resolve(file)));
+                GeneratedFiles.ETC + file, file.endsWith(".key") ? "600" : "644", SmallFile.text(folder.resolve(file)));
     }
 
     void makeNextMacKey() throws IOException {

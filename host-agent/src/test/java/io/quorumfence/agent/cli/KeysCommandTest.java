@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -165,6 +166,28 @@ class KeysCommandTest {
     private static X509Certificate certificate(Path file) throws Exception {
         try (InputStream in = Files.newInputStream(file)) {
             return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+        }
+    }
+
+    /** OpenSSL's strict mode is what Python has used by default since 3.13. */
+    @Test
+    void aStrictClientAcceptsTheCertificates() throws Exception {
+        keys("kvm1", "coordinator");
+        for (String purpose : List.of("sslserver", "sslclient")) {
+            Process verify = new ProcessBuilder(
+                            "openssl",
+                            "verify",
+                            "-x509_strict",
+                            "-purpose",
+                            purpose,
+                            "-CAfile",
+                            of("kvm1", "tls/ca.pem").toString(),
+                            of("kvm1", "tls/host.pem").toString(),
+                            of("coordinator", "tls/coordinator.pem").toString())
+                    .redirectErrorStream(true)
+                    .start();
+            String said = new String(verify.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(verify.waitFor()).as(said).isZero();
         }
     }
 }
