@@ -3,13 +3,14 @@ package io.quorumfence.coordinator.agents;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.coordinator.core.AgentReport;
 import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.HostAnswer.Word;
 import io.quorumfence.coordinator.core.PermitAnswer;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.VmId;
-import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.wire.api.AgentResponses;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
@@ -29,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -120,11 +122,8 @@ final class Answers {
     static PermitAnswer permit(AgentAddress agent, String uri, HttpResponse<Buffer> response) {
         int code = response.statusCode();
         String who = "host " + agent.host() + ": ";
-        if (code == 404) {
-            return new PermitAnswer.NotKnown(who + "HTTP 404 on " + uri);
-        }
         try {
-            return permit(who, uri, code, body(response));
+            return permit(who, uri, code, code == 404 ? MissingNode.getInstance() : body(response));
         } catch (InvalidMessage e) {
             return new PermitAnswer.NoAnswer(who + "HTTP " + code + ", " + oneLine(e.getMessage()), true);
         }
@@ -149,39 +148,30 @@ final class Answers {
     }
 
     static ReleaseAnswer release(AgentAddress agent, HttpResponse<Buffer> response) {
-        int code = response.statusCode();
-        String who = "host " + agent.host() + ": ";
-        if (code == 200) {
+        if (response.statusCode() == 200) {
             return new ReleaseAnswer(200, "", "");
         }
-        if (code == 404) {
-            return new ReleaseAnswer(
-                    409, ApiRefusal.AGENT_TOO_OLD.code(), who + "HTTP 404 on /v1/release; upgrade its agent first");
-        }
-        try {
-            var problem = read(response, AgentResponses.Problem.class);
-            return new ReleaseAnswer(code >= 500 ? 503 : 409, problem.code(), who + detail(problem, code));
-        } catch (InvalidMessage e) {
-            return new ReleaseAnswer(
-                    503, ApiRefusal.AGENT_UNREADABLE.code(), who + "HTTP " + code + ", " + oneLine(e.getMessage()));
-        }
+        AgentRefusal refusal = AgentRefusal.of(response, Capability.GATE);
+        return new ReleaseAnswer(refusal.status(), refusal.code(), refusal.by(agent));
     }
 
-    static ConfirmAnswer confirmed(AgentAddress agent, HttpResponse<Buffer> response) {
-        int code = response.statusCode();
-        if (code == 202) {
+    static ConfirmAnswer confirmed(AgentAddress agent, HttpResponse<Buffer> response, Capability needed) {
+        if (response.statusCode() == 202) {
             return new ConfirmAnswer(agent.host(), "", "");
         }
-        if (code == 404) {
-            return new ConfirmAnswer(
-                    agent.host(), ApiRefusal.AGENT_TOO_OLD.code(), "HTTP 404; upgrade its agent first");
-        }
+        AgentRefusal refusal = AgentRefusal.of(response, needed);
+        return new ConfirmAnswer(agent.host(), refusal.code(), refusal.detail());
+    }
+
+    /** For an order of the gate whose success has a body. */
+    static <B extends Record, T> T carriedOut(
+            HttpResponse<Buffer> response, Class<B> body, Function<B, T> done, Function<AgentRefusal, T> refused) {
         try {
-            var problem = read(response, AgentResponses.Problem.class);
-            return new ConfirmAnswer(agent.host(), problem.code(), detail(problem, code));
+            return response.statusCode() == 200
+                    ? done.apply(read(response, body))
+                    : refused.apply(AgentRefusal.of(response, Capability.GATE));
         } catch (InvalidMessage e) {
-            return new ConfirmAnswer(
-                    agent.host(), ApiRefusal.AGENT_UNREADABLE.code(), "HTTP " + code + ", " + oneLine(e.getMessage()));
+            return refused.apply(AgentRefusal.unreadable(200));
         }
     }
 
@@ -210,7 +200,7 @@ final class Answers {
                 response.body() == null ? new byte[0] : response.body().getBytes());
     }
 
-    private static String detail(AgentResponses.Problem problem, int code) {
+    static String detail(AgentResponses.Problem problem, int code) {
         return oneLine(requireNonNullElse(problem.detail(), "HTTP " + code));
     }
 

@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.core.HostAnswer;
 import io.quorumfence.coordinator.core.PermitAnswer;
 import io.quorumfence.coordinator.core.StartQuestion;
 import io.quorumfence.coordinator.core.StorageRound;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -187,8 +188,8 @@ public final class HttpAgentCalls implements AgentCalls {
                 new AgentRequests.Siblings(suspect, siblings),
                 response -> response.statusCode() == 200
                         ? Optional.empty()
-                        : Optional.of("it answered " + response.statusCode()
-                                + (response.statusCode() == 404 ? ": too old to know the call" : "")),
+                        : Optional.of("it answered " + response.statusCode() + ": "
+                                + AgentRefusal.of(response, Capability.GATE).detail()),
                 cause -> Optional.of(Answers.trouble(cause, limits.permitMs())));
     }
 
@@ -222,21 +223,22 @@ public final class HttpAgentCalls implements AgentCalls {
     public Future<ConfirmAnswer> confirmDead(AgentAddress agent, OperatorSays word) {
         var body = new AgentRequests.ConfirmDead(
                 word.host(), word.counter(), word.bootId(), word.by(), word.why(), word.overridesStorm());
-        return tell(agent, "/v1/hosts/" + word.host() + "/confirm-dead", body);
+        return tell(agent, "/v1/hosts/" + word.host() + "/confirm-dead", body, Capability.GATE);
     }
 
     @Override
     public Future<ConfirmAnswer> fence(AgentAddress agent, HostId host, String by, String why) {
-        return tell(agent, "/v1/hosts/" + host + "/fence", new AgentRequests.Fence(host, by, why));
+        return tell(
+                agent, "/v1/hosts/" + host + "/fence", new AgentRequests.Fence(host, by, why), Capability.FENCE_ORDER);
     }
 
-    private Future<ConfirmAnswer> tell(AgentAddress agent, String path, Record body) {
+    private Future<ConfirmAnswer> tell(AgentAddress agent, String path, Record body, Capability needed) {
         return call(
                 agent,
                 path,
                 limits.permitMs(),
                 body,
-                response -> Answers.confirmed(agent, response),
+                response -> Answers.confirmed(agent, response, needed),
                 cause -> new ConfirmAnswer(
                         agent.host(), ApiRefusal.AGENT_SILENT.code(), Answers.trouble(cause, limits.permitMs())));
     }

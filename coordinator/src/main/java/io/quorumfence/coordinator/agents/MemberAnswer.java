@@ -1,8 +1,6 @@
 package io.quorumfence.coordinator.agents;
 
-import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.wire.api.AgentResponses;
-import io.quorumfence.wire.api.InvalidMessage;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.client.HttpResponse;
 
@@ -25,21 +23,10 @@ public record MemberAnswer(int status, String code, String detail, String state,
     }
 
     static MemberAnswer of(AgentAddress agent, HttpResponse<Buffer> response) {
-        int status = response.statusCode();
-        String who = "host " + agent.host() + ": ";
-        if (status == 404) {
-            return no(409, ApiRefusal.AGENT_TOO_OLD.code(), who + "HTTP 404; upgrade the agents of all hosts first");
-        }
-        try {
-            if (status == 200) {
-                var now = Answers.read(response, AgentResponses.Member.class);
-                return new MemberAnswer(200, "", "", now.state(), now.hosts());
-            }
-            var problem = Answers.read(response, AgentResponses.Problem.class);
-            return no(status >= 500 ? 503 : 409, problem.code(), who + problem.detail());
-        } catch (InvalidMessage e) {
-            return no(
-                    503, ApiRefusal.AGENT_UNREADABLE.code(), who + "HTTP " + status + ", and no JSON that can be read");
-        }
+        return Answers.carriedOut(
+                response,
+                AgentResponses.Member.class,
+                now -> new MemberAnswer(200, "", "", now.state(), now.hosts()),
+                refusal -> no(refusal.status(), refusal.code(), refusal.by(agent)));
     }
 }

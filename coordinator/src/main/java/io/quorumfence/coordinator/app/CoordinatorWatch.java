@@ -1,11 +1,11 @@
 package io.quorumfence.coordinator.app;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.coordinator.agents.AgentAddress;
 import io.quorumfence.coordinator.config.CoordinatorList;
 import io.quorumfence.coordinator.core.CoordinatorCensus;
 import io.quorumfence.coordinator.peers.Peers;
 import io.quorumfence.model.CellId;
+import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;

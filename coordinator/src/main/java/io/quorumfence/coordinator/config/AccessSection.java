@@ -1,15 +1,14 @@
 package io.quorumfence.coordinator.config;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.coordinator.access.AccessConfig;
 import io.quorumfence.coordinator.access.AccessConfig.ServerTls;
 import io.quorumfence.coordinator.access.Role;
 import io.quorumfence.coordinator.access.TokenFile;
+import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.yaml.YamlSection;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Signature;
 import java.security.cert.X509Certificate;

@@ -106,7 +106,8 @@ public final class Peers {
                         : Future.failedFuture("HTTP " + answer.statusCode()));
     }
 
-    private static TrustOptions trusting(List<X509Certificate> authorities) {
+    /** These authorities and those that Java trusts. Blocks. */
+    public static TrustOptions trusting(List<X509Certificate> authorities) {
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init((KeyStore) null);

@@ -13,6 +13,7 @@ import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -226,7 +227,9 @@ public final class RecoveryLoop implements GateListener {
             limitDueNs.remove(host);
         }
         long totalMiB = report.capacity().totalMiB();
-        if (totalMiB > 0 && gate.nowNs() >= limitDueNs.getOrDefault(host, Long.MIN_VALUE)) {
+        if (totalMiB > 0
+                && report.supported().contains(Capability.MEMORY_LIMIT)
+                && gate.nowNs() >= limitDueNs.getOrDefault(host, Long.MIN_VALUE)) {
             limitDueNs.put(host, gate.nowNs() + LIMIT_REPEAT_NS);
             var limit = new RecoveryCalls.MemoryLimit(planner.settings().commitLimitMiB(totalMiB));
             var unused = call(host, RecoveryCalls.MEMORY, limit, Receipt.class);

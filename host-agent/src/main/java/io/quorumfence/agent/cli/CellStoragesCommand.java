@@ -1,12 +1,11 @@
 package io.quorumfence.agent.cli;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.effect.storage.StorageInitException;
 import io.quorumfence.agent.setup.LocalStorages;
 import io.quorumfence.model.StorageId;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

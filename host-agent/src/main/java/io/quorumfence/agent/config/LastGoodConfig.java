@@ -1,7 +1,7 @@
 package io.quorumfence.agent.config;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.effect.local.RunDirectory;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,8 @@
 package io.quorumfence.agent.doctor;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.wire.CellCertificate;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidator;

@@ -15,6 +15,7 @@ import io.quorumfence.agent.recovery.host.ForcedEnds;
 import io.quorumfence.agent.recovery.host.HostResources;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.cause.Causes;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
@@ -278,7 +279,7 @@ public final class RecoveryAgent {
         return loaded.thenCompose(done -> replica.changed(poll.cursor(), POLL_WAIT_MS))
                 .thenApplyAsync(
                         news -> new RecoveryCalls.Report(
-                                replica.since(poll.cursor()), survey.capacity(watch.trouble())),
+                                replica.since(poll.cursor()), survey.capacity(watch.trouble()), Capability.announced()),
                         calls);
     }
 

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.recovery;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.recovery.core.Bundle;
 import io.quorumfence.agent.recovery.core.LocalCopy;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
@@ -13,6 +12,7 @@ import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmOrigin;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
+import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

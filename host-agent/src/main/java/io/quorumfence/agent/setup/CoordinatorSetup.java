@@ -1,9 +1,9 @@
 package io.quorumfence.agent.setup;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.config.TokenLists;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.LinkedHashMap;

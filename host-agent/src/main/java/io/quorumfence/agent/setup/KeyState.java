@@ -1,7 +1,7 @@
 package io.quorumfence.agent.setup;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.wire.CellCertificate;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

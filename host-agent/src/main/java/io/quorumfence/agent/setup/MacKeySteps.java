@@ -1,9 +1,8 @@
 package io.quorumfence.agent.setup;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.model.message.Phrases;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 

@@ -29,7 +29,11 @@ final class MigrationMutants {
                         .shownBy("busy-return-then-degraded"),
                 planner("return-tries-as-long-as-drain", "Drains", "RETURN(20_000)", "RETURN(60_000)")
                         .shownBy("busy-guest-returns"),
-                planner("pause-setting-is-not-sent", "Drains", "pass.times.report(source).isPresent()", "false")
+                planner(
+                                "pause-setting-is-not-sent",
+                                "Drains",
+                                "pass.supports(source, Capability.SUPERVISED_MIGRATION)",
+                                "false")
                         .shownBy("busy-guests-in-a-drain"),
                 planner("long-migrations-share-link", "LinkSharing", "!mayJoin(pass.times, entry, other)", "false")
                         .shownBy("busy-guest-gets-the-link"),

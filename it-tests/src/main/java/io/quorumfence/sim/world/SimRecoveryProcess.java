@@ -6,6 +6,7 @@ import io.quorumfence.agent.recovery.core.HostAction;
 import io.quorumfence.agent.recovery.core.RecoveryCore;
 import io.quorumfence.agent.recovery.core.Scan;
 import io.quorumfence.agent.recovery.host.Definition;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
@@ -214,6 +215,7 @@ final class SimRecoveryProcess {
                         core.mover().underWay(),
                         recovery.withoutDirect.contains(host)
                                 ? new RecoveryCalls.Survey(survey.findings(), survey.shutOff(), survey.vitals())
-                                : survey));
+                                : survey),
+                recovery.withoutDirect.contains(host) ? null : Capability.announced());
     }
 }

@@ -1,8 +1,11 @@
 package io.quorumfence.model.recovery;
 
+import io.quorumfence.model.Capability;
+import io.quorumfence.model.Capability.Release;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,7 @@ public final class RecoveryCalls {
     /** Takes a {@link Run} that {@link Vitals#ailing} lists. The agent checks the guest again. May be repeated. */
     public static final String RESET = "/v1/recovery/reset";
 
-    /** Takes a {@link MemoryLimit}. An older agent answers 404. */
+    /** Takes a {@link MemoryLimit}. Needs {@link Capability#MEMORY_LIMIT}. */
     public static final String MEMORY = "/v1/recovery/memory";
 
     /** Takes the {@link Shutdown} that the agent has reported: no more VMs will leave. May be repeated. */
@@ -58,8 +61,32 @@ public final class RecoveryCalls {
     /** One alert. */
     public record Notice(String code, String text) {}
 
-    /** The answer to a poll. */
-    public record Report(Feed feed, Capacity capacity) {}
+    /**
+     * The answer to a poll.
+     *
+     * @param capabilities see {@link Capability}; ask {@link #supported} instead
+     */
+    public record Report(
+            Feed feed, Capacity capacity, @Nullable List<String> capabilities) {
+        public Report(Feed feed, Capacity capacity) {
+            this(feed, capacity, null);
+        }
+
+        /** The only place that tells the releases without announcements apart, by the newest field that each sends. */
+        public Set<Capability> supported() {
+            if (capabilities != null) {
+                return Capability.named(capabilities);
+            }
+            Survey survey = capacity.survey();
+            if (survey == null) {
+                return Release.V0_2.capabilities();
+            }
+            if (survey.migration() != null) {
+                return Release.AFTER_0_4.capabilities();
+            }
+            return (survey.obstacles() == null ? Release.V0_3 : Release.V0_4).capabilities();
+        }
+    }
 
     /**
      * What a host can take.

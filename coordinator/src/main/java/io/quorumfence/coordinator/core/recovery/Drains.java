@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
 import io.quorumfence.coordinator.core.status.RecordView.PermitView;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.VmId;
@@ -283,7 +284,7 @@ final class Drains {
                 pass.settings.migrationTransport(),
                 pass.settings.migrationPlane(),
                 isUnsafe,
-                pass.times.report(source).isPresent()
+                pass.supports(source, Capability.SUPERVISED_MIGRATION)
                         ? new Migrate.Limits(pass.settings.moves().maxPause().toMillis(), need.stallMs)
                         : null);
         sent.put(entry.vm(), new Sent(order, pass.nowNs));

@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.recovery;
 
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.GuestCpu;
@@ -23,15 +24,17 @@ final class HostFindings {
     final RecoveryCalls.Capacity capacity;
     final HostVitals vitals;
     private final HostId host;
+    private final Set<Capability> supported;
     private final Set<String> missing;
     private final Map<String, RecoveryCalls.Finding> flaws = new HashMap<>();
     private final Map<VmId, String> obstacles = new HashMap<>();
     /** Spares making the key of each sound part. */
     private final Set<String> flawedNeeds = new HashSet<>();
 
-    HostFindings(HostId host, RecoveryCalls.Capacity capacity) {
+    HostFindings(HostId host, RecoveryCalls.Report report) {
         this.host = host;
-        this.capacity = capacity;
+        capacity = report.capacity();
+        supported = report.supported();
         vitals = new HostVitals(
                 capacity.survey() == null ? null : capacity.survey().vitals());
         missing = Set.copyOf(capacity.missing());
@@ -52,8 +55,12 @@ final class HostFindings {
         return Optional.ofNullable(capacity.survey()).map(RecoveryCalls.Survey::shutdown);
     }
 
+    boolean supports(Capability capability) {
+        return supported.contains(capability);
+    }
+
     boolean isOlder() {
-        return capacity.survey() == null;
+        return !supports(Capability.MACHINE_CHECKS);
     }
 
     /**
@@ -83,10 +90,9 @@ final class HostFindings {
                 .findFirst();
     }
 
-    /** Agents that report no obstacles do not check replicas either. */
     private Optional<String> uncheckedReplica(VmEntry entry) {
         Machine machine = entry.machine();
-        if (machine == null || (capacity.survey() != null && capacity.survey().obstacles() != null)) {
+        if (machine == null || supports(Capability.REPLICA_CHECKS)) {
             return Optional.empty();
         }
         return machine.parts().stream()

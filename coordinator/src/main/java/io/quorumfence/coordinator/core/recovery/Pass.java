@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Phrases;
@@ -111,9 +112,12 @@ final class Pass {
     }
 
     boolean isOlder(HostId host) {
-        return Optional.ofNullable(reports.get(host))
-                .filter(HostFindings::isOlder)
-                .isPresent();
+        return reports.containsKey(host) && !supports(host, Capability.MACHINE_CHECKS);
+    }
+
+    /** False for a host whose agent is silent. */
+    boolean supports(HostId host, Capability capability) {
+        return reports.containsKey(host) && reports.get(host).supports(capability);
     }
 
     boolean takesDirect(HostId host) {

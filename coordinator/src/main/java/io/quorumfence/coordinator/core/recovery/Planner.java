@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.recovery;
 
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.core.recovery.VmOutlook.Phase;
+import io.quorumfence.model.Capability;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.RecoveryRefusal;
@@ -29,7 +30,7 @@ public final class Planner {
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long CATALOG_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private record Heard(HostFindings findings, boolean keepsOrigins, long atNs) {}
+    private record Heard(HostFindings findings, long atNs) {}
 
     private final RecoverySettings settings;
     private final Catalog catalog = new Catalog();
@@ -60,12 +61,7 @@ public final class Planner {
     public void reported(HostId host, RecoveryCalls.Report report, long nowNs) {
         catalog.merge(report.feed().changes());
         report.feed().changes().vms().forEach(this::mergeBehindEnd);
-        reports.put(
-                host,
-                new Heard(
-                        new HostFindings(host, report.capacity()),
-                        report.feed().changes().origins() != null,
-                        nowNs));
+        reports.put(host, new Heard(new HostFindings(host, report), nowNs));
         confirmations.note(host, report.feed().changes());
         report.feed().changes().drains().stream()
                 .filter(drain -> drain.host().equals(host))
@@ -214,8 +210,12 @@ public final class Planner {
 
     /** Those of {@link #reporting} that know all fields of an edit. */
     public List<HostId> reportingCurrent() {
+        return supporting(Capability.MACHINE_CHECKS);
+    }
+
+    private List<HostId> supporting(Capability capability) {
         return reports.entrySet().stream()
-                .filter(host -> !host.getValue().findings().isOlder())
+                .filter(host -> host.getValue().findings().supports(capability))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -226,10 +226,7 @@ public final class Planner {
      */
     public List<HostId> takers(RecoveryCalls.Edit edit) {
         if (edit.origins() != null) {
-            return reports.entrySet().stream()
-                    .filter(host -> host.getValue().keepsOrigins())
-                    .map(Map.Entry::getKey)
-                    .toList();
+            return supporting(Capability.VM_ORIGINS);
         }
         boolean needsCurrent = edit.policies().stream().anyMatch(set -> set.newerRevision() != null)
                 || edit.retries().stream()

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.effect.alert;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.effect.alert.AlertLedger.Key;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
@@ -8,6 +7,7 @@ import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.wire.api.InvalidMessage;
 import io.quorumfence.wire.api.Messages;
 import io.quorumfence.wire.api.StatusMessage.Alert;
+import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.json.JsonObject;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.effect.local;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.AgedClaim;
@@ -8,6 +7,7 @@ import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.observation.LocalObservation.AgedClaimsLoaded;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.quorumfence.agent.effect.local;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.config.Hook;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

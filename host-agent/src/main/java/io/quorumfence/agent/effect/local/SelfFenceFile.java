@@ -1,12 +1,12 @@
 package io.quorumfence.agent.effect.local;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.SelfFenceMemory;
 import io.quorumfence.model.command.LocalCommand.StoreMemory;
 import io.quorumfence.model.observation.EffectObservation.MemoryStored;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

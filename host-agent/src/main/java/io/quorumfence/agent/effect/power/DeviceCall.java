@@ -1,9 +1,9 @@
 package io.quorumfence.agent.effect.power;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.host.Program;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.model.PowerAction;
+import io.quorumfence.yaml.SmallFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.quorumfence.agent.effect.storage;
 
-import io.quorumfence.yaml.SmallFile;
 import io.quorumfence.agent.shell.LoopOptions;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.config.RemoteStorage;
+import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -20,7 +20,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
