@@ -2,7 +2,8 @@
 # Prints the path of the system disk for hosts with kernels of their own: systemd-root.sh's Debian, with AppArmor and
 # the servers and clients of real storage. The first run makes it.
 set -euo pipefail
-packages=(udev kmod apparmor nfs-common nfs-kernel-server open-iscsi tgt multipath-tools lvm2 drbd-utils)
+packages=(udev kmod apparmor nfs-common nfs-kernel-server open-iscsi tgt multipath-tools lvm2 drbd-utils
+    etcd-server etcd-client)
 root=$(bash "$(dirname "$0")/systemd-root.sh")
 image=$root-$(md5sum <<<"${packages[*]}" | cut -c1-8).img
 
