@@ -1118,6 +1118,7 @@ components:
                         and for an older or a silent agent.
                     estimate: {$ref: "#/components/schemas/MigrationEstimate"}
               migrations: {type: array, items: {$ref: "#/components/schemas/MigrationProgress"}}
+              storages: {type: array, items: {$ref: "#/components/schemas/StorageAnswer"}}
               vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
               away:
                 type: array
@@ -1137,9 +1138,28 @@ components:
       required: [lose, fits, vms]
       properties:
         lose: {$ref: "#/components/schemas/HostId"}
-        fits: {type: boolean, description: "About all VMs, also those whose risk is accepted"}
+        fits:
+          type: boolean
+          description: About all VMs, also those whose risk is accepted. False also if a storage needs the host.
+        storages: {type: array, items: {$ref: "#/components/schemas/StorageAnswer"}}
         vms: {type: array, items: {$ref: "#/components/schemas/VmOutlook"}}
         estimate: {$ref: "#/components/schemas/MigrationEstimate"}
+    StorageAnswer:
+      description: Whether a storage that runs on a host can do without that host now. Agents of 0.4 give none.
+      type: object
+      required: [host, storage, mayGo, text]
+      properties:
+        host: {$ref: "#/components/schemas/HostId"}
+        storage: {type: string, description: "Ceph, DRBD or etcd"}
+        mayGo: {type: string, enum: ["yes", "no", unknown]}
+        text: {type: string}
+        resync:
+          description: Absent unless the storage is restoring copies
+          type: object
+          required: [left, unit]
+          properties:
+            left: {type: integer}
+            unit: {type: string, description: MiB or objects}
     MigrationEstimate:
       description: How long the migrations from one host take if their guests are idle. Absent if no VM is to migrate.
       type: object

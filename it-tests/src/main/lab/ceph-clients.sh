@@ -4,7 +4,7 @@
 
 ceph_users() {
     ceph-authtool --create-keyring client.keyring --gen-key -n client.quorumfence \
-        --cap mon 'allow r, allow command "osd blocklist"' --cap osd 'allow rw pool=quorum'
+        --cap mon 'allow r, allow command "osd blocklist"' --cap mgr 'allow r' --cap osd 'allow rw pool=quorum'
     ceph-authtool --create-keyring vm.keyring --gen-key -n client.admin \
         --cap mon 'allow *' --cap osd 'allow *' --cap mgr 'allow *'
     cat client.keyring vm.keyring >keyring

@@ -99,7 +99,8 @@ public final class StatusReader {
                 cluster(status.cluster()),
                 status.alerts().stream().map(StatusReader::alert).toList(),
                 Boolean.TRUE.equals(status.shuttingDown()),
-                status.version());
+                status.version(),
+                requireNonNullElse(status.redundancy(), List.of()));
     }
 
     private static RecordView record(RecordMessage record, KnownParts.Lists lists) {

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.StorageOutlook;
 import io.quorumfence.coordinator.core.VmUuid;
 import io.quorumfence.coordinator.core.condition.PlannedVms;
 import io.quorumfence.coordinator.core.recovery.CellFacts;
@@ -12,6 +13,7 @@ import io.quorumfence.coordinator.shell.GateLoop;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
+import io.quorumfence.coordinator.view.StorageAnswer;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
@@ -107,15 +109,18 @@ public final class RecoveryApi {
         List<VmOutlook> plan = event.equals("lose")
                 ? loop.planner().planLoss(lost, facts, gate.nowNs())
                 : loop.planner().planDrain(lost, facts, gate.nowNs());
-        boolean fits =
-                plan.stream().allMatch(vm -> vm.destination() != null || vm.phase() == VmOutlook.Phase.LEFT_ALONE);
+        List<StorageAnswer> storages = StorageOutlook.of(view).answers(lost);
+        boolean fits = plan.stream()
+                        .allMatch(vm -> vm.destination() != null || vm.phase() == VmOutlook.Phase.LEFT_ALONE)
+                && storages.stream().noneMatch(storage -> storage.mayGo().equals(StorageAnswer.NO));
         Reply.json(
                         200,
                         new Recovery.LossPlan(
                                 lost.value(),
                                 fits,
                                 PlannedVms.of(plan, loop.planner().catalog()),
-                                event.equals("lose") ? null : RecoveryViews.estimate(loop.planner(), lost, plan)))
+                                event.equals("lose") ? null : RecoveryViews.estimate(loop.planner(), lost, plan),
+                                storages.isEmpty() ? null : storages))
                 .send(request);
     }
 

@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.api;
 
 import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.StorageOutlook;
 import io.quorumfence.coordinator.core.condition.PlannedVms;
 import io.quorumfence.coordinator.core.recovery.MigrationEstimate;
 import io.quorumfence.coordinator.core.recovery.Planner;
@@ -26,7 +27,15 @@ public final class RecoveryViews {
     static Recovery.CellRecovery cell(CellView view, @Nullable RecoveryLoop loop) {
         String cell = view.state().cell().value();
         if (loop == null) {
-            return new Recovery.CellRecovery(cell, "off", true, List.of(), List.of());
+            return new Recovery.CellRecovery(
+                    cell,
+                    "off",
+                    true,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    StorageOutlook.of(view).answers());
         }
         return cell(view, loop.planner(), loop.outlooks());
     }
@@ -56,7 +65,8 @@ public final class RecoveryViews {
                         .map(vm -> byEvidence(vm, away))
                         .toList(),
                 planner.returns().stream().map(RecoveryViews::away).toList(),
-                PlannedVms.migrations(planner));
+                PlannedVms.migrations(planner),
+                StorageOutlook.of(view).answers());
     }
 
     /** Null if none of the host's VMs is to migrate. */

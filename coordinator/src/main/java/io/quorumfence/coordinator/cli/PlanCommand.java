@@ -15,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "plan",
         description = "Where the VMs of a host would restart or migrate. Changes nothing."
-                + " Exit code 1 if one would not fit.")
+                + " Exit code 1 if one would not fit, or if a storage cannot do without the host.")
 final class PlanCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -58,6 +58,7 @@ final class PlanCommand implements Callable<Integer> {
         if (estimate != null) {
             lines.add("the drain takes " + MigrationLines.estimate(estimate) + "; busy guests take longer");
         }
+        Text.orNone(plan.value().storages()).forEach(storage -> lines.add(storage.text()));
         plan.print(qf, lines);
         return plan.value().fits() ? Exit.OK : Exit.DEGRADED;
     }

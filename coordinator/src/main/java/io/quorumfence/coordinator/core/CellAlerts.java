@@ -53,6 +53,9 @@ public final class CellAlerts {
                         new Key(AlertCode.FAILOVER_BLOCKED.code(), null, List.of(), text),
                         new Alert(AlertCode.FAILOVER_BLOCKED.code(), text, "", null, List.of(), List.of())));
         view.hold().text().ifPresent(text -> alerts.found.put(HOLD, ofCell(AlertCode.FAILOVER_SUSPENDED, text)));
+        StorageOutlook.of(view)
+                .alerts()
+                .forEach(alert -> alerts.found.put(new Key(alert.code(), null, List.of(), alert.text()), alert));
         alerts.addRaised();
         view.assessments().stream().filter(HostAssessment::belongs).forEach(alerts::addObserved);
         return List.copyOf(alerts.found.values());

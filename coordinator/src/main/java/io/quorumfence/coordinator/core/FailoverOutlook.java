@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the next host failures would cost, by the agents' latest reports. An estimate for operators: no verdict rests
- * on it. {@link #of} counts proofs, and {@link #limitedTo} adds whether the surviving hosts can take the VMs.
+ * on it. {@link #of} counts proofs and the storages that run on the hosts, and {@link #limitedTo(int)} adds whether the
+ * surviving hosts can take the VMs.
  *
  * @param survives how many more hosts may fail one after the other, in the worst order, with their VMs still getting
  *     permits without an operator
@@ -60,8 +61,12 @@ public record FailoverOutlook(
                 .map(host -> warning(host, view.record().get()))
                 .toList();
         String limit = voters.survivesInTurn() == 0 ? longLease(view).orElseGet(voters::limit) : voters.limit();
-        return new FailoverOutlook(
+        FailoverOutlook byProofs = new FailoverOutlook(
                 voters.survivesInTurn(), voters.survivesAtOnce(), expectedMs, roundMs, limit, warnings);
+        return StorageOutlook.of(view)
+                .limit()
+                .map(storage -> byProofs.limitedTo(storage.hosts(), storage.why()))
+                .orElse(byProofs);
     }
 
     private static boolean isInShadowMode(CellView view) {
@@ -84,11 +89,16 @@ public record FailoverOutlook(
 
     /** @param placed how many hosts may fail with a place left for every VM */
     public FailoverOutlook limitedTo(int placed) {
-        if (placed >= survives) {
-            return this;
-        }
-        String why = "a VM would find no host after " + (placed == 0 ? "the next failure" : (placed + 1) + " failures");
-        return new FailoverOutlook(placed, Math.min(placed, survivesAtOnce), expectedMs, storageRoundMs, why, warnings);
+        return limitedTo(
+                placed,
+                "a VM would find no host after " + (placed == 0 ? "the next failure" : (placed + 1) + " failures"));
+    }
+
+    private FailoverOutlook limitedTo(int hosts, String why) {
+        return hosts >= survives
+                ? this
+                : new FailoverOutlook(
+                        hosts, Math.min(hosts, survivesAtOnce), expectedMs, storageRoundMs, why, warnings);
     }
 
     /** How long a dead host's image locks would stay, if they would outlast the wait for the permit. */

@@ -16,6 +16,7 @@ public record Recovery(List<CellRecovery> cells) {
      * @param current false while the planner waits for the agents
      * @param away absent from a coordinator of an earlier release
      * @param migrations likewise
+     * @param storages likewise; one for each host and each storage that runs on it
      */
     public record CellRecovery(
             String cell,
@@ -24,7 +25,19 @@ public record Recovery(List<CellRecovery> cells) {
             List<DrainedHost> drained,
             List<PlannedVm> vms,
             @JsonInclude(NON_NULL) @Nullable List<AwayVm> away,
-            @JsonInclude(NON_NULL) @Nullable List<MigrationProgress> migrations) {
+            @JsonInclude(NON_NULL) @Nullable List<MigrationProgress> migrations,
+            @JsonInclude(NON_NULL) @Nullable List<StorageAnswer> storages) {
+        public CellRecovery(
+                String cell,
+                String mode,
+                boolean current,
+                List<DrainedHost> drained,
+                List<PlannedVm> vms,
+                @Nullable List<AwayVm> away,
+                @Nullable List<MigrationProgress> migrations) {
+            this(cell, mode, current, drained, vms, away, migrations, List.of());
+        }
+
         public CellRecovery(
                 String cell,
                 String mode,
@@ -75,13 +88,20 @@ public record Recovery(List<CellRecovery> cells) {
     /**
      * {@code GET /v1/plan}: where the VMs of a host would restart, or would migrate in a drain.
      *
+     * @param fits false also if a storage cannot do without the host
      * @param estimate absent unless VMs would migrate
+     * @param storages those that run on the host; absent if none does
      */
     public record LossPlan(
             String lose,
             boolean fits,
             List<PlannedVm> vms,
-            @JsonInclude(NON_NULL) @Nullable Estimate estimate) {
+            @JsonInclude(NON_NULL) @Nullable Estimate estimate,
+            @JsonInclude(NON_NULL) @Nullable List<StorageAnswer> storages) {
+        public LossPlan(String lose, boolean fits, List<PlannedVm> vms, @Nullable Estimate estimate) {
+            this(lose, fits, vms, estimate, null);
+        }
+
         public LossPlan(String lose, boolean fits, List<PlannedVm> vms) {
             this(lose, fits, vms, null);
         }

@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmList;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,7 @@ final class HostDouble {
     final List<VmId> vms = new ArrayList<>();
     final Set<VmId> bestEffort = new HashSet<>();
     HostTerms ownTerms = FAST;
+    List<Redundancy> redundancy = List.of();
     boolean vmsComplete = true;
     String vmState = "running";
     List<AgentStatus.StorageLane> storages = List.of(new AgentStatus.StorageLane("s1", "ok", 100L, 2L, ""));
@@ -77,7 +79,8 @@ final class HostDouble {
                 new AgentStatus.Cluster(3, "joined"),
                 alerts,
                 shuttingDown,
-                null);
+                null,
+                redundancy);
     }
 
     /** Sees the other host beat and acknowledge a moment ago, and its list of VMs complete. */

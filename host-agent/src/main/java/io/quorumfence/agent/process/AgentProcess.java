@@ -37,6 +37,7 @@ import io.quorumfence.agent.probe.clock.KernelBoot;
 import io.quorumfence.agent.probe.clock.RawClock;
 import io.quorumfence.agent.probe.net.PeerDatagrams;
 import io.quorumfence.agent.recovery.RecoveryAgent;
+import io.quorumfence.agent.redundancy.RedundancyWatch;
 import io.quorumfence.agent.shell.AgentLoop;
 import io.quorumfence.agent.shell.Effectors;
 import io.quorumfence.agent.shell.LoopOptions;
@@ -409,6 +410,7 @@ public final class AgentProcess {
         HookPlace place = hookPlace();
         ImageLocks locks = new ImageLocks();
         locks.start();
+        RedundancyWatch redundancy = RedundancyWatch.start(config);
         return new ApiSources(
                 () -> new JsonObject().put("status", "up"),
                 () -> new JsonObject(Messages.toMap(StatusReport.message(
@@ -417,6 +419,7 @@ public final class AgentProcess {
                                 ofCore -> ledger.withAges(alerts.with(ofCore)),
                                 clock.nowNs())
                         .withImageLock(locks.keptMs())
+                        .withRedundancy(redundancy.latest())
                         .ofThisProcess(isShuttingDown))),
                 meters::scrape,
                 Map.of(

@@ -14,7 +14,7 @@ final class RebootMutants {
                 of("reboot-stops-vms-unasked", "!round.mayStop(vm.vm(), vm.name())", "false", "reboot-pinned-vm"),
                 of(
                         "reboot-in-a-degraded-cell",
-                        "new ArrayList<>(cell.troubles(round))",
+                        "new ArrayList<>(cell.healthTroubles(round))",
                         "new ArrayList<>()",
                         "reboot-without-storage"),
                 of("reboot-of-two-hosts", "cell.isDrainedForReboot(other)", "false", "reboot-twice-at-once"),
@@ -30,6 +30,11 @@ final class RebootMutants {
                         "cell.isDrained(host) && !cell.isDrainedForReboot(host)",
                         "false",
                         "reboot-drained-host"),
+                of(
+                        "reboot-during-a-resync",
+                        "storages.beforeReboot(cell, nowNs)",
+                        "Optional.empty()",
+                        "reboot-needed-by-storage"),
                 of("reboot-trusts-one-look", "TimeUnit.SECONDS.toNanos(6)", "0", "reboot-needs-the-host"));
     }
 

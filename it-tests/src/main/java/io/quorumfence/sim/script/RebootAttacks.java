@@ -4,6 +4,7 @@ import static io.quorumfence.sim.script.DefaultCell.vmOf;
 
 import io.quorumfence.coordinator.core.reboot.RebootRound;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.VmPolicy;
 import io.quorumfence.sim.world.SimOwners;
@@ -11,6 +12,7 @@ import io.quorumfence.sim.world.SimReboot;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -48,6 +50,10 @@ final class RebootAttacks {
                 attack("reboot-twice-at-once", "two operators begin at different hosts", RebootAttacks::twice),
                 attack("reboot-drained-host", "an operator's own drain stays", RebootAttacks::drainedBefore),
                 attack("reboot-needs-the-host", "only the drained host can take a lost VM", RebootAttacks::needed),
+                attack("reboot-awaits-resync", "each resync outlasts the patience", RebootAttacks::longResync),
+                attack("reboot-resync-stalls", "a resync stops advancing", RebootAttacks::stalledResync),
+                attack("reboot-needed-by-storage", "an OSD stops during the drain", RebootAttacks::neededByStorage),
+                attack("reboot-may-not-ask", "the agents lack a capability", RebootAttacks::mayNotAsk),
                 atEachStep("reboot-host-fails", "the host in turn loses power at each step", 1),
                 atEachStep("reboot-refuge-fails", "the host that takes its VM does", 2),
                 atEachStep("reboot-third-fails", "the third host does", 3));
@@ -156,6 +162,65 @@ final class RebootAttacks {
         stage.powerOff(3);
         must(stage.await(200_000, () -> cell.runs(PINNED)), "the VM stays down beside a drained host");
         must(reboot.rebooted.isEmpty(), "h1 reboots although h3 has failed");
+    }
+
+    /** Each reboot leaves a resync that needs the other hosts, and ends this many seconds after the reboot began. */
+    private void resyncAfterEachReboot(long seconds, long stallsAt) {
+        long[] endNs = {0};
+        LongSupplier left = () -> Math.max(0, endNs[0] - stage.cell.time.nowNs()) / 1_000_000_000;
+        reboot.beforeReboot = host -> {
+            must(left.getAsLong() == 0, host.id + " reboots during a resync");
+            endNs[0] = stage.cell.time.nowNs() + seconds * 1_000_000_000;
+        };
+        cell.coordinator.hostStorages(host -> {
+            long now = endNs[0] == 0 ? 0 : Math.max(stallsAt, left.getAsLong());
+            boolean isSource = now > 0 && !host.equals(reboot.rebooted.get(reboot.rebooted.size() - 1));
+            return List.of(Redundancy.of(
+                    "Ceph",
+                    isSource ? 0 : 1,
+                    "too few copies",
+                    now > 0 ? new Redundancy.Resync(now, "objects") : null));
+        });
+    }
+
+    private void longResync() {
+        resyncAfterEachReboot(250, 0);
+        reboot.start(new RebootRound("r", 1, List.of("h1", "h2"), "", List.of(), List.of()));
+        stage.await(2 * LONG_MS, () -> !reboot.isRunning());
+        must(last().startsWith("h2 FINISH"), "the command gives up on a resync that advances");
+        must(
+                reboot.steps.stream()
+                                .filter(step -> step.matches("h1 .*resync: \\d+ objects left"))
+                                .count()
+                        > 3,
+                "no progress is shown");
+    }
+
+    private void stalledResync() {
+        resyncAfterEachReboot(100, 7);
+        mustHalt(ROUND, "whose resync stands at 7 objects left", 1);
+        must(!reboot.sight().isDrained("h1"), "h1 stays drained for a resync");
+    }
+
+    private void neededByStorage() {
+        reboot.start(only("h1"));
+        stage.await(LONG_MS, () -> last().contains("RUN"));
+        cell.coordinator.hostStorages(host -> List.of(Redundancy.of("Ceph", 0, "too few copies", null)));
+        stage.await(LONG_MS, () -> !reboot.isRunning());
+        must(reboot.rebooted.isEmpty() && last().contains("Ceph cannot do without h1"), "h1 has left its storage");
+        mustGoOnWith("storage-needs-host");
+    }
+
+    private void mayNotAsk() {
+        cell.coordinator.hostStorages(host -> List.of(Redundancy.unknown("Ceph", "add a capability")));
+        mustHalt(only("h1"), "add a capability", 0);
+        mustGoOnWith("storage-unchecked");
+    }
+
+    private void mustGoOnWith(String code) {
+        must(reboot.sight().troubles(ROUND).toString().contains("--ignore " + code), "a new round is not refused");
+        run(new RebootRound("r", 2, List.of("h1"), "patch", List.of(), List.of(code)));
+        must(last().contains("FINISH") && reboot.rebooted.size() == 1, "--ignore does not go on");
     }
 
     private void pin(int host, int other) {

@@ -24,6 +24,7 @@ import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Permit;
+import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,9 @@ public final class SimCoordinator {
 
     /** Whether calls wait as long as a real coordinator does by default. Otherwise they give up early. */
     public boolean patient;
+
+    /** What each agent reports of the storages on its host. */
+    Function<SimHost, List<Redundancy>> redundancy = host -> List.of();
 
     public SimCoordinator(SimCell cell, long permitTtlMs, int ratePpm) {
         this.cell = cell;
@@ -275,7 +280,8 @@ public final class SimCoordinator {
         cell.network.call(cell.faults.gates(), host.index, () -> {
             AgentState agent = host.agent.state();
             if (agent != null && host.agent.isResponsive()) {
-                StatusMessage status = StatusReport.message(agent, null, cell.disks.of(host)::withAlerts, host.nowNs());
+                StatusMessage status = StatusReport.message(agent, null, cell.disks.of(host)::withAlerts, host.nowNs())
+                        .withRedundancy(redundancy.apply(host));
                 cell.network.answer(host.index, cell.faults.gates(), () -> end.accept(read(host, status, startedNs)));
             }
         });

@@ -8,12 +8,14 @@ import io.quorumfence.coordinator.core.recovery.RecoveryCommand;
 import io.quorumfence.coordinator.core.recovery.RecoverySettings;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
 import io.quorumfence.model.recovery.RecoveryCalls.Cursor;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -58,6 +60,11 @@ public final class SimPlanner {
     }
 
     /** For reading only. */
+    /** Gives the hosts storages of their own, with these answers. */
+    public void hostStorages(Function<SimHost, List<Redundancy>> answers) {
+        gate.redundancy = answers;
+    }
+
     public Planner planner() {
         return planner;
     }

@@ -195,6 +195,14 @@ public enum AlertCode implements Message {
             "storage-majority-lost",
             "Most quorum storages do not answer, so no host can be fenced and no permit issued.",
             "Bring the storages back. Do not reinitialise them."),
+    STORAGE_NEEDS_HOST(
+            "storage-needs-host",
+            "Ceph, DRBD or etcd runs on the hosts, and would stop if one of them failed or rebooted.",
+            "Start its stopped daemons and connect its replicas, or wait for the resync. Reboot no host meanwhile."),
+    STORAGE_UNCHECKED(
+            "storage-unchecked",
+            "Ceph, DRBD or etcd runs on a host, whose agent cannot ask it whether that host may go.",
+            "Remove the cause that the alert names. Until then, ask the storage yourself before you reboot a host."),
     STORM_GUARD(
             "storm-guard",
             "Too many hosts failed within storm.window, so fencing is held back.",

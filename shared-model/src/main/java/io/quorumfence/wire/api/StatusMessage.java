@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.Version;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertSubject;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param imageLockMs how long a storage would keep the image locks of this host's VMs after its death
  * @param shuttingDown true in the last seconds of a shutdown or reboot. It is for operators, and proves nothing
  * @param version the agent's release; null before 0.4
+ * @param redundancy one for each storage that runs on the host; null if none does, and up to 0.4
  */
 public record StatusMessage(
         int v,
@@ -48,8 +50,61 @@ public record StatusMessage(
         @JsonInclude(NON_NULL) @Nullable Cluster cluster,
         @JsonInclude(NON_NULL) @Nullable Long imageLockMs,
         @JsonInclude(NON_NULL) @Nullable Boolean shuttingDown,
-        @JsonInclude(NON_NULL) @Nullable String version) {
+        @JsonInclude(NON_NULL) @Nullable String version,
+        @JsonInclude(NON_NULL) @Nullable List<Redundancy> redundancy) {
     public static final int VERSION = 1;
+
+    /** Of a host that runs no storage. */
+    public StatusMessage(
+            int v,
+            String cell,
+            String host,
+            @Nullable Integer index,
+            long counter,
+            UUID bootId,
+            String phase,
+            @Nullable Long nowNs,
+            Lease lease,
+            @Nullable Terms terms,
+            @Nullable String arming,
+            Keeper keeper,
+            @Nullable SelfFence selfFence,
+            List<Storage> storages,
+            List<Host> hosts,
+            List<Vm> vms,
+            boolean vmsComplete,
+            @Nullable RecordMessage record,
+            List<Alert> alerts,
+            @Nullable Cluster cluster,
+            @Nullable Long imageLockMs,
+            @Nullable Boolean shuttingDown,
+            @Nullable String version) {
+        this(
+                v,
+                cell,
+                host,
+                index,
+                counter,
+                bootId,
+                phase,
+                nowNs,
+                lease,
+                terms,
+                arming,
+                keeper,
+                selfFence,
+                storages,
+                hosts,
+                vms,
+                vmsComplete,
+                record,
+                alerts,
+                cluster,
+                imageLockMs,
+                shuttingDown,
+                version,
+                null);
+    }
 
     /** Of a host that is not shutting down. */
     public StatusMessage(
@@ -170,7 +225,36 @@ public record StatusMessage(
                 cluster,
                 keptMs,
                 shuttingDown,
-                version);
+                version,
+                redundancy);
+    }
+
+    public StatusMessage withRedundancy(List<Redundancy> answers) {
+        return new StatusMessage(
+                v,
+                cell,
+                host,
+                index,
+                counter,
+                bootId,
+                phase,
+                nowNs,
+                lease,
+                terms,
+                arming,
+                keeper,
+                selfFence,
+                storages,
+                hosts,
+                vms,
+                vmsComplete,
+                record,
+                alerts,
+                cluster,
+                imageLockMs,
+                shuttingDown,
+                version,
+                answers.isEmpty() ? null : answers);
     }
 
     /** Adds what the process knows and its core does not: its release, and whether the host is shutting down. */
@@ -198,7 +282,8 @@ public record StatusMessage(
                 cluster,
                 imageLockMs,
                 isShuttingDown ? true : null,
-                Version.NUMBER);
+                Version.NUMBER,
+                redundancy);
     }
 
     /** The hosts other than the reporting one. */

@@ -46,6 +46,7 @@ public final class HostReboot {
     private final String host;
     private final RebootRound round;
     private final long patienceNs;
+    private final StorageWait storages;
     private final Set<Action> done = EnumSet.noneOf(Action.class);
     private String awaited = "";
     private long sinceNs;
@@ -54,11 +55,12 @@ public final class HostReboot {
     /** At first too, because an earlier instance may have rebooted the host. */
     private boolean mayBeDown = true;
 
-    /** @param patienceNs for the command, for the boot, and for migrations that report no progress */
+    /** @param patienceNs for the command, for the boot, and for migrations and resyncs that report no progress */
     public HostReboot(String host, RebootRound round, long patienceNs) {
         this.host = host;
         this.round = round;
         this.patienceNs = patienceNs;
+        storages = new StorageWait(host, round, patienceNs);
     }
 
     /** The caller has carried the action out. Until then, the steps repeat it. */
@@ -102,7 +104,7 @@ public final class HostReboot {
                     ? new Step(Action.RESUME, "ending the drain, because another host has failed")
                     : new Step(Action.HALT, failure);
         }
-        List<String> troubles = new ArrayList<>(cell.troubles(round));
+        List<String> troubles = new ArrayList<>(cell.healthTroubles(round));
         cell.status().hosts().stream()
                 .map(HostCondition::host)
                 .filter(other -> !other.equals(host) && cell.isDrainedForReboot(other))
@@ -110,6 +112,10 @@ public final class HostReboot {
                         + "; if none runs any more, run qf host resume " + other + "."));
         if (!troubles.isEmpty()) {
             return awaitHealth(troubles, nowNs);
+        }
+        Optional<Step> held = storages.beforeReboot(cell, nowNs);
+        if (held.isPresent()) {
+            return forStorage(held.get());
         }
         if (!done.contains(Action.DRAIN) && (!cell.isDrained(host) || cell.isDrainedForReboot(host))) {
             return new Step(Action.DRAIN, "draining");
@@ -159,6 +165,11 @@ public final class HostReboot {
         if (cell.isDrainedForReboot(host)) {
             return unless("resume", "It is still drained.", nowNs);
         }
+        List<String> troubles = cell.healthTroubles(round);
+        Optional<Step> held = troubles.isEmpty() ? storages.afterReboot(cell, nowNs) : Optional.empty();
+        if (held.isPresent()) {
+            return forStorage(held.get());
+        }
         List<Recovery.AwayVm> away = Stream.ofNullable(cell.recovery().away())
                 .flatMap(List::stream)
                 .filter(vm ->
@@ -168,13 +179,18 @@ public final class HostReboot {
         if (!away.isEmpty()) {
             return whileReturning(cell, away, nowNs);
         }
-        List<String> troubles = cell.troubles(round);
         if (!troubles.isEmpty()) {
             return awaitHealth(troubles, nowNs);
         }
         return hasLasted("back", SETTLE_NS, nowNs)
                 ? new Step(Action.FINISH, staysDrained ? "done; it stays drained, as it was" : "done")
                 : new Step(Action.WAIT, "");
+    }
+
+    /** What had lasted before this wait must last again after it. */
+    private Step forStorage(Step step) {
+        awaited = "";
+        return step;
     }
 
     private Step whileReturning(RebootSight cell, List<Recovery.AwayVm> away, long nowNs) {

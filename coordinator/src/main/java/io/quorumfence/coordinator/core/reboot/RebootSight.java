@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 /** A cell as a coordinator shows it, and what in it stands in the way of a reboot. Immutable. */
 public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.CellRecovery recovery) {
 
-    /** These make a reboot no more dangerous, or follow from the drain. Every other code halts, also an unknown one. */
+    /**
+     * These make a reboot no more dangerous, follow from the drain, or are left to {@link StorageWait}. Every other code
+     * halts, also an unknown one.
+     */
     private static final List<AlertCode> HARMLESS = List.of(
             AlertCode.ALERT_UNDELIVERED,
             AlertCode.CERTIFICATE,
@@ -31,6 +34,8 @@ public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.Cel
             AlertCode.RECORD_NEARLY_FULL,
             AlertCode.START_FORCED,
             AlertCode.START_ORDER_TIMEOUT,
+            AlertCode.STORAGE_NEEDS_HOST,
+            AlertCode.STORAGE_UNCHECKED,
             AlertCode.VM_DISK_CACHED);
 
     private static final Set<VmState> ALIVE = Set.of(VmState.RUNNING, VmState.PAUSED, VmState.MIGRATING);
@@ -55,8 +60,14 @@ public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.Cel
                 .toList();
     }
 
-    /** Why no host should be taken out now, one sentence each. */
+    /** Why the round should not begin, one sentence each. */
     public List<String> troubles(RebootRound round) {
+        return Stream.concat(healthTroubles(round).stream(), StorageWait.refusals(this, round).stream())
+                .toList();
+    }
+
+    /** Why no host should be taken out now, apart from what {@link StorageWait} waits for. */
+    List<String> healthTroubles(RebootRound round) {
         List<String> troubles = new ArrayList<>(troublesOf(host -> true, round));
         if (status.failover().suspendedForMs() != null) {
             troubles.add("The cell is on hold; end that with qf cell hold --release.");

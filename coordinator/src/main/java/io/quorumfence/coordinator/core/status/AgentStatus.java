@@ -2,6 +2,7 @@ package io.quorumfence.coordinator.core.status;
 
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Redundancy;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import java.util.List;
@@ -33,11 +34,51 @@ public record AgentStatus(
         Cluster cluster,
         List<Alert> alerts,
         boolean shuttingDown,
-        @Nullable String version) {
+        @Nullable String version,
+        List<Redundancy> redundancy) {
     public AgentStatus {
         storages = List.copyOf(storages);
         hosts = List.copyOf(hosts);
         alerts = List.copyOf(alerts);
+        redundancy = List.copyOf(redundancy);
+    }
+
+    /** Of a host that runs no storage. */
+    public AgentStatus(
+            CellId cell,
+            HostId host,
+            long counter,
+            UUID bootId,
+            AgentPhase phase,
+            Lease lease,
+            @Nullable HostTerms terms,
+            Keeper keeper,
+            List<StorageLane> storages,
+            List<HostView> hosts,
+            OwnVms own,
+            @Nullable RecordView record,
+            Cluster cluster,
+            List<Alert> alerts,
+            boolean shuttingDown,
+            @Nullable String version) {
+        this(
+                cell,
+                host,
+                counter,
+                bootId,
+                phase,
+                lease,
+                terms,
+                keeper,
+                storages,
+                hosts,
+                own,
+                record,
+                cluster,
+                alerts,
+                shuttingDown,
+                version,
+                List.of());
     }
 
     /** Of a host that is not shutting down. */

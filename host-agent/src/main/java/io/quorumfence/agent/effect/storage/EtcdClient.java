@@ -56,6 +56,13 @@ final class EtcdClient {
         }
     }
 
+    /** Asks one member something that needs no arguments, such as {@code maintenance/status}. */
+    JsonNode ask(String endpoint, String call) throws IOException {
+        patienceNs = SLOWER_AT_MOST * PATIENCE_MIN_NS;
+        RequestOptions request = EtcdHttp.request(URI.create(endpoint + "/v3/" + call));
+        return parse(await(send(http(), request, JSON.writeValueAsBytes(EtcdKeys.node()))));
+    }
+
     private void bePatient(long ns) {
         patienceNs = Math.min(etcd.timeout().toNanos(), Math.max(PATIENCE_MIN_NS, ns));
     }

@@ -13,10 +13,12 @@ import java.util.regex.Pattern;
  * @param connections how many are configured
  */
 record DrbdOptions(List<String> lines, long connections) {
+    static final DrbdOptions NONE = new DrbdOptions(List.of(), 0);
+
     private static final Pattern RESOURCE = Pattern.compile("(?ms)^resource \"?([^\\s\"]+)\"? \\{(.*?)^}");
     private static final Pattern CONNECTION = Pattern.compile("(?m)^\\s*(connection|_remote_host) \\{");
     private static final Pattern OPTION = Pattern.compile("(?m)^\\s*(protocol|quorum|on-no-quorum|fencing|auto-promote"
-            + "|allow-two-primaries|on-suspended-primary-outdated)\\s+\"?([\\w-]+)\"?;");
+            + "|allow-two-primaries|on-suspended-primary-outdated|on-no-data-accessible)\\s+\"?([\\w-]+)\"?;");
 
     /** By the resource's name. */
     static Map<String, DrbdOptions> parse(String output) {
@@ -49,6 +51,18 @@ record DrbdOptions(List<String> lines, long connections) {
                 .anyMatch(line -> line.matches("quorum (majority|all)")
                         || (line.matches("quorum \\d{1,2}")
                                 && 2L * Integer.parseInt(line.substring("quorum ".length())) > connections + 1));
+    }
+
+    /** How many of the nodes with a disk must be connected; 0 without DRBD's quorum. */
+    long quorumOf(long voters) {
+        return lines.stream()
+                .filter(line -> line.matches("quorum (majority|all|\\d{1,2})"))
+                .map(line -> line.substring("quorum ".length()))
+                .map(value -> value.equals("majority")
+                        ? voters / 2 + 1
+                        : value.equals("all") ? voters : Long.parseLong(value))
+                .findFirst()
+                .orElse(0L);
     }
 
     boolean allowsTwoPrimaries() {

@@ -3,6 +3,7 @@ package io.quorumfence.agent.host.disk;
 import io.quorumfence.agent.vmdisk.core.ReadResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,58 @@ final class DrbdStatus {
                                 .filter(peer -> isPrimary(resource.fields)
                                         || !primaryPeers(resource).contains(peer))
                                 .toList()));
+    }
+
+    /**
+     * One node of a volume, as this host sees it.
+     *
+     * @param isClient it is meant to have no disk
+     */
+    record Node(String name, boolean isConnected, boolean isClient, boolean isPrimary, String disk) {
+        boolean isCurrent() {
+            return disk.equals("UpToDate");
+        }
+    }
+
+    /**
+     * The nodes of one volume, this host first.
+     *
+     * @param resyncKiB left to send or receive; only {@code --statistics} shows it
+     */
+    record Replicas(String resource, List<Node> nodes, boolean hasQuorum, long resyncKiB) {}
+
+    List<Replicas> replicas(String self) {
+        return resources.values().stream()
+                .flatMap(resource -> resource.devices.stream().map(device -> replicas(resource, device, self)))
+                .sorted(Comparator.comparing(Replicas::resource))
+                .toList();
+    }
+
+    private static Replicas replicas(Resource resource, Map<String, String> device, String self) {
+        List<Node> nodes = new ArrayList<>(List.of(new Node(
+                self,
+                true,
+                "yes".equals(device.get("client")),
+                isPrimary(resource.fields),
+                device.getOrDefault("disk", ""))));
+        long resyncKiB = 0;
+        for (Map<String, String> peer : resource.peerDevices) {
+            if (peer.getOrDefault("volume", "").equals(device.get("volume"))) {
+                String name = peer.getOrDefault("conn-name", "");
+                String replication = peer.getOrDefault("replication", "Off");
+                nodes.add(new Node(
+                        name,
+                        !replication.equals("Off"),
+                        "yes".equals(peer.get("peer-client")),
+                        primaryPeers(resource).contains(name),
+                        peer.getOrDefault("peer-disk", "")));
+                String outOfSync = peer.getOrDefault("out-of-sync", "");
+                if (replication.contains("Sync") && outOfSync.matches("\\d{1,15}")) {
+                    resyncKiB += Long.parseLong(outOfSync);
+                }
+            }
+        }
+        return new Replicas(device.getOrDefault("name", ""), nodes, !"no".equals(device.get("quorum")), resyncKiB);
     }
 
     private static boolean isPrimary(Map<String, String> node) {

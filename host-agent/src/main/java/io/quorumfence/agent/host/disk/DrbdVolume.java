@@ -106,11 +106,8 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
             if (options.has("on-no-quorum io-error")) {
                 all.add(advice(
                         true, "a short loss of DRBD's quorum gives guests I/O errors", "set on-no-quorum suspend-io"));
-            } else if (!options.has("on-suspended-primary-outdated force-secondary")) {
-                all.add(advice(
-                        false,
-                        "a suspended Primary cannot rejoin after its VM has moved",
-                        "set on-suspended-primary-outdated force-secondary"));
+            } else {
+                all.addAll(adviceOnSuspending());
             }
         } else {
             all.add(advice(
@@ -133,6 +130,24 @@ record DrbdVolume(DrbdStatus.Volume status, ReadResult result, DrbdOptions optio
                                 false,
                                 "a live migration needs two Primaries",
                                 MIGRATION + ", unless your cloud does that"));
+        return all;
+    }
+
+    private List<Disks.Advice> adviceOnSuspending() {
+        List<Disks.Advice> all = new ArrayList<>();
+        if (!options.has("on-no-data-accessible suspend-io")) {
+            // With a replica of its own, a host lacks data only while that replica has failed or is being resynced.
+            all.add(advice(
+                    !status.disk().equals("UpToDate"),
+                    "guests get I/O errors as soon as their host reaches no current replica",
+                    "set on-no-data-accessible suspend-io"));
+        }
+        if (!options.has("on-suspended-primary-outdated force-secondary")) {
+            all.add(advice(
+                    false,
+                    "a suspended Primary cannot rejoin after its VM has moved",
+                    "set on-suspended-primary-outdated force-secondary"));
+        }
         return all;
     }
 

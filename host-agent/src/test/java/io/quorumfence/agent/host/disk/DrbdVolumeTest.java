@@ -94,6 +94,21 @@ class DrbdVolumeTest {
                 .matches(remedy);
     }
 
+    @Test
+    void aDisklessHostMustSuspendWithoutData() throws IOException {
+        DrbdVolume set = volume("diskless-primary/kvm3");
+        List<String> others = set.options().lines().stream()
+                .filter(line -> !line.startsWith("on-no-data"))
+                .toList();
+        DrbdVolume unset = new DrbdVolume(set.status(), set.result(), new DrbdOptions(others, 2), "kvm3");
+
+        assertThat(set.advice("9.3.3")).noneMatch(Disks.Advice::isSerious);
+        assertThat(unset.advice("9.3.3"))
+                .filteredOn(Disks.Advice::isSerious)
+                .extracting(Disks.Advice::remedy)
+                .containsExactly("set on-no-data-accessible suspend-io");
+    }
+
     private static DrbdVolume volume(String name) throws IOException {
         DrbdStatus status = DrbdStatus.parse(Files.readString(STATES.resolve(name + ".events")));
         DrbdOptions options = Objects.requireNonNull(DrbdOptions.parse(Files.readString(STATES.resolve(name + ".show")))

@@ -1,0 +1,72 @@
+package io.quorumfence.coordinator.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.coordinator.view.StorageAnswer;
+import io.quorumfence.model.Redundancy;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the status says of storage that runs on the hosts. */
+class StorageOutlookTest {
+    private static final Redundancy HEALTHY = Redundancy.of("Ceph", 1, "", null);
+
+    private final GateBench bench = new GateBench();
+
+    @Test
+    void aHealthyCephOnThreeHostsSurvivesOneFailure() {
+        bench.hosts.values().forEach(host -> host.redundancy = List.of(HEALTHY));
+
+        assertThat(CellHealth.of(view()).level()).isEqualTo(CellHealth.Level.HEALTHY);
+        assertThat(FailoverOutlook.of(view()))
+                .extracting(FailoverOutlook::survives, FailoverOutlook::limit)
+                .containsExactly(1, "Ceph may stop while 2 of its hosts are down");
+    }
+
+    @Test
+    void aStorageThatMostlyRunsElsewhereSetsNoLimit() {
+        bench.h1.redundancy = List.of(HEALTHY);
+
+        assertThat(FailoverOutlook.of(view()).survives()).isEqualTo(2);
+        assertThat(StorageOutlook.of(view()).answers(bench.h2.id)).isEmpty();
+    }
+
+    @Test
+    void oneStoppedOsdDegradesTheCellWithOneAlert() {
+        bench.h1.redundancy = List.of(HEALTHY);
+        bench.h2.redundancy = List.of(Redundancy.of("Ceph", 0, "33 placement groups would stop serving", null));
+        bench.h3.redundancy = bench.h2.redundancy;
+
+        assertThat(CellHealth.of(view()).problems())
+                .containsExactly("Ceph cannot do without h2 or h3 now: 33 placement groups would stop serving."
+                        + " [storage-needs-host]");
+        assertThat(FailoverOutlook.of(view()))
+                .extracting(FailoverOutlook::survives, FailoverOutlook::limit)
+                .containsExactly(0, "Ceph would stop without h2 or h3");
+    }
+
+    @Test
+    void aPeerOverrulesAHostThatCannotSeeTheBrokenLink() {
+        bench.h1.redundancy = List.of(new Redundancy("DRBD", 1, "", null, "one.example", List.of("three.example")));
+        bench.h3.redundancy = List.of(new Redundancy("DRBD", 1, "", null, "three.example", List.of()));
+
+        assertThat(StorageOutlook.of(view()).answers(bench.h3.id))
+                .extracting(StorageAnswer::text)
+                .containsExactly("DRBD cannot do without h3 now: a volume would stop on h1.");
+    }
+
+    @Test
+    void onlyAQuestionThatHasFailedRaisesAnAlert() {
+        bench.h1.redundancy = List.of(Redundancy.unknown("Ceph", ""));
+        assertThat(CellHealth.of(view()).problems()).isEmpty();
+
+        bench.h1.redundancy = List.of(Redundancy.unknown("Ceph", "install ceph-common"));
+        assertThat(CellHealth.of(view()).problems())
+                .containsExactly(
+                        "It is not known whether Ceph can do without h1: install ceph-common. [storage-unchecked]");
+    }
+
+    private CellView view() {
+        return bench.statuses().view();
+    }
+}
