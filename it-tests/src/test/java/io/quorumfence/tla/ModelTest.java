@@ -28,7 +28,17 @@ class ModelTest {
 
     /** These have few states. The removed guards show that they reach what they check. */
     @ParameterizedTest
-    @ValueSource(strings = {"ArrivalCopied", "ArrivalAborted", "DirectOneVm", "ReportOneVm", "StoragesSwapped"})
+    @ValueSource(
+            strings = {
+                "ArrivalCopied",
+                "ArrivalAborted",
+                "DirectOneVm",
+                "ReportOneVm",
+                "StoragesSwapped",
+                "BeatAgeOneReader",
+                "BlocklistAttached",
+                "BlocklistDowngraded"
+            })
     void holdsInASmallSpace(String configuration) throws Exception {
         Tlc.Verdict verdict = Tlc.check(configuration);
         assertThat(verdict.violated()).as("see %s", verdict.output()).isEqualTo(Tlc.NOTHING);
@@ -221,6 +231,36 @@ class ModelTest {
                 arguments("PermitStatus", Set.of("TrustedDevice"), "NeverTwice"),
                 arguments("PermitOperator", Set.of("ConfirmationOfThisLife"), "ProvenIsDead"),
                 arguments("PermitOperator", Set.of("ConfirmationWaits"), "NeverTwice"));
+    }
+
+    /** The last row is a known limit: a downgrade and an attached disk, both within one failover. */
+    static Stream<Arguments> rulesOfCeph() {
+        return Stream.of(
+                arguments("BeatAgeOneReader", Set.of("SequenceFollowsClock"), "NoRenewalAfterDate"),
+                arguments("BeatAgeOneReader", Set.of("OnlyTimedBeats"), "NoRenewalAfterDate"),
+                arguments("BeatAgeOneReader", Set.of("SameIncarnation"), "NoRenewalAfterDate"),
+                arguments("BeatAgeOneReader", Set.of("NumbersApart"), "NoRenewalAfterDate"),
+                arguments("BeatAgeOneReader", Set.of("Drift"), "NoRenewalAfterDate"),
+                arguments("BeatAgeOneReader", Set.of("NoRule"), "AlwaysDatedByRead"),
+                arguments("BlocklistAttached", Set.of("AddressListed"), "NeverTwice"),
+                arguments("BlocklistAttached", Set.of("AllHostsCheck"), "NeverTwice"),
+                arguments("BlocklistAttached", Set.of("EntryConfirmed"), "NeverTwice"),
+                arguments("BlocklistAttached", Set.of("WaitsForWatchdog"), "NeverTwice"),
+                arguments("BlocklistAttached", Set.of("StartChecked"), "NeverTwice"),
+                arguments("BlocklistAttached", Set.of("NewClientHasMap"), "NeverTwice"),
+                arguments("BlocklistAttached", Set.of("LeaseEnded"), "LeaseKeepsDisks"),
+                arguments("BlocklistAttached", Set.of("DoesNotFreeze"), "LeaseKeepsDisks"),
+                arguments("BlocklistAttached", Set.of("NoRule"), "NeverEarly"),
+                arguments("BlocklistDowngraded", Set.of("SaysCephOnly"), "NeverTwice"),
+                arguments("BlocklistDowngraded", Set.of("OwnedIsListed"), "NeverTwice"),
+                arguments("BlocklistBoth", Set.of("NoRule"), "NeverTwice"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rulesOfCeph")
+    @Nightly
+    void withoutARuleOfCephItIsViolated(String configuration, Set<String> rules, String property) throws Exception {
+        withoutTheRuleItIsViolated(configuration, rules, property);
     }
 
     @ParameterizedTest

@@ -165,6 +165,11 @@ public final class AgentState {
         return new ArmingDemand(permits.needsArming(), disks.holdsWrites(), fencing.isPowerFencing());
     }
 
+    /** Numbers beats and rounds as in earlier releases, whose journals then replay. */
+    public void countSequence() {
+        lease.countSequence();
+    }
+
     /** Makes every change of the record begin with a read, as in earlier releases, whose journals then replay. */
     public void alwaysReadFirst() {
         replica.alwaysReadFirst();

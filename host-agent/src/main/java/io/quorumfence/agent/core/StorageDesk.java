@@ -96,7 +96,7 @@ final class StorageDesk {
     }
 
     private static void see(AgentState s, Lane lane, Beat beat, long endNs) {
-        s.lanes.see(lane, beat, endNs);
+        s.lanes.see(lane, beat, s.peers.begunBeforeNs(beat, endNs), endNs);
         s.replica.heardOf(beat.recordVersion(), endNs);
     }
 }

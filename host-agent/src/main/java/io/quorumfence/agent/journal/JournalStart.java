@@ -8,8 +8,13 @@ import io.quorumfence.config.CellConfig;
  *
  * @param facts what tmpfs, shared memory and the kernel told
  * @param writesFirst whether a change of the record may begin without a read; false in journals of earlier releases
+ * @param timesBeats whether the sequence of beats follows the clock; false in journals up to release 0.4
  */
-public record JournalStart(CellConfig config, BootFacts facts, boolean writesFirst) {
+public record JournalStart(CellConfig config, BootFacts facts, boolean writesFirst, boolean timesBeats) {
+    public JournalStart(CellConfig config, BootFacts facts, boolean writesFirst) {
+        this(config, facts, writesFirst, writesFirst);
+    }
+
     public JournalStart(CellConfig config, BootFacts facts) {
         this(config, facts, true);
     }

@@ -116,6 +116,9 @@ public final class Replay {
         if (!start.writesFirst()) {
             state.alwaysReadFirst();
         }
+        if (!start.timesBeats()) {
+            state.countSequence();
+        }
         processes++;
     }
 

@@ -204,6 +204,8 @@ public final class LocalEffects {
             power.look(c);
         } else if (command instanceof LocalCommand.EndPower c) {
             power.end(c);
+        } else if (command instanceof LocalCommand.ProbeSsh c) {
+            fencer.ifPresent(ssh -> ssh.probe(c.host()));
         } else if (command instanceof LocalCommand.FenceBySsh c) {
             fencer.ifPresentOrElse(
                     ssh -> ssh.fence(c),

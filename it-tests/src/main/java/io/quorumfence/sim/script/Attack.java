@@ -81,6 +81,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                         FewHostsAttacks.all(),
                         FreezeAttacks.all(),
                         BlocklistAttacks.all(),
+                        LateBeatAttacks.all(),
                         RecoveryAttacks.all(),
                         ReturnAttacks.all(),
                         MigrationAttacks.all(),

@@ -108,6 +108,8 @@ public final class SimEffects {
             cell.lock.release(host, c.suspect());
         } else if (command instanceof LocalCommand.FenceBySsh c) {
             cell.ssh.fence(host, c);
+        } else if (command instanceof LocalCommand.ProbeSsh c) {
+            later(host, SimSsh.CONNECT_NS, () -> host.agent.offer(cell.ssh.probe(host, c.host())));
         } else if (command instanceof LocalCommand.RunPower c) {
             cell.power.run(host, c);
         } else if (command instanceof LocalCommand.LookAtPower c) {

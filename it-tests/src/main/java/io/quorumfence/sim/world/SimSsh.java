@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 
 /** A sibling's shell on a suspect: incarnation checked there, barrier first, then kill, then verify. */
 public final class SimSsh {
-    private static final long CONNECT_NS = 1_500 * SimCell.MILLI;
+    static final long CONNECT_NS = 1_500 * SimCell.MILLI;
 
     /** A login may take so long. */
     private static final long STALE_NS = 5_100 * SimCell.MILLI;
@@ -90,6 +90,11 @@ public final class SimSsh {
             Set<VmId> ended = target.tmpfs.goneUnder(token, found, alive);
             back(answer, alive.isEmpty() ? SshVerdict.CONFIRMED_DEAD : SshVerdict.STILL_ALIVE, ended);
         });
+    }
+
+    EffectObservation.SshProbed probe(SimHost from, HostId host) {
+        SimHost target = cell.host(host);
+        return new EffectObservation.SshProbed(host, !isOpen(from, target) || !target.powered);
     }
 
     /** Cuts or opens one host's way to another's shell. */

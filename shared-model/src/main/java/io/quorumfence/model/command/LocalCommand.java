@@ -227,6 +227,9 @@ public sealed interface LocalCommand extends Command {
         }
     }
 
+    /** Connect to the SSH port of a silent host, without logging in; answered by SshProbed. */
+    record ProbeSsh(HostId host) implements LocalCommand {}
+
     /**
      * Ask the fence devices of a suspect; answered by PowerAnswered once every process of the call is gone.
      *

@@ -31,6 +31,9 @@ public sealed interface EffectObservation extends Observation {
         }
     }
 
+    /** @param unreachable no address of the host accepted a connection */
+    record SshProbed(HostId host, boolean unreachable) implements EffectObservation {}
+
     /**
      * A host showed its ssh host key.
      *

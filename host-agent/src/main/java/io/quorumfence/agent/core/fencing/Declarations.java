@@ -103,6 +103,7 @@ final class Declarations {
         }
         FenceWork work = new FenceWork(s.nextId(), suspect, life, nowNs);
         work.powerOnly = onHold || unfit.isPresent();
+        work.isTakenOver = standing.isPresent();
         bySuspect.put(
                 suspect,
                 new Declaration(s, known, work, standing.map(Claim::claimer).orElse(null)));

@@ -51,6 +51,9 @@ final class FenceWork {
      */
     boolean powerOnly;
 
+    /** Another host made the claim, or an earlier process of this one. */
+    boolean isTakenOver;
+
     /** Null until the claim is decided. */
     @Nullable
     FenceToken token;
@@ -72,6 +75,7 @@ final class FenceWork {
         twin.climbedNs = climbedNs;
         twin.wasSeen = wasSeen;
         twin.powerOnly = powerOnly;
+        twin.isTakenOver = isTakenOver;
         twin.token = token;
         twin.claimVersion = claimVersion;
         twin.detail = detail;

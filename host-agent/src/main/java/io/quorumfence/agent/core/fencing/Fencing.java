@@ -94,6 +94,7 @@ public final class Fencing implements FencingView {
         orphans.progress(suspect -> declarations.on(suspect).isPresent(), nowNs);
         known.devices.progress(nowNs);
         known.devices.lookAtSilent(nowNs, out);
+        known.probes.progress(nowNs, out);
         intents.progress(declarations::useIntent, nowNs, out);
     }
 
@@ -120,6 +121,8 @@ public final class Fencing implements FencingView {
             if (!known.sshForPeers.finished(done, out)) {
                 toMethod(done.work(), ladder -> ladder.ssh.finished(done, nowNs, out), nowNs, out);
             }
+        } else if (observation instanceof EffectObservation.SshProbed probed) {
+            known.probes.probed(probed, nowNs);
         } else if (observation instanceof EffectObservation.PowerAnswered done) {
             declarations.deliver(done.work(), d -> d.ladder.power.answered(done, nowNs, out));
         } else if (observation instanceof EffectObservation.PowerEnded ended) {

@@ -11,6 +11,7 @@ final class FencingState {
     final FenceDevices devices;
     final VettedSiblings vetted;
     final SshForPeers sshForPeers;
+    final SshProbes probes;
 
     FencingState(FencingContext s) {
         confirmations = new Confirmations(s, attempts);
@@ -20,6 +21,7 @@ final class FencingState {
         storm = new StormLimit(s, confirmations, leases, devices);
         deadlines = new WatchdogDeadlines(s);
         vetted = new VettedSiblings(s);
+        probes = new SshProbes(s);
         sshForPeers = new SshForPeers(s, witnesses);
     }
 
@@ -29,6 +31,7 @@ final class FencingState {
         leases.copyFrom(from.leases);
         devices.copyFrom(from.devices);
         vetted.copyFrom(from.vetted);
+        probes.copyFrom(from.probes);
         sshForPeers.copyFrom(from.sshForPeers);
     }
 }

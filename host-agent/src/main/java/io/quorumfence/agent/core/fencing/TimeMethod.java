@@ -29,11 +29,13 @@ final class TimeMethod {
     private final FenceWork work;
     private final Promises promises;
     private final WatchdogDeadlines deadlines;
+    private final SshProbes probes;
 
     /** SSH found a VM alive past the deadline: the watchdog has failed, and time proves nothing for this claim. */
     private boolean outlived;
 
-    TimeMethod(FencingContext s, FenceWork work, Promises promises, WatchdogDeadlines deadlines) {
+    TimeMethod(FencingContext s, FenceWork work, Promises promises, WatchdogDeadlines deadlines, SshProbes probes) {
+        this.probes = probes;
         this.s = s;
         this.work = work;
         this.promises = promises;
@@ -62,7 +64,9 @@ final class TimeMethod {
     /** Why a deadline that has passed is no proof. A VM found alive before it must be looked for again. */
     private Optional<String> doubt(SshEvidence ssh, long opensNs, long nowNs) {
         // An earlier claimer may have found a VM alive past the deadline, so a later one tries SSH first.
-        boolean soon = nowNs - work.climbedNs < FIRST_ANSWER_NS;
+        // A new claim need not wait for that, if this host has just found no way to connect.
+        boolean isFutile = !work.isTakenOver && probes.foundUnreachable(work.suspect, nowNs);
+        boolean soon = nowNs - work.climbedNs < FIRST_ANSWER_NS && !isFutile;
         if (opensNs < work.climbedNs && ssh.verdict().isEmpty() && ssh.underWay() && soon) {
             return Optional.of("its watchdog deadline has passed; waiting for the first SSH attempt");
         }

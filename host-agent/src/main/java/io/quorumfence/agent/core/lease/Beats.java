@@ -4,6 +4,7 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.model.Beat;
+import io.quorumfence.model.BeatNotes;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.record.CellRecord;
@@ -22,11 +23,11 @@ final class Beats {
                 s.self(),
                 s.local.requireLife(),
                 s.local.phase(),
-                ++s.sequence,
+                s.nextSequence(nowNs),
                 version,
                 membership,
                 s.replica.storedEpoch(),
-                PublishedTerms.at(s, nowNs),
+                new BeatNotes(s.isTimed, 0, false).addTo(PublishedTerms.at(s, nowNs)),
                 s.inventory.published(),
                 obeyed);
         s.standIn.beforeBeat(s, beat.terms(), nowNs, out);

@@ -40,6 +40,9 @@ final class LeaseState {
     /** Numbers beats and rounds together. */
     long sequence;
 
+    /** Whether the sequence follows the clock. It does not in the replay of an earlier release's journal. */
+    boolean isTimed = true;
+
     boolean leaseLossTold;
     /** The mark of the lease's way to its end that was told, in percent. */
     int leaseWarned;
@@ -81,6 +84,7 @@ final class LeaseState {
         twin.longLease = longLease.copy();
         twin.freeze = freeze.copy();
         twin.sequence = sequence;
+        twin.isTimed = isTimed;
         twin.standIn = standIn.copy();
         twin.leaseLossTold = leaseLossTold;
         twin.leaseWarned = leaseWarned;
@@ -94,6 +98,12 @@ final class LeaseState {
 
     long nextId() {
         return context.nextId();
+    }
+
+    /** Readers date a beat by how far its sequence is beyond that of a request (rule 2). */
+    long nextSequence(long nowNs) {
+        sequence = isTimed ? Math.max(sequence + 1, nowNs) : sequence + 1;
+        return sequence;
     }
 
     Optional<CellRecord> record() {

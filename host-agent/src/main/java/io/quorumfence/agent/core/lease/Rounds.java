@@ -46,7 +46,7 @@ final class Rounds {
     /** Sends a request to every peer, and returns their sequence. */
     static long ask(LeaseState s, HostPhase phase, long nowNs, Out out) {
         s.renewals.nextRoundNs = nowNs + s.timing.beatNs();
-        long sequence = ++s.sequence;
+        long sequence = s.nextSequence(nowNs);
         int membership = s.record().map(CellRecord::membership).orElse(0);
         Terms terms = PublishedTerms.at(s, nowNs);
         for (PeerView peer : s.peers.all()) {

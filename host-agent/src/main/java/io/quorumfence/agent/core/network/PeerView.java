@@ -12,6 +12,9 @@ public final class PeerView {
     /** Newest request of the newest life. */
     @Nullable
     AckRequest request;
+    /** When that request first arrived. */
+    long requestNs = Timing.NEVER;
+
     /** Last request that counts as seen (joined, echoing a recent acknowledgement of ours), by plane. */
     final PlaneTimes seenNs = new PlaneTimes();
     /** When this process last acknowledged the life of {@link #request}. */
@@ -37,6 +40,7 @@ public final class PeerView {
     PeerView copy() {
         PeerView twin = new PeerView(host);
         twin.request = request;
+        twin.requestNs = requestNs;
         twin.seenNs.copy(seenNs);
         twin.ackSentNs = ackSentNs;
         twin.lastAcked = lastAcked;

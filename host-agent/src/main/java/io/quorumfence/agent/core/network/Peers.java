@@ -4,6 +4,8 @@ import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.Beat;
+import io.quorumfence.model.BeatNotes;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.PlaneId;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The other members of the cell, as their requests and acknowledgements show them. */
 public final class Peers implements NetworkView {
     private final Timing timing;
+    private final int rhoPpm;
     private final List<HostId> hosts;
     /** Where each host stands in both lists; it never changes, so copies share it. */
     private final Map<HostId, Integer> positions;
@@ -25,6 +28,7 @@ public final class Peers implements NetworkView {
 
     public Peers(AgentContext context) {
         timing = context.timing();
+        rhoPpm = context.config().rhoPpm();
         hosts = context.hosts().stream()
                 .filter(host -> !host.equals(context.self()))
                 .toList();
@@ -35,6 +39,7 @@ public final class Peers implements NetworkView {
 
     private Peers(Peers from) {
         timing = from.timing;
+        rhoPpm = from.rhoPpm;
         hosts = from.hosts;
         positions = from.positions;
         views = from.views.stream().map(PeerView::copy).toList();
@@ -77,6 +82,9 @@ public final class Peers implements NetworkView {
             peer.lastAcked = null;
         }
         peer.agentHeardNs = request.standIn() && peer.request != null ? peer.agentHeardNs : nowNs;
+        if (!request.equals(peer.request)) {
+            peer.requestNs = nowNs;
+        }
         peer.request = request;
         // Rule 19b: only a request that echoes a recent acknowledgement of ours shows that both ways work.
         boolean echoes = request.echo() > 0
@@ -87,6 +95,23 @@ public final class Peers implements NetworkView {
             peer.seenNs.note(plane, nowNs);
         }
         return true;
+    }
+
+    /**
+     * The latest moment at which a beat can have begun that was read at {@code readNs}. A timed beat's sequence is not
+     * below its host's clock, and no request's sequence is ahead of that clock by a millisecond.
+     */
+    public long begunBeforeNs(Beat beat, long readNs) {
+        PeerView peer = get(beat.host());
+        if (peer == null
+                || peer.request == null
+                || !peer.request.incarnation().equals(beat.incarnation())
+                || !BeatNotes.of(beat).timed()) {
+            return readNs;
+        }
+        long apartNs = Math.max(0, beat.sequence() - peer.request.sequence());
+        long driftNs = (apartNs / (1_000_000 - rhoPpm) + 1) * 2 * rhoPpm;
+        return Math.min(readNs, peer.requestNs + apartNs + driftNs + Timing.MILLI);
     }
 
     /** Notes an acknowledgement; false when it is not from a peer. */

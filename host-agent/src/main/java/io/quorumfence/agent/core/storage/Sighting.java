@@ -9,6 +9,7 @@ import java.util.Optional;
 /**
  * What one lane last showed of one host. Rule 2: {@code joinedSinceNs} is the END of the first read that showed the
  * current joined beat; a first-ever read is a change, a lower beat never is. Latched beats never count as seen (19b).
+ * Where the host's requests show that a beat is older than its read, both times may be earlier.
  *
  * @param latest newest beat of any phase
  * @param joined newest beat of a joined life
@@ -30,19 +31,29 @@ public record Sighting(Beat latest, Optional<Beat> joined, long joinedSinceNs, b
     }
 
     Sighting read(Beat beat, long readEndNs) {
+        return read(beat, readEndNs, readEndNs);
+    }
+
+    /**
+     * A beat that began more than its lease before the read, as after a stall, shows no life at the time of the read.
+     *
+     * @param begunNs the latest moment at which the beat can have begun
+     */
+    Sighting read(Beat beat, long begunNs, long readEndNs) {
         if (!beat.isNewerThan(latest)) {
             return this;
         }
         boolean counts = beat.phase() == HostPhase.JOINED;
+        long signNs = readEndNs - begunNs > beat.terms().selfNs() ? Math.max(begunNs, joinedSinceNs) : readEndNs;
         boolean latchedAlready =
                 latest.phase() == HostPhase.LATCHED && latest.incarnation().equals(beat.incarnation());
         boolean lived = counts || (beat.phase() == HostPhase.LATCHED && !latchedAlready);
         return new Sighting(
                 beat,
                 counts ? Optional.of(beat) : joined,
-                counts ? readEndNs : joinedSinceNs,
+                counts ? signNs : joinedSinceNs,
                 counts || moved,
-                lived ? readEndNs : renewedBeforeNs);
+                lived ? Math.max(begunNs, renewedBeforeNs) : renewedBeforeNs);
     }
 
     /** When this life was last seen alive here, {@link Timing#NEVER} if not. */

@@ -212,8 +212,13 @@ public final class StorageLanes implements StorageView {
     }
 
     public void see(Lane lane, Beat beat, long endNs) {
+        see(lane, beat, endNs, endNs);
+    }
+
+    /** @param begunNs the latest moment at which the beat can have begun */
+    public void see(Lane lane, Beat beat, long begunNs, long endNs) {
         Sighting before = lane.sighting(beat.host());
-        Sighting now = before == null ? Sighting.first(beat, endNs) : before.read(beat, endNs);
+        Sighting now = before == null ? Sighting.first(beat, endNs) : before.read(beat, begunNs, endNs);
         if (now != before) {
             lane.sightings.put(beat.host(), now);
         }

@@ -4,9 +4,11 @@ import io.quorumfence.agent.effect.local.HelperLine;
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
 import io.quorumfence.config.SshTarget;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.Proof;
 import io.quorumfence.model.SshVerdict;
 import io.quorumfence.model.command.LocalCommand.FenceBySsh;
+import io.quorumfence.model.observation.EffectObservation;
 import io.quorumfence.model.observation.EffectObservation.HostKeyCompared;
 import io.quorumfence.model.observation.EffectObservation.SshFinished;
 import io.quorumfence.model.observation.Observation;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -41,6 +44,7 @@ public final class SshFencer implements AutoCloseable {
     private final SshAudit audit;
     private final Semaphore sessionThreads = new Semaphore(SESSIONS_MAX);
     private final ExecutorService pool;
+    private final SshPorts ports = new SshPorts();
 
     public SshFencer(SshFenceSpec spec, NanoClock clock, Consumer<Observation> sink) {
         this.spec = spec;
@@ -78,8 +82,18 @@ public final class SshFencer implements AutoCloseable {
         }
     }
 
+    /** Returns at once, and is answered by exactly one SshProbed. */
+    public void probe(HostId host) {
+        SshTarget target = spec.targets().get(host);
+        var unused = (target == null
+                        ? CompletableFuture.completedFuture(false)
+                        : ports.areClosed(target, spec.connectTimeout()))
+                .thenAccept(closed -> sink.accept(new EffectObservation.SshProbed(host, closed)));
+    }
+
     @Override
     public void close() {
+        ports.close();
         pool.shutdownNow();
         audit.close();
     }
