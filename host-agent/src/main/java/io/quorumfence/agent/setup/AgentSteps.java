@@ -167,6 +167,9 @@ record AgentSteps(CellState state, ApplyOptions options) {
 
     /** Restarts an agent once that is safe, and waits until its host is back. */
     static Plan.Action restart(CellState state, HostState host, Plan plan) {
+        lastingObstacle(state, host)
+                .ifPresent(why -> plan.refuse("the agent of " + host.name() + " would have to restart, but " + why
+                        + ". Changes that leave its agent.yaml alone can be applied now"));
         if (host.report().isPresent() || state.isNewcomer(host)) {
             return tools -> tools.steps().say(tools.agent(host).restart());
         }
@@ -179,6 +182,19 @@ record AgentSteps(CellState state, ApplyOptions options) {
         return tools -> tools.steps()
                 .say(tools.agent(host)
                         .restartEarlierRelease(observer.orElseThrow().host()));
+    }
+
+    /** A plan that starts another agent or removes a host can give this host its majority before the restart. */
+    private static Optional<String> lastingObstacle(CellState state, HostState host) {
+        List<HostState> others =
+                state.staying().stream().filter(other -> !other.equals(host)).toList();
+        boolean mayPass = others.stream()
+                        .anyMatch(other -> !other.runs("agent")
+                                || other.view().filter(AgentView::joined).isEmpty())
+                || (!others.isEmpty() && !state.leaving().isEmpty());
+        return host.view()
+                .filter(view -> !mayPass && !view.hostMajority() && !view.fencing())
+                .flatMap(view -> view.restartObstacle(host.name(), true));
     }
 
     private static Optional<String> whyStale(HostState host, Plan plan) {

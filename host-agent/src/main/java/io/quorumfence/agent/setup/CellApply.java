@@ -77,6 +77,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         new StorageSteps(state).plan(plan);
         new MacKeySteps(state, options).plan(plan);
         new SshKeySteps(state, options).plan(plan);
+        new KnownHostsSteps(state.hosts()).plan(plan);
         return plan;
     }
 }

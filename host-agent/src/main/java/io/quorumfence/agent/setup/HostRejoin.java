@@ -100,6 +100,7 @@ public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps 
         }
         new ReceiverSteps(state, Map.of(), coordinators.present()).complete(plan);
         coordinators.complete(hosts, coordinators.present(), plan);
+        new KnownHostsSteps(state.hosts()).plan(plan);
         return plan;
     }
 

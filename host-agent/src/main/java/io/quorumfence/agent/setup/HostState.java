@@ -23,7 +23,8 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
     private static final String SCRIPT = """
             cd /etc/quorumfence 2>/dev/null || cd /
             for file in agent.yaml coordinator.yaml .applied/agent.yaml .applied/coordinator.yaml coordinators tokens \\
-                tls/ca.pem tls/host.pem tls/coordinator.pem .applied/cell.json fence/.ssh/authorized_keys; do
+                tls/ca.pem tls/host.pem tls/coordinator.pem .applied/cell.json fence/.ssh/authorized_keys \\
+                known_hosts; do
                 [ ! -e $file ] || echo "text:$file $(base64 -w0 $file)"
             done
             [ ! -e mac.key.next ] || echo "mac.key.next $(sha256sum <mac.key.next | cut -d' ' -f1)"

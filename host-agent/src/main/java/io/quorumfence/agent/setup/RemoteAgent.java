@@ -21,7 +21,7 @@ record RemoteAgent(RemoteShell shell, CellFile.Host host) {
             systemctl disable quorumfence-keeper
             cd %s
             rm -f /run/quorumfence/stand-in /var/lib/quorumfence/hook %s ~/.config/quorumfence/token
-            rm -rf mac.key* ssh.key* tls/host.* tls/ca.pem fence/.ssh/authorized_keys coordinators .applied
+            rm -rf mac.key* ssh.key* tls/host.* tls/ca.pem fence/.ssh/authorized_keys coordinators known_hosts .applied
             mv agent.yaml agent.yaml.removed
             """.formatted(GeneratedFiles.ETC, KEEPER_UNIT);
 

@@ -2,10 +2,10 @@ package io.quorumfence.agent.setup;
 
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.effect.local.ProgramRun;
+import io.quorumfence.net.SshCommand;
 import io.quorumfence.yaml.TextFile;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 
 /** Runs shell scripts as root on the hosts of a cell. Blocks; safe from any thread. */
 public interface RemoteShell {
@@ -29,15 +29,7 @@ public interface RemoteShell {
         return (host, script) -> {
             // The script goes by standard input, for it may hold keys. In braces, none of it runs unless all arrives.
             ProgramRun ssh = ProgramRun.of(
-                    List.of(
-                            "ssh",
-                            "-T",
-                            "-oBatchMode=yes",
-                            "-oConnectTimeout=15",
-                            "-oLogLevel=ERROR",
-                            "--",
-                            host.login(),
-                            asRoot),
+                    SshCommand.of(host.login(), 15, asRoot),
                     "{\numask 022\nexport PATH=$PATH:/usr/sbin:/sbin LC_ALL=C.UTF-8\necho " + marker + script
                             + "\n} </dev/null\n",
                     limit);

@@ -306,4 +306,31 @@ class CellApplyPlanTest {
                 .contains("admin operate")
                 .doesNotContain(" gate ");
     }
+
+    @Test
+    void aLoneSurvivorRefusesARestartBeforeItWritesAndTakesOtherChanges() throws IOException {
+        cell.isAloneWithoutMajority = true;
+        cell.down.putAll(Map.of("h2", AgentView.Life.FENCED, "h3", AgentView.Life.FENCED));
+        cell.vms.put("h1", 2);
+        String ttl = "coordinator: {permit: {ttl: 3m}}\n";
+
+        refuses(
+                FILE + ttl + "agent: {rho: 9}",
+                ApplyOptions.NONE,
+                "nothing was changed",
+                "the agent of h1 would have to restart");
+        apply(FILE + ttl);
+        assertThat(cell.settings("h1", "coordinator.yaml").text("permit.ttl")).isEqualTo("3m");
+    }
+
+    @Test
+    void everyHostGetsAllHostKeysAndOneThatIsDownKeepsItsOwn() throws IOException {
+        String before = Files.readString(cell.file("h2", "known_hosts"));
+        assertThat(before.lines().skip(1)).hasSize(3).last().asString().startsWith("h3,127.0.0.3 ssh-ed25519 AAAA");
+
+        Files.delete(cell.file("h1", "known_hosts"));
+        cell.down.put("h3", AgentView.Life.FENCED);
+        apply(FILE);
+        assertThat(cell.file("h1", "known_hosts")).hasContent(before);
+    }
 }

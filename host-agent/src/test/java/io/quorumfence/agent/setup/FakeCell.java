@@ -99,6 +99,9 @@ final class FakeCell implements RemoteShell {
     final Set<String> cutOff = new HashSet<>();
 
     int budget = Integer.MAX_VALUE;
+
+    /** Whether the last host that is up reports that no other renews its lease. */
+    boolean isAloneWithoutMajority;
     /** Of every host, in Mbit/s for each plane. */
     String linkSpeeds = "";
 
@@ -216,7 +219,16 @@ final class FakeCell implements RemoteShell {
                 running != null && running.text.equals(Files.readString(file(name, "agent.yaml"))),
                 vms.containsKey(name),
                 behind.contains(name),
-                running == null ? null : new AgentView(true, true, false, false, List.of(), 1, members));
+                running == null
+                        ? null
+                        : new AgentView(
+                                true,
+                                record.size() - down.size() > 1 || !isAloneWithoutMajority,
+                                false,
+                                false,
+                                List.of(),
+                                1,
+                                members));
     }
 
     /** What the agents and the cell record do upon a script. */

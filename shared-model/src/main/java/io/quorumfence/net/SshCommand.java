@@ -1,0 +1,32 @@
+package io.quorumfence.net;
+
+import java.util.List;
+
+/** How {@code qf} logs in to a host: with the operator's own ssh, its configuration and its agent. Pure. */
+public final class SshCommand {
+    /** The host keys of a cell's hosts, which {@code qf cell init} and {@code apply} put on each. */
+    public static final String KNOWN_HOSTS = "/etc/quorumfence/known_hosts";
+
+    /** The option replaces the site's list of files, so that list is asked for first. */
+    private static final String SCRIPT = """
+            known=$1 seconds=$2 login=$3 command=$4
+            set --
+            if [ -r "$known" ]; then
+                site=$(ssh -TG -- "$login" </dev/null | sed -n '/ none$/d; s/^globalknownhostsfile //p')
+                set -- "-oGlobalKnownHostsFile=$site \\"$known\\""
+            fi
+            exec ssh -T -oBatchMode=yes "-oConnectTimeout=$seconds" -oLogLevel=ERROR "$@" -- "$login" "$command"
+            """;
+
+    private SshCommand() {}
+
+    /** The words of a process that runs the command there. It accepts the cell's host keys beside the known ones. */
+    public static List<String> of(String login, int connectSeconds, String command) {
+        return of(KNOWN_HOSTS, login, connectSeconds, command);
+    }
+
+    /** The same with another file of host keys. */
+    public static List<String> of(String knownHosts, String login, int connectSeconds, String command) {
+        return List.of("sh", "-c", SCRIPT, "ssh", knownHosts, String.valueOf(connectSeconds), login, command);
+    }
+}
