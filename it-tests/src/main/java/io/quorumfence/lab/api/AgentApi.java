@@ -45,6 +45,11 @@ public final class AgentApi {
         return http.post("/v1/members/" + host, Map.of("wish", wish, "by", "scenario", "why", "it wants it"), ACT);
     }
 
+    /** Any other call that a coordinator may make. */
+    public Answer post(String path, Map<String, Object> body) {
+        return http.post(path, body, ACT);
+    }
+
     public Answer end(String permit, String reason) {
         return http.post("/v1/permits/" + permit + "/end", Map.of("reason", reason), ACT);
     }

@@ -68,6 +68,14 @@ public record Checkout(Path home, boolean released, boolean packagedJvm) {
         return plan.release().orElseThrow();
     }
 
+    /** The build that a cell of this plan begins on. A released one is built first, unless an earlier run has. */
+    public Checkout builtFor(LabPlan plan) {
+        if (plan.has(LabPlan.Option.RELEASED)) {
+            buildRelease(plan);
+        }
+        return firstBuildOf(plan);
+    }
+
     /** Builds the plan's released version, unless an earlier run has. */
     void buildRelease(LabPlan plan) {
         Command.of("bash", scripts().resolve("released.sh"), home, release(plan).home(), commitOf(plan))

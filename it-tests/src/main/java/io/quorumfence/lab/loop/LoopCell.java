@@ -82,7 +82,8 @@ public final class LoopCell implements Ground {
                 "--config",
                 config(plan.hosts().get(0))));
         init.addAll(initOptions);
-        Command.of(checkout.agentCommand(init.toArray(String[]::new)))
+        Checkout build = checkout.builtFor(plan);
+        Command.of(build.agentCommand(init.toArray(String[]::new)))
                 .within(FORMAT)
                 .check("storage-init");
         progress.accept("quorum storages are formatted");
@@ -93,14 +94,12 @@ public final class LoopCell implements Ground {
             // Recovery starts the host's VM program by its name.
             List<String> agent =
                     new ArrayList<>(List.of("/usr/bin/env", "PATH=" + files.host(name) + ":" + System.getenv("PATH")));
-            agent.addAll(checkout.agentCommand("--config", config(name)));
+            agent.addAll(build.agentCommand("--config", config(name)));
             host.runAgent(agent);
         }
         LoopHost own = LoopHost.on(checkout, "the coordinator", files.coordinator());
         coordinator = Optional.of(own);
-        own.run(
-                "coordinator.log",
-                checkout.coordinatorCommand(files.coordinator().resolve("coordinator.yaml")));
+        own.run("coordinator.log", build.coordinatorCommand(files.coordinator().resolve("coordinator.yaml")));
         progress.accept("agents and coordinator are starting");
     }
 
