@@ -788,13 +788,18 @@ paths:
       operationId: identifyPeer
       x-role: public
       security: []
-      summary: The hash of the token with which this coordinator reads from the others
+      summary: The hashes of the token with which this coordinator reads from the others, and of the revoked tokens
       responses:
         "200":
-          description: It changes with each start
+          description: tokenHash changes with each start
           content:
             application/json:
-              schema: {type: object, required: [tokenHash], properties: {tokenHash: {type: string}}}
+              schema:
+                type: object
+                required: [tokenHash]
+                properties:
+                  tokenHash: {type: string}
+                  revoked: {type: array, items: {type: string}}
   /v1/shadow:
     get:
       operationId: showWithheldActions
@@ -2047,6 +2052,7 @@ components:
                     turn: {type: integer, description: "The coordinator with the lowest sends"}
                     triedMs: {type: integer, description: "The time of its latest attempt, or 0"}
                     trouble: {type: string, description: "Empty unless that attempt failed"}
+                    probeTrouble: {type: [string, "null"], description: "Null unless its latest probe failed"}
               version: {type: string}
               notices: {type: array, items: {$ref: "#/components/schemas/Notice"}}
     Notice:

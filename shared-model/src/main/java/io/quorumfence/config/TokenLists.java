@@ -43,6 +43,11 @@ public record TokenLists(Map<String, String> files) {
                 .map(hash -> "# " + REVOKED + " " + hash + " " + fields(line).get(0));
     }
 
+    /** The hash that this line notes as revoked. */
+    public static Optional<String> revokedBy(String line) {
+        return note(line, REVOKED).map(Note::hash);
+    }
+
     /** The note that a coordinator has yet to get the token of this line. */
     public static String unsent(String line, String url) {
         return "# " + UNSENT + " " + hash(line).orElseThrow() + " " + url;
@@ -65,14 +70,13 @@ public record TokenLists(Map<String, String> files) {
                         tokens().filter(line -> names.contains(fields(line).get(0)))
                                 .flatMap(line -> revocation(line).stream()))
                 .toList();
-        Map<String, String> revoked =
-                byHash(revocations.stream(), line -> note(line, REVOKED).map(Note::hash));
+        Map<String, String> revoked = byHash(revocations.stream(), TokenLists::revokedBy);
         Map<String, String> valid = byHash(tokens(), TokenLists::hash);
         valid.keySet().removeAll(revoked.keySet());
         Set<Note> unsent = lines().flatMap(line -> note(line, UNSENT).stream()).collect(Collectors.toSet());
         Map<String, String> next = new LinkedHashMap<>();
         files.forEach((url, text) -> {
-            Set<String> noted = hashes(text, line -> note(line, REVOKED).map(Note::hash));
+            Set<String> noted = hashes(text, TokenLists::revokedBy);
             Set<String> present = hashes(text, TokenLists::hash);
             next.put(
                     url,

@@ -52,6 +52,14 @@ public final class Authenticator {
         }
     }
 
+    /** Apart from the token file, whose changes must not wait for a slow disk. */
+    public void saveRevocations(Vertx vertx) {
+        vertx.setTimer(
+                RELOAD_MS,
+                timer -> vertx.executeBlocking(Executors.callable(peers.revoked()::save), false)
+                        .onComplete(done -> saveRevocations(vertx)));
+    }
+
     public PeerTokens peers() {
         return peers;
     }
@@ -72,6 +80,7 @@ public final class Authenticator {
             TokenFile.Contents contents = new TokenFile(path).read();
             tokensByHash = contents.tokens().stream()
                     .collect(Collectors.toMap(Token::hash, token -> token, (first, copy) -> first));
+            peers.revoked().learn(contents.revokedHashes());
             found = contents.errors();
         } catch (UncheckedIOException e) {
             if (e.getCause() instanceof NoSuchFileException) {
@@ -91,7 +100,9 @@ public final class Authenticator {
         if (header != null) {
             return secret(header)
                     .map(Token::hashOf)
-                    .flatMap(hash -> Optional.ofNullable(tokensByHash.get(hash)).or(() -> peers.withHash(hash)))
+                    .flatMap(hash -> Optional.ofNullable(tokensByHash.get(hash))
+                            .filter(token -> !peers.revoked().contains(hash))
+                            .or(() -> peers.withHash(hash)))
                     .map(token -> user(token.name(), token.role()));
         }
         return commonName(request.sslSession())

@@ -21,11 +21,18 @@ public final class PeerTokens {
     private final String hash;
     private final Map<URI, Token> listed = new ConcurrentHashMap<>();
 
+    private final RevokedTokens revoked = new RevokedTokens();
+
     PeerTokens() {
         byte[] bytes = new byte[SECRET_BYTES];
         RANDOM.nextBytes(bytes);
         secret = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
         hash = Token.hashOf(secret);
+    }
+
+    /** The callers' tokens that the coordinators tell each other to refuse. */
+    public RevokedTokens revoked() {
+        return revoked;
     }
 
     public String ownSecret() {

@@ -23,6 +23,10 @@ public record Token(String name, Role role, String hash, Instant created) {
         }
     }
 
+    static boolean isHash(String text) {
+        return HASH.matcher(text).matches();
+    }
+
     static String hashOf(String secret) {
         return "sha256:" + Sha256.hex(secret);
     }

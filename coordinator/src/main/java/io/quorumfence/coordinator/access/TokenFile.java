@@ -43,10 +43,15 @@ public final class TokenFile {
     }
 
     /** The valid tokens, and one message for each invalid line. No message quotes the line: it may hold a secret. */
-    public record Contents(List<Token> tokens, List<String> errors) {
+    public record Contents(List<Token> tokens, List<String> errors, List<String> revokedHashes) {
+        public Contents(List<Token> tokens, List<String> errors) {
+            this(tokens, errors, List.of());
+        }
+
         public Contents {
             tokens = List.copyOf(tokens);
             errors = List.copyOf(errors);
+            revokedHashes = List.copyOf(revokedHashes);
         }
     }
 
@@ -69,7 +74,12 @@ public final class TokenFile {
                 errors.add(path + ", line " + (i + 1) + ": " + e.getMessage());
             }
         }
-        return new Contents(tokens, errors);
+        return new Contents(
+                tokens,
+                errors,
+                lines.stream()
+                        .flatMap(line -> TokenLists.revokedBy(line).stream())
+                        .toList());
     }
 
     /**

@@ -1,14 +1,17 @@
 package io.quorumfence.coordinator.agents;
 
+import io.netty.util.NetUtil;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Where one agent listens. The certificate must name the host id, whatever the address.
  *
  * @param address IP address or name to connect to
- * @param aliases other names and addresses by which callers may name the host
+ * @param aliases other names and addresses by which callers may name the host. The coordinator also connects to the
+ *     IP addresses among them
  */
 public record AgentAddress(CellId cell, HostId host, String address, int port, List<String> aliases) {
     public AgentAddress {
@@ -17,6 +20,17 @@ public record AgentAddress(CellId cell, HostId host, String address, int port, L
 
     public AgentAddress(CellId cell, HostId host, String address, int port) {
         this(cell, host, address, port, List.of());
+    }
+
+    /** Its address on each network, the preferred one first. */
+    public List<String> addresses() {
+        return Stream.concat(
+                        Stream.of(address),
+                        aliases.stream()
+                                .filter(alias ->
+                                        NetUtil.isValidIpV4Address(alias) || NetUtil.isValidIpV6Address(alias)))
+                .distinct()
+                .toList();
     }
 
     /** What callers are told, for example {@code https://10.77.1.1:7443}. */

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * one event loop.
  */
 public final class HttpAgentCalls implements AgentCalls {
+    private final Vertx vertx;
+    private final TlsFiles tls;
+    private final Map<AgentAddress, NetworkRoute> routes;
     private final WebClient client;
     private final AgentLimits limits;
     private final LongSupplier clockNs;
@@ -52,6 +55,18 @@ public final class HttpAgentCalls implements AgentCalls {
     private final Map<AgentAddress, Integer> out = new HashMap<>();
 
     public HttpAgentCalls(Vertx vertx, TlsFiles tls, AgentLimits limits, LongSupplier clockNs) {
+        this(vertx, tls, limits, clockNs, new HashMap<>());
+    }
+
+    private HttpAgentCalls(
+            Vertx vertx,
+            TlsFiles tls,
+            AgentLimits limits,
+            LongSupplier clockNs,
+            Map<AgentAddress, NetworkRoute> routes) {
+        this.vertx = vertx;
+        this.tls = tls;
+        this.routes = routes;
         this.limits = limits;
         this.clockNs = clockNs;
         grants = new GrantBatches(vertx, this::grantOne, this::grantMany);
@@ -71,14 +86,24 @@ public final class HttpAgentCalls implements AgentCalls {
         client = WebClient.create(vertx, options, new PoolOptions().setHttp1MaxSize(limits.callsMax() + 2));
     }
 
+    /** Has connections of its own, and uses the networks on which these calls reach the agents. */
+    public HttpAgentCalls withOwnConnections() {
+        return new HttpAgentCalls(vertx, tls, limits, clockNs, routes);
+    }
+
+    private NetworkRoute route(AgentAddress agent) {
+        return routes.computeIfAbsent(agent, any -> new NetworkRoute(vertx, agent.addresses(), limits.statusMs() / 4));
+    }
+
     @Override
     public Future<AgentReport> status(AgentAddress agent) {
         long startedNs = clockNs.getAsLong();
         KnownParts.Poll poll =
                 parts.computeIfAbsent(agent.cell(), cell -> new KnownParts()).poll();
-        return request(agent, HttpMethod.GET, "/v1/status", limits.statusMs())
-                .putHeader(StatusParts.HEADER, poll.header())
-                .send()
+        return route(agent)
+                .read(address -> request(agent, address, HttpMethod.GET, "/v1/status", limits.statusMs())
+                        .putHeader(StatusParts.HEADER, poll.header())
+                        .send())
                 .timeout(limits.statusMs(), TimeUnit.MILLISECONDS)
                 .transform(result -> Future.succeededFuture(
                         result.succeeded()
@@ -314,14 +339,15 @@ public final class HttpAgentCalls implements AgentCalls {
         });
     }
 
-    private HttpRequest<Buffer> request(AgentAddress agent, HttpMethod method, String uri, long timeoutMs) {
+    private HttpRequest<Buffer> request(
+            AgentAddress agent, String address, HttpMethod method, String uri, long timeoutMs) {
         RequestOptions options = new RequestOptions()
                 .setHost(agent.host().value())
                 .setPort(agent.port())
                 .setURI(uri)
                 .setSsl(true)
                 .setTimeout(timeoutMs);
-        SocketAddress server = SocketAddress.inetSocketAddress(agent.port(), agent.address());
+        SocketAddress server = SocketAddress.inetSocketAddress(agent.port(), address);
         return client.request(method, server, options)
                 .timeout(timeoutMs)
                 .putHeader("Accept", "application/json, application/problem+json");
@@ -329,9 +355,10 @@ public final class HttpAgentCalls implements AgentCalls {
 
     private Future<HttpResponse<Buffer>> send(
             AgentAddress agent, HttpMethod method, String uri, long timeoutMs, @Nullable Record body) {
-        HttpRequest<Buffer> request = request(agent, method, uri, timeoutMs);
-        Future<HttpResponse<Buffer>> sent =
-                body == null ? request.send() : request.sendJsonObject(new JsonObject(Messages.toMap(body)));
+        Future<HttpResponse<Buffer>> sent = route(agent).send(address -> {
+            HttpRequest<Buffer> request = request(agent, address, method, uri, timeoutMs);
+            return body == null ? request.send() : request.sendJsonObject(new JsonObject(Messages.toMap(body)));
+        });
         // The request's own limit is between two signs of life; this one is for the whole call.
         return sent.timeout(timeoutMs, TimeUnit.MILLISECONDS);
     }

@@ -61,13 +61,17 @@ public final class AccessControl {
     /** Puts the checks in front of all routes of the router, and adds the routes that concern access. */
     public Router protect(Vertx vertx, Router router) {
         authenticator.watch(vertx);
+        authenticator.saveRevocations(vertx);
         router.route().order(-2).handler(this::authenticate);
         router.route().order(-1).handler(this::authorize);
         router.errorHandler(401, this::refuseUnknown);
         router.get("/v1/whoami").handler(this::whoami);
         router.get("/v1/peer")
-                .handler(request ->
-                        Reply.json(200, new Peer.Identity(peers().ownHash())).send(request));
+                .handler(request -> Reply.json(
+                                200,
+                                new Peer.Identity(
+                                        peers().ownHash(), peers().revoked().all()))
+                        .send(request));
         router.get("/v1/audit").handler(audit::list);
         return router;
     }

@@ -40,6 +40,7 @@ import io.quorumfence.coordinator.store.SqliteHistory;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Version;
+import io.quorumfence.net.LimitedTransport;
 import io.quorumfence.wire.api.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -89,6 +90,7 @@ public final class Coordinator implements AutoCloseable {
         vertx = Vertx.builder()
                 .with(new VertxOptions().setMetricsOptions(HttpMetrics.options()))
                 .withMetrics(new MicrometerMetricsFactory(registry))
+                .withTransport(LimitedTransport.create())
                 .build();
         Gauge.builder("quorumfence_build_info", () -> 1)
                 .description("Always 1; the label names the release")
@@ -102,7 +104,12 @@ public final class Coordinator implements AutoCloseable {
                 .description("Until the coordinator's certificate or its CA expires, after which no agent answers")
                 .register(registry);
         access = new AccessControl(config.access(), config.listen().isLoopback(), document, history);
-        peers = new Peers(vertx, TlsCheck.peerAuthorities(config), access.peers());
+        access.peers().revoked().keepIn(Path.of(config.history() + "-revoked-tokens"));
+        peers = new Peers(
+                vertx,
+                TlsCheck.peerAuthorities(config),
+                access.peers(),
+                config.cells().values().stream().flatMap(List::stream).toList());
         config.receivers().keySet().forEach(cell -> notifications.put(cell, new NotificationLoop(vertx, config, cell)));
         Gauge.builder("quorumfence_access_warnings", () -> access.warnings().size())
                 .description("Missing TLS or authentication beyond loopback, and errors in the token file")
@@ -180,7 +187,7 @@ public final class Coordinator implements AutoCloseable {
             gate.listen(new HistoryFeed(history, Clock.systemUTC()));
             gate.listen(new DecisionLog());
             gate.listen(new GateMetrics(registry, history, gate::state));
-            Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, config, registry);
+            Map<CellId, RecoveryLoop> recovery = RecoveryLoop.startAll(vertx, gate, calls, config, registry);
             CoordinatorWatch others = new CoordinatorWatch(vertx, config.cells(), peers);
             Map<CellId, CloudStackChecks> clouds = CloudStackLoops.startAll(vertx, gate, config, history, registry);
             CellPictures pictures = new CellPictures(

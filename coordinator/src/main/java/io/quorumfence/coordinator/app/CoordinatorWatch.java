@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,11 +90,8 @@ final class CoordinatorWatch {
     }
 
     private Future<Answer> ask(URI address) {
-        return client.getAbs(address + "/health")
-                .timeout(LIMIT_MS)
-                .send()
-                .timeout(LIMIT_MS, TimeUnit.MILLISECONDS)
-                .map(page -> page.statusCode() == 200 ? served(page.bodyAsJsonObject()) : List.<String>of())
+        return peers.getPublic(client, address, "/health")
+                .map(CoordinatorWatch::served)
                 .otherwise(List.of())
                 .map(served -> new Answer(address, served));
     }

@@ -20,6 +20,7 @@ final class CoordinatorClient {
     private static final Duration CHANGE_LIMIT = Duration.ofMinutes(10);
 
     private final String advice;
+    private final List<URI> further;
     private final Credentials credentials;
     private final Consumer<String> notes;
     private final Map<URI, Connection> connections = new HashMap<>();
@@ -29,6 +30,8 @@ final class CoordinatorClient {
 
     CoordinatorClient(Coordinators coordinators, Credentials credentials, Consumer<String> notes) {
         this.addresses = new ArrayList<>(coordinators.addresses());
+        this.further = coordinators.further();
+        addresses.addAll(further);
         this.advice = coordinators.advice();
         this.credentials = credentials;
         this.notes = notes;
@@ -116,8 +119,9 @@ final class CoordinatorClient {
         return answer;
     }
 
+    /** One for each coordinator. */
     List<URI> addresses() {
-        return List.copyOf(addresses);
+        return addresses.stream().filter(address -> !further.contains(address)).toList();
     }
 
     Connection connection(URI address) {

@@ -11,8 +11,9 @@ import java.util.stream.Stream;
  * The coordinators that {@code qf} tries, in order.
  *
  * @param advice what to tell the user when none answers
+ * @param further the same coordinators on the cell's other networks
  */
-record Coordinators(List<URI> addresses, String advice) {
+record Coordinators(List<URI> addresses, String advice, List<URI> further) {
     private static final URI DEFAULT = URI.create("http://127.0.0.1:8080");
     private static final String BY_HAND = "name one with --coordinator or QF_COORDINATOR";
     private static final String CHECK = "check the service quorumfence-coordinator there, or " + BY_HAND;
@@ -23,7 +24,7 @@ record Coordinators(List<URI> addresses, String advice) {
 
     /** Exactly those that an option or a variable names. */
     static Coordinators named(String source, String text) {
-        return new Coordinators(parse(source, text), CHECK);
+        return new Coordinators(parse(source, text), CHECK, List.of());
     }
 
     /** The user's saved addresses, else the cell's. If one of the saved is in the cell, the cell's others follow. */
@@ -31,7 +32,7 @@ record Coordinators(List<URI> addresses, String advice) {
         List<URI> saved = files.savedCoordinators();
         List<URI> cell = files.cellCoordinators();
         if (!saved.isEmpty() && saved.stream().noneMatch(cell::contains) && !cell.isEmpty()) {
-            return new Coordinators(saved, CHECK);
+            return new Coordinators(saved, CHECK, List.of());
         }
         List<URI> all = Stream.concat(saved.stream(), cell.stream()).distinct().toList();
         String advice = all.isEmpty() ? BY_HAND : CHECK;
@@ -39,7 +40,7 @@ record Coordinators(List<URI> addresses, String advice) {
             advice = "this host has no list of its cell's coordinators: run qf cell connect CELL-FILE once, or "
                     + BY_HAND;
         }
-        return new Coordinators(all.isEmpty() ? List.of(DEFAULT) : all, advice);
+        return new Coordinators(all.isEmpty() ? List.of(DEFAULT) : all, advice, files.furtherCellCoordinators());
     }
 
     static List<URI> read(Optional<Path> file) {

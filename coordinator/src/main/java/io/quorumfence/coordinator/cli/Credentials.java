@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.cli;
 
+import io.quorumfence.coordinator.config.CoordinatorList;
 import io.quorumfence.wire.CellCertificate;
 import io.quorumfence.yaml.SmallFile;
 import io.vertx.core.buffer.Buffer;
@@ -69,6 +70,17 @@ final class Credentials {
         return Coordinators.read(ofHost("coordinators"));
     }
 
+    List<URI> furtherCellCoordinators() {
+        try {
+            return ofHost("coordinators")
+                    .map(Credentials::text)
+                    .map(CoordinatorList::further)
+                    .orElse(List.of());
+        } catch (IllegalArgumentException | CliFault damaged) {
+            return List.of();
+        }
+    }
+
     boolean isOnCellHost() {
         return ofHost("agent.yaml").isPresent();
     }
@@ -103,7 +115,10 @@ final class Credentials {
     private TrustManager[] trust(URI url) throws GeneralSecurityException, IOException {
         Optional<Path> fromVariable = variable("QF_CA").map(Path::of);
         Optional<Path> file = Optional.ofNullable(caFile).or(() -> fromVariable).or(() -> saved("ca.pem"));
-        Optional<Path> ofCell = ofHost("tls/ca.pem").filter(ca -> caFile == null && lists(ofHost("coordinators"), url));
+        Optional<Path> ofCell = ofHost("tls/ca.pem")
+                .filter(ca -> caFile == null
+                        && (lists(ofHost("coordinators"), url)
+                                || furtherCellCoordinators().contains(url)));
         if (file.isEmpty() && ofCell.isEmpty()) {
             return trusting(null);
         }

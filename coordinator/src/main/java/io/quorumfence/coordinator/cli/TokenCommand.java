@@ -51,7 +51,7 @@ final class TokenCommand {
             String secret =
                     tokens.create(name, role, copies.map(TokenCopies::urls).orElse(List.of()));
             print(JsonObject.of("name", name, "role", role.word(), "token", secret), List.of(secret));
-            copies.ifPresent(others -> require(others.level(tokens, Set.of()), "does not work yet"));
+            copies.ifPresent(others -> require(others.level(tokens, Set.of()), "does not work yet", ""));
         });
     }
 
@@ -84,7 +84,10 @@ final class TokenCommand {
             if (!onlyElsewhere) {
                 tokens.revoke(name);
             }
-            copies.ifPresent(others -> require(others.level(tokens, Set.of(name)), "may still work"));
+            copies.ifPresent(others -> require(
+                    others.level(tokens, Set.of(name)),
+                    "may still work",
+                    ". Without that, a coordinator refuses the token as soon as it reaches this one"));
             print(
                     JsonObject.of("revoked", name),
                     List.of("revoked " + name
@@ -105,12 +108,12 @@ final class TokenCommand {
                 .map(list -> new TokenCopies(list, RootShell::overSsh));
     }
 
-    private static void require(List<String> missed, String consequence) {
+    private static void require(List<String> missed, String consequence, String more) {
         if (!missed.isEmpty()) {
             throw new CliFault(
                     Exit.UNAVAILABLE,
                     "the token " + consequence + " on " + String.join(", ", missed)
-                            + ". qf cell apply CELL-FILE brings the coordinators level");
+                            + ". qf cell apply CELL-FILE brings the coordinators level" + more);
         }
     }
 

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 public final class CoordinatorList {
     private static final Pattern LOGIN = Pattern.compile("#\\h*ssh\\h+([^\\s\\h]+)");
 
+    private static final Pattern ALSO = Pattern.compile("#\\h*also((\\h+https://[\\p{XDigit}.:\\[\\]]+)+)");
+
     private CoordinatorList() {}
 
     /**
@@ -25,6 +27,15 @@ public final class CoordinatorList {
                 .filter(word -> !word.isEmpty())
                 .map(CoordinatorList::address)
                 .distinct()
+                .toList();
+    }
+
+    /** The listed coordinators' addresses on further networks, from comments {@code # also URL...}. */
+    public static List<URI> further(String text) {
+        return text.lines()
+                .filter(line -> !addresses(line).isEmpty())
+                .flatMap(line -> ALSO.matcher(line).results())
+                .flatMap(found -> addresses(found.group(1)).stream())
                 .toList();
     }
 

@@ -1,11 +1,17 @@
 package io.quorumfence.coordinator.peers;
 
 import io.quorumfence.coordinator.access.PeerTokens;
+import io.quorumfence.coordinator.agents.AgentAddress;
+import io.quorumfence.coordinator.agents.NetworkRoute;
+import io.quorumfence.coordinator.config.CoordinatorList;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.JdkSSLEngineOptions;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TrustOptions;
 import io.vertx.ext.web.client.HttpRequest;
 import io.vertx.ext.web.client.WebClient;
@@ -17,10 +23,13 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +41,11 @@ public final class Peers {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final int LIMIT_MS = 5_000;
 
+    private static final int PATIENCE_MS = 500;
+
+    private final Vertx vertx;
+    private final List<AgentAddress> hosts;
+    private final Map<URI, NetworkRoute> routes = new HashMap<>();
     private final WebClient client;
     private final PeerTokens tokens;
     private final Set<URI> untrusted = new HashSet<>();
@@ -39,6 +53,13 @@ public final class Peers {
 
     /** @param authorities trusted beside the system's */
     public Peers(Vertx vertx, List<X509Certificate> authorities, PeerTokens tokens) {
+        this(vertx, authorities, tokens, List.of());
+    }
+
+    /** @param hosts a coordinator on one of these is reached on all of that host's networks */
+    public Peers(Vertx vertx, List<X509Certificate> authorities, PeerTokens tokens, List<AgentAddress> hosts) {
+        this.vertx = vertx;
+        this.hosts = List.copyOf(hosts);
         this.tokens = tokens;
         client = WebClient.create(
                 vertx,
@@ -60,10 +81,11 @@ public final class Peers {
         return addresses.stream().filter(address -> !tokens.isOwn(address)).toList();
     }
 
-    /** Takes the present list, and learns each coordinator's token. Never fails. */
+    /** Takes the present list, and learns each coordinator's token and revocations. Never fails. */
     public Future<?> update(List<URI> listed) {
         addresses = List.copyOf(listed);
         tokens.retain(listed);
+        routes.keySet().retainAll(listed);
         return Future.all(listed.stream().map(this::identify).toList());
     }
 
@@ -72,13 +94,22 @@ public final class Peers {
      * requires credentials refuses until its next {@link #update}, and always if it is of an earlier release.
      */
     public Future<JsonObject> get(URI address, String path) {
-        return send(client.getAbs(address + path).putHeader("Authorization", "Bearer " + tokens.ownSecret()));
+        return read(client, address, path, Map.of("Authorization", "Bearer " + tokens.ownSecret()));
+    }
+
+    /** The same for a public route, with the caller's client. */
+    public Future<JsonObject> getPublic(WebClient with, URI address, String path) {
+        return read(with, address, path, Map.of());
     }
 
     private Future<?> identify(URI address) {
-        return send(client.getAbs(address + "/v1/peer"))
+        return getPublic(client, address, "/v1/peer")
                 .map(identity -> {
                     tokens.accept(address, identity.getString("tokenHash", ""));
+                    tokens.revoked()
+                            .learn(identity.getJsonArray("revoked", new JsonArray()).stream()
+                                    .map(String::valueOf)
+                                    .toList());
                     return untrusted.remove(address);
                 })
                 .onFailure(cause -> {
@@ -97,13 +128,31 @@ public final class Peers {
         return cause != null && (cause instanceof CertificateException || isUntrusted(cause.getCause()));
     }
 
-    private static Future<JsonObject> send(HttpRequest<Buffer> request) {
-        return request.timeout(LIMIT_MS)
-                .send()
+    /** On any network, the certificate must name the listed address. */
+    private Future<JsonObject> read(WebClient with, URI address, String path, Map<String, String> headers) {
+        int port =
+                address.getPort() >= 0 ? address.getPort() : address.getScheme().equals("https") ? 443 : 80;
+        return routes.computeIfAbsent(address, this::route)
+                .read(machine -> {
+                    HttpRequest<Buffer> request = with.requestAbs(
+                            HttpMethod.GET, SocketAddress.inetSocketAddress(port, machine), address + path);
+                    headers.forEach(request::putHeader);
+                    return request.timeout(LIMIT_MS).send();
+                })
                 .timeout(LIMIT_MS, TimeUnit.MILLISECONDS)
                 .compose(answer -> answer.statusCode() == 200
                         ? Future.succeededFuture(new JsonObject(answer.body()))
                         : Future.failedFuture("HTTP " + answer.statusCode()));
+    }
+
+    private NetworkRoute route(URI address) {
+        String machine = CoordinatorList.machine(address);
+        Stream<String> further = hosts.stream()
+                .filter(host -> host.isNamed(machine))
+                .limit(1)
+                .flatMap(host -> host.addresses().stream());
+        return new NetworkRoute(
+                vertx, Stream.concat(Stream.of(machine), further).distinct().toList(), PATIENCE_MS);
     }
 
     /** These authorities and those that Java trusts. Blocks. */

@@ -75,6 +75,13 @@ public final class RecoveryLoop implements GateListener {
     /** Starts a loop for each cell that has recovery. The loops end with the gate. */
     public static Map<CellId, RecoveryLoop> startAll(
             Vertx vertx, GateLoop gate, CoordinatorConfig config, MeterRegistry meters) {
+        return startAll(
+                vertx, gate, new HttpAgentCalls(vertx, config.tls(), config.limits(), gate::nowNs), config, meters);
+    }
+
+    /** The same, on the networks on which the gate's calls reach the agents. */
+    public static Map<CellId, RecoveryLoop> startAll(
+            Vertx vertx, GateLoop gate, HttpAgentCalls gateCalls, CoordinatorConfig config, MeterRegistry meters) {
         Map<CellId, RecoveryLoop> loops = new LinkedHashMap<>();
         config.recovery().forEach((cell, settings) -> {
             Planner planner = new Planner(
@@ -83,13 +90,7 @@ public final class RecoveryLoop implements GateListener {
                     Long.toHexString(UUID.randomUUID().getLeastSignificantBits()),
                     config.siblingsRequired().contains(cell));
             // Connections of its own: long polls must not take the gate's.
-            RecoveryLoop loop = new RecoveryLoop(
-                    vertx,
-                    gate,
-                    new HttpAgentCalls(vertx, config.tls(), config.limits(), gate::nowNs),
-                    cell,
-                    planner,
-                    meters);
+            RecoveryLoop loop = new RecoveryLoop(vertx, gate, gateCalls.withOwnConnections(), cell, planner, meters);
             gate.listen(loop);
             vertx.setPeriodic(TICK_MS, id -> loop.stepSoon());
             vertx.runOnContext(later -> config.cells()

@@ -389,4 +389,19 @@ class HttpAgentCallsTest {
         Waits.until("a status", () -> on(() -> calls.status(cell.address("h1"))) instanceof Answered);
         assertThat(on(() -> calls.redeem(cell.address("h1"), 1, VM)).toString()).contains("1300 ms");
     }
+
+    @Test
+    void anAgentIsReachedAtAnAliasWhenItsFirstAddressFails() {
+        AgentCalls calls = calls(authority.files("coordinator"));
+        AgentAddress two = new AgentAddress(
+                FakeCell.CELL,
+                new HostId("h1"),
+                "127.0.0.2",
+                cell.agent("h1").port(),
+                List.of("kvm1.invalid", "127.0.0.1"));
+
+        assertThat(two.addresses()).containsExactly("127.0.0.2", "127.0.0.1");
+        assertThat(on(() -> calls.status(two))).isInstanceOf(Answered.class);
+        assertThat(on(() -> calls.absence(two, "r1", VM))).isInstanceOf(HostAnswer.Said.class);
+    }
 }

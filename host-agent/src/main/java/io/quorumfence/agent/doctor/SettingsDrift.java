@@ -66,7 +66,8 @@ public final class SettingsDrift {
                         ESSENTIAL.matcher(key).matches() ? Finding.Level.FAIL : Finding.Level.WARN,
                         "settings",
                         key + " is " + values,
-                        "make it equal in every agent.yaml, and reload one host at a time"));
+                        "run qf cell apply. Without a cell file, make it equal in every agent.yaml, and reload one"
+                                + " host at a time"));
             }
         }
         return Finding.orOk(findings, "settings", "equal on the " + readable.size() + " hosts that could be read");

@@ -59,6 +59,7 @@ import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.observation.LocalObservation.WatchdogReported;
 import io.quorumfence.model.observation.Observation;
+import io.quorumfence.net.LimitedTransport;
 import io.quorumfence.wire.MacKeys;
 import io.quorumfence.wire.StandInCodec;
 import io.quorumfence.wire.api.Messages;
@@ -95,10 +96,13 @@ public final class AgentProcess {
     private final CellConfig cell;
     private final RawClock clock = new RawClock();
     private final Path natives = Natives.directory();
-    private final Vertx vertx = Vertx.vertx(LoopOptions.withoutFiles()
-            .setEventLoopPoolSize(3) // the core, calls to peers, the API
-            .setWorkerPoolSize(4)
-            .setInternalBlockingPoolSize(4));
+    private final Vertx vertx = Vertx.builder()
+            .withTransport(LimitedTransport.create())
+            .with(LoopOptions.withoutFiles()
+                    .setEventLoopPoolSize(3) // the core, calls to peers, the API
+                    .setWorkerPoolSize(4)
+                    .setInternalBlockingPoolSize(4))
+            .build();
     private final DatagramLoop datagramLoop = new DatagramLoop();
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final String meaning;
@@ -223,11 +227,17 @@ public final class AgentProcess {
 
     /** Everything that puts requests to the core, behind the blocklist's guard. */
     private record Callers(
-            AgentApi api, HookServer hook, RecoveryAgent recovery, BlocklistGuard guard, DiskWiring disks) {
+            AgentApi api,
+            HookServer hook,
+            RecoveryAgent recovery,
+            BlocklistGuard guard,
+            DiskWiring disks,
+            CellFileWatch cellFile) {
         void start() {
             hook.start();
             recovery.start();
             disks.start();
+            cellFile.start();
         }
     }
 
@@ -258,13 +268,17 @@ public final class AgentProcess {
         alerts.register(recovery::alerts);
         alerts.register(disks.agent()::alerts);
         recovery.tellNames(names::learn);
-        ApiSources sources = disks.agent().extend(recovery.extend(apiSources(hook, local, ledger)));
+        CellFileWatch cellFile = CellFileWatch.of(
+                cell.host(), vertx, PeerSettings.of(cell, config.ports().http(), tls));
+        alerts.register(cellFile::alerts);
+        ApiSources sources = cellFile.extend(disks.agent().extend(recovery.extend(apiSources(hook, local, ledger))));
         return new Callers(
                 new AgentApi(apiSettings(tls), sources, recovery.watching(inbox), this::latencyMs, replies),
                 hook,
                 recovery,
                 guard,
-                disks);
+                disks,
+                cellFile);
     }
 
     private void observe(KeeperPort keeper, AgentLoop agent) {

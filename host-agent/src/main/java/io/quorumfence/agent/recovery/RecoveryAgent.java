@@ -135,7 +135,7 @@ public final class RecoveryAgent {
         hostDisks = host.resources().disks();
         survey = new HostSurvey(host);
         watch = new HostWatch(host, survey, events);
-        migrator = new VmMigrator(host, watch, spec.peers().doors(), spec.run());
+        migrator = new VmMigrator(host, watch, MigrationNetwork.of(spec.peers()), spec.run());
         estimates = host.hypervisor().migrations().map(access -> new MigrationSurvey(host, access, spec.peers()));
     }
 

@@ -1,19 +1,15 @@
 package io.quorumfence.agent.recovery;
 
-import io.quorumfence.agent.effect.peer.PeerSettings;
 import io.quorumfence.agent.host.MigrationRoute;
 import io.quorumfence.agent.recovery.core.VmMover;
 import io.quorumfence.agent.recovery.host.Hypervisor;
 import io.quorumfence.agent.recovery.host.MigrationAccess;
 import io.quorumfence.cause.Causes;
-import io.quorumfence.model.HostId;
 import io.quorumfence.model.recovery.RecoveryCalls.Migrate;
 import io.quorumfence.model.recovery.RecoveryCalls.Receipt;
 import io.quorumfence.model.recovery.VmFailure;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -30,7 +26,7 @@ final class VmMigrator {
 
     private final Host host;
     private final HostWatch watch;
-    private final Map<HostId, List<PeerSettings.Door>> peers;
+    private final MigrationNetwork network;
     private final Optional<MigrationAccess> access;
     private final MigrationNotes notes;
 
@@ -39,10 +35,10 @@ final class VmMigrator {
         void run() throws IOException, InterruptedException;
     }
 
-    VmMigrator(Host host, HostWatch watch, Map<HostId, List<PeerSettings.Door>> peers, Path run) {
+    VmMigrator(Host host, HostWatch watch, MigrationNetwork network, Path run) {
         this.host = host;
         this.watch = watch;
-        this.peers = peers;
+        this.network = network;
         access = host.hypervisor().migrations();
         notes = new MigrationNotes(run);
     }
@@ -122,7 +118,7 @@ final class VmMigrator {
 
     private void supervised(Migrate order) throws IOException, InterruptedException {
         try (Hypervisor.Session session = host.hypervisor().connect()) {
-            String address = address(peers, order);
+            String address = network.address(order);
             handOver(order);
             FutureTask<Migrate> call = new FutureTask<>(() -> {
                 session.migrate(order, MigrationRoute.fromHere(order.transport()), address);
@@ -153,14 +149,5 @@ final class VmMigrator {
         if (!host.replica().await(core -> core.mover().isReceived(order), HANDOVER_MS)) {
             throw new IOException(order.destination() + " did not confirm the VM's autostart and snapshots");
         }
-    }
-
-    static String address(Map<HostId, List<PeerSettings.Door>> peers, Migrate order) throws IOException {
-        return peers.getOrDefault(order.destination(), List.of()).stream()
-                .filter(door -> order.plane().isEmpty() || door.plane().value().equals(order.plane()))
-                .map(door -> door.address().contains(":") ? "[" + door.address() + "]" : door.address())
-                .findFirst()
-                .orElseThrow(() -> new IOException("the source's agent.yaml has no address of " + order.destination()
-                        + " on plane '" + order.plane() + "'"));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.setup;
 
+import io.netty.util.NetUtil;
 import io.quorumfence.agent.app.StartException;
 import io.quorumfence.agent.doctor.Parallel;
 import io.quorumfence.config.TokenLists;
@@ -113,9 +114,20 @@ public record ClientSetup(CellFile cell, RemoteShell shell, Steps steps) {
     static String list(CellFile cell, CellFile.Host host) {
         return cell.coordinators().stream()
                 .sorted(Comparator.comparing(other -> !other.equals(host)))
-                .map(other -> new GeneratedFiles(cell).url(other, cell.port()) + " # ssh " + other.login() + "\n")
+                .map(other -> new GeneratedFiles(cell).url(other, cell.port()) + " # ssh " + other.login()
+                        + also(cell, other) + "\n")
                 .collect(Collectors.joining(
                         "", "# The cell's coordinators, in the order in which qf tries them.\n", ""));
+    }
+
+    /** A comment, because an older coordinator would count each address as a coordinator. */
+    private static String also(CellFile cell, CellFile.Host host) {
+        String urls = cell.planes().stream()
+                .skip(1)
+                .map(plane -> " https://"
+                        + NetUtil.toSocketAddressString(host.addresses().get(plane), cell.port()))
+                .collect(Collectors.joining());
+        return urls.isEmpty() ? "" : " # also" + urls;
     }
 
     private String url(CellFile.Host host) {

@@ -139,7 +139,9 @@ record GeneratedFiles(CellFile cell) {
         }
         Map<String, String> identity = tls("coordinator");
         identity.remove("ca");
-        String any = cell.address(cell.coordinators().get(0)).contains(":") ? "::" : "0.0.0.0";
+        String any = cell.coordinators().get(0).addresses().values().stream().anyMatch(address -> address.contains(":"))
+                ? "::"
+                : "0.0.0.0";
         Map<String, Object> yaml = new LinkedHashMap<>();
         yaml.put("listen", new TreeMap<>(Map.of("address", any, "port", cell.port())));
         yaml.put("access", new TreeMap<>(Map.of("tls", identity, "tokens", TOKENS)));

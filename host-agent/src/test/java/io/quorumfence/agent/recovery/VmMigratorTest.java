@@ -27,9 +27,27 @@ class VmMigratorTest {
 
     @Test
     void migratesOnlyToTheAddressOfAMember() throws IOException {
-        assertThat(new MigrationRoute(Transport.SSH, false).uri(new HostId("h2"), VmMigrator.address(PEERS, to("h2"))))
+        assertThat(new MigrationRoute(Transport.SSH, false)
+                        .uri(new HostId("h2"), new MigrationNetwork(PEERS, any -> true).address(to("h2"))))
                 .startsWith("qemu+ssh://[::1]/system");
-        assertThatThrownBy(() -> VmMigrator.address(PEERS, to("stranger")))
+        assertThatThrownBy(() -> new MigrationNetwork(PEERS, any -> true).address(to("stranger")))
                 .hasMessageContaining("has no address of stranger");
+    }
+
+    @Test
+    void takesAnotherNetworkOnlyIfTheOrderedOneFailsAndThatOneWorks() throws IOException {
+        var peers = Map.of(
+                new HostId("h2"),
+                List.of(
+                        new PeerSettings.Door(new PlaneId("a"), "127.0.1.2"),
+                        new PeerSettings.Door(new PlaneId("b"), "127.0.2.2")));
+        Migrate onB = new Migrate(new VmId(new UUID(1, 1)), new HostId("h2"), Transport.TLS, "b", false);
+
+        assertThat(new MigrationNetwork(peers, any -> true).address(onB)).isEqualTo("127.0.2.2");
+        assertThat(new MigrationNetwork(peers, "127.0.1.2"::equals).address(onB))
+                .isEqualTo("127.0.1.2");
+        assertThat(new MigrationNetwork(peers, "127.0.2.2"::equals).address(to("h2")))
+                .isEqualTo("127.0.2.2");
+        assertThat(new MigrationNetwork(peers, any -> false).address(onB)).isEqualTo("127.0.2.2");
     }
 }

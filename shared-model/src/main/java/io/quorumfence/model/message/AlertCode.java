@@ -18,6 +18,10 @@ public enum AlertCode implements Message {
             "alert-undelivered",
             "A receiver did not accept an alert.",
             "Read the alert in the agent's log, and repair the receiver in alerts.webhook or alerts.command."),
+    CELL_FILE_OUTDATED(
+            "cell-file-outdated",
+            "The host has missed a change of the cell file, and runs on older settings.",
+            "Run qf cell apply on the host that the alert names."),
     CEPH_BLOCKLIST(
             "ceph-blocklist",
             "The host cannot check or change Ceph's blocklist, or is on it, and starts no VM.",

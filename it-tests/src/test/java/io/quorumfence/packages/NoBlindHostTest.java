@@ -1,0 +1,91 @@
+package io.quorumfence.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorumfence.testkit.Nightly;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** A packaged cell whose management switch dies, and one of whose hosts misses changes. Each test can run alone. */
+@Nightly
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class NoBlindHostTest {
+    private static final String FILE = SystemdCell.cellFile(3, 3)
+            .replace("mode: restart", "mode: restart, migrationUnsafe: true, migrationPlane: management");
+
+    private static SystemdCell cell;
+
+    @BeforeAll
+    static void install() {
+        cell = SystemdCell.madeBy("no-blind-host", "no-blind-host", bare -> bare.setUp(SystemdCell.CURRENT, FILE));
+        cell.onEach(host -> host.run("rm -f ~/.ssh/known_hosts*; sed -i s/accept-new/yes/ ~/.ssh/config"));
+    }
+
+    @AfterAll
+    static void takeDown() {
+        if (cell != null) {
+            cell.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void anyHostAdministersTheCellWithoutAcceptingHostKeys() {
+        assertThat(cell.host(2).run("! ssh root@kvm1 true")).contains("Host key verification failed");
+        assertThat(cell.host(2).run("qf cell apply")).contains("Nothing to do");
+        assertThat(cell.host(3).run("qf cell reboot --dry-run")).contains("kvm1", "kvm2");
+    }
+
+    @Test
+    @Order(2)
+    void aDeadManagementSwitchChangesNothingButTheWarning() {
+        SystemdHost first = cell.host(1);
+        cell.onEach(host -> host.cut("management"));
+        try {
+            first.await("qf status | grep -q management");
+            for (SystemdHost host : cell.hosts()) {
+                assertThat(host.run("! qf status"))
+                        .contains("DEGRADED")
+                        .doesNotContain("unreachable", "confirm-dead", "coordinator");
+            }
+            first.run("qf vm migrate vm2 kvm3");
+            assertThat(cell.qemuPids()).containsKey("kvm3/vm2");
+            cell.host(3).run("qf vm migrate vm2 kvm2");
+        } finally {
+            cell.onEach(host -> host.mend("management"));
+        }
+        cell.awaitHealthy();
+        assertThat(first.run("qf events")).doesNotContain("does not answer", "failed");
+    }
+
+    @Test
+    @Order(3)
+    void aHostThatWasAwayRefusesARevokedTokenAndNamesTheCommandForItsCellFile() {
+        SystemdHost first = cell.host(1);
+        SystemdHost third = cell.host(3);
+        String whoami = "qf hosts --coordinator https://192.0.2.13:8080 --token-file /shared/intern.token";
+        first.run("qf token create intern --role operate >/shared/intern.token");
+        third.await(whoami);
+
+        third.powerOff();
+        first.await("qf status | grep -q 'running again'");
+        assertThat(first.run("! qf token revoke intern")).contains("may still work", "as soon as it reaches this one");
+        cell.writeCellFile(FILE + "coordinator: {permit: {ttl: 3m}}");
+        assertThat(first.attempt("qf cell apply " + SystemdCell.CELL_FILE).out())
+                .contains("kvm3 is down and was left out");
+        third.powerOn();
+
+        third.await(whoami + " 2>&1 | grep -q 'unknown or revoked'");
+        third.run("grep -q '^intern ' /etc/quorumfence/tokens");
+        first.await("qf status | grep -q 'kvm3 has revision'");
+        assertThat(first.run("! qf status")).containsPattern("Run qf cell apply on kvm[12]");
+        cell.host(2).run("qf cell apply");
+        cell.awaitHealthy();
+        third.run(
+                "! grep -q '^intern ' /etc/quorumfence/tokens && grep -q 'ttl: 3m' /etc/quorumfence/coordinator.yaml");
+    }
+}
