@@ -14,6 +14,7 @@ cells:
     agents:
       # Use any reachable address. The agent's certificate must name the host id.
       # Callers may name a host by id, by this address, or by an optional alias.
+      # If this address fails, the coordinator tries each alias that is an IP address.
       - {host: h1, url: "https://10.77.1.1:7443", aliases: [kvm1.example.org]}
       - {host: h2, url: "https://10.77.1.2:7443"}
       - {host: h3, url: "https://10.77.1.3:7443"}

@@ -3,6 +3,7 @@ package io.quorumfence.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.testkit.Nightly;
+import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -87,5 +88,44 @@ class NoBlindHostTest {
         cell.awaitHealthy();
         third.run(
                 "! grep -q '^intern ' /etc/quorumfence/tokens && grep -q 'ttl: 3m' /etc/quorumfence/coordinator.yaml");
+    }
+
+    @Test
+    @Order(1)
+    void idleClientsOfAnAgentCloseOnlyTheirOwnConnections() {
+        assertThat(cell.host(1).run("""
+        ulimit -n 8192
+        for n in $(seq 4500); do exec {fd}<>/dev/tcp/192.0.2.12/7443; done
+        echo open=$(ss -Htn state established dst 192.0.2.12:7443 | wc -l)
+        qf status >/dev/null"""))
+                .matches(said -> Integer.parseInt(said.strip().replace("open=", "")) < 4_200);
+    }
+
+    @Test
+    @Order(4)
+    void theGuidesPatchCommandKeepsAnEditedConfigurationFile() throws IOException {
+        String command =
+                Guide.page("docs/guide/maintenance.md").replaceFirst("(?s).*?qf cell reboot --run '([^']*)'.*", "$1");
+        SystemdHost host = cell.host(3);
+        host.run("""
+        mkdir -p /opt/repo /opt/deb/DEBIAN /opt/deb/etc
+        echo /etc/edited.conf >/opt/deb/DEBIAN/conffiles
+        for version in 1 2; do
+            printf 'Package: edited\\nVersion: %s\\nArchitecture: all\\nMaintainer: none\\nDescription: a test\\n' \\
+                $version >/opt/deb/DEBIAN/control
+            echo $version >/opt/deb/etc/edited.conf
+            dpkg-deb --build /opt/deb /opt/repo/$version.deb
+        done
+        dpkg -i /opt/repo/1.deb
+        echo mine >/etc/edited.conf
+        cd /opt/repo
+        { cat /opt/deb/DEBIAN/control; echo "Filename: ./2.deb"; stat -c 'Size: %s' 2.deb
+          echo "SHA256: $(sha256sum <2.deb | cut -c-64)"; } >Packages
+        rm -f /etc/apt/sources.list.d/*
+        echo 'deb [trusted=yes] file:/opt/repo ./' >/etc/apt/sources.list""");
+
+        host.run("{ " + command + "; } </dev/null");
+        assertThat(host.run("dpkg-query -W -f '${Version} ${Status} ' edited; cat /etc/edited.conf"))
+                .isEqualTo("2 install ok installed mine\n");
     }
 }
