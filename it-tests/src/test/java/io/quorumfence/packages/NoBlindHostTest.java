@@ -50,8 +50,7 @@ class NoBlindHostTest {
             first.await("qf status | grep -q management");
             for (SystemdHost host : cell.hosts()) {
                 assertThat(host.run("! qf status"))
-                        .contains("DEGRADED")
-                        .doesNotContain("unreachable", "confirm-dead", "coordinator");
+                        .contains("DEGRADED", "All 3 hosts are up. 3 VMs are running.", "3 coordinators are running").doesNotContain("confirm-dead");
             }
             first.run("qf vm migrate vm2 kvm3");
             assertThat(cell.qemuPids()).containsKey("kvm3/vm2");
@@ -68,8 +67,8 @@ class NoBlindHostTest {
     void aHostThatWasAwayRefusesARevokedTokenAndNamesTheCommandForItsCellFile() {
         SystemdHost first = cell.host(1);
         SystemdHost third = cell.host(3);
-        String whoami = "qf hosts --coordinator https://192.0.2.13:8080 --token-file /shared/intern.token";
-        first.run("qf token create intern --role operate >/shared/intern.token");
+        String whoami = "qf hosts --coordinator https://192.0.2.13:8080 --token-file /srv/vms/intern.token";
+        first.run("qf token create intern --role operate >/srv/vms/intern.token");
         third.await(whoami);
 
         third.powerOff();
@@ -92,13 +91,17 @@ class NoBlindHostTest {
 
     @Test
     @Order(1)
-    void idleClientsOfAnAgentCloseOnlyTheirOwnConnections() {
-        assertThat(cell.host(1).run("""
-        ulimit -n 8192
-        for n in $(seq 4500); do exec {fd}<>/dev/tcp/192.0.2.12/7443; done
-        echo open=$(ss -Htn state established dst 192.0.2.12:7443 | wc -l)
-        qf status >/dev/null"""))
-                .matches(said -> Integer.parseInt(said.strip().replace("open=", "")) < 4_200);
+    void idleClientsOfAnAgentLoseTheirOldestConnectionAndLockNobodyOut() {
+        cell.host(1).run("""
+                cd /etc/quorumfence/tls
+                timeout 120 openssl s_client -quiet -connect 192.0.2.12:7443 -CAfile ca.pem -cert host.pem \\
+                    -key host.key </dev/null >/tmp/idle 2>&1 &
+                for n in $(seq 100); do grep -q depth=0 /tmp/idle && break; sleep 0.2; done
+                kill -0 $!
+                ulimit -n 8192
+                for n in $(seq 6000); do exec {fd}<>/dev/tcp/192.0.2.12/7443; done
+                wait $! || [ $? != 124 ]""");
+        cell.awaitHealthy();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.process;
 
+import io.quorumfence.testkit.Released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.HostId;
@@ -82,4 +83,12 @@ class CellFileWatchTest {
         peers.put("h2", SECOND);
         assertThat(after(5)).singleElement().asString().contains("Each has a change", "--overwrite");
     }
+
+@Test
+void readsTheCopyThatRelease04Kept() throws IOException {
+Files.delete(directory.resolve("cell.json"));
+Released.unpack("fe2305f0.zip", directory);
+peers.put("h2", List.of("1-e5d2f2ed", "2-18f5cde9", "3-c"));
+assertThat(after(4)).singleElement().asString().startsWith("h1 has revision 2-18f5cde9").endsWith("on h2");
+}
 }

@@ -1,5 +1,6 @@
 package io.quorumfence.agent.setup;
 
+import io.quorumfence.testkit.Released;
 import static io.quorumfence.agent.setup.FakeCell.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -273,4 +274,14 @@ class AnyHostTest {
         new HostRejoin(file, cell.keys, cell, steps()).run(file.host("h3"));
         assertThat(cell.read("h3", SshKeySteps.AUTHORIZED)).doesNotContain(before);
     }
+
+@Test
+void theCopyThatRelease04KeptOpensWhole() throws IOException {
+Released.unpack("fe2305f0.zip", directory.resolve("released"));
+AppliedFile copy = AppliedFile.parse(Files.readString(directory.resolve("released/cell.json")));
+
+assertThat(copy.shown()).startsWith("# Revision 2-18f5cde9").endsWith(TTL);
+assertThat(copy.recoveryDefaults()).containsEntry("migrationTransport", "tls");
+assertThat(copy.undoneBy(new CellText(copy.text().replace(TTL, ""), "kvm1", "/root/cell.yaml"))).containsExactly("coordinator.permit.ttl (changed from kvm2)");
+}
 }
