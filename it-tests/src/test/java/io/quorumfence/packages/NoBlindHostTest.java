@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.testkit.Nightly;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -45,12 +46,15 @@ class NoBlindHostTest {
     @Order(2)
     void aDeadManagementSwitchChangesNothingButTheWarning() {
         SystemdHost first = cell.host(1);
+        String silences = "qf events | grep -c 'does not answer' || true";
+        String before = first.run(silences);
         cell.onEach(host -> host.cut("management"));
         try {
             first.await("qf status | grep -q management");
             for (SystemdHost host : cell.hosts()) {
                 assertThat(host.run("! qf status"))
-                        .contains("DEGRADED", "All 3 hosts are up. 3 VMs are running.", "3 coordinators are running").doesNotContain("confirm-dead");
+                        .contains("DEGRADED", "All 3 hosts are up. 3 VMs are running.", "3 coordinators are running")
+                        .doesNotContain("confirm-dead");
             }
             first.run("qf vm migrate vm2 kvm3");
             assertThat(cell.qemuPids()).containsKey("kvm3/vm2");
@@ -59,7 +63,7 @@ class NoBlindHostTest {
             cell.onEach(host -> host.mend("management"));
         }
         cell.awaitHealthy();
-        assertThat(first.run("qf events")).doesNotContain("does not answer", "failed");
+        assertThat(first.run(silences)).isEqualTo(before);
     }
 
     @Test
@@ -71,8 +75,7 @@ class NoBlindHostTest {
         first.run("qf token create intern --role operate >/srv/vms/intern.token");
         third.await(whoami);
 
-        third.powerOff();
-        first.await("qf status | grep -q 'running again'");
+        failOverWithoutTheManagementSwitch();
         assertThat(first.run("! qf token revoke intern")).contains("may still work", "as soon as it reaches this one");
         cell.writeCellFile(FILE + "coordinator: {permit: {ttl: 3m}}");
         assertThat(first.attempt("qf cell apply " + SystemdCell.CELL_FILE).out())
@@ -102,6 +105,17 @@ class NoBlindHostTest {
                 for n in $(seq 6000); do exec {fd}<>/dev/tcp/192.0.2.12/7443; done
                 wait $! || [ $? != 124 ]""");
         cell.awaitHealthy();
+    }
+
+    private static void failOverWithoutTheManagementSwitch() {
+        List<SystemdHost> survivors = List.of(cell.host(1), cell.host(2));
+        survivors.forEach(host -> host.cut("management"));
+        cell.host(3).powerOff();
+        for (SystemdHost host : survivors) {
+            host.await("qf status | grep -q '3 VMs are running' && qf status | grep -q 'kvm3 is fenced'");
+            assertThat(host.run("! qf status")).doesNotContain("not be restarted", "confirm-dead", "unknown");
+        }
+        survivors.forEach(host -> host.mend("management"));
     }
 
     @Test

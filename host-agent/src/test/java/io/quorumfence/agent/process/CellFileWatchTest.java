@@ -1,9 +1,9 @@
 package io.quorumfence.agent.process;
 
-import io.quorumfence.testkit.Released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.model.HostId;
+import io.quorumfence.testkit.Released;
 import io.quorumfence.wire.api.StatusMessage;
 import io.vertx.core.json.Json;
 import java.io.IOException;
@@ -84,11 +84,15 @@ class CellFileWatchTest {
         assertThat(after(5)).singleElement().asString().contains("Each has a change", "--overwrite");
     }
 
-@Test
-void readsTheCopyThatRelease04Kept() throws IOException {
-Files.delete(directory.resolve("cell.json"));
-Released.unpack("fe2305f0.zip", directory);
-peers.put("h2", List.of("1-e5d2f2ed", "2-18f5cde9", "3-c"));
-assertThat(after(4)).singleElement().asString().startsWith("h1 has revision 2-18f5cde9").endsWith("on h2");
-}
+    @Test
+    void readsTheCopyThatRelease04Kept() throws IOException {
+        Files.delete(directory.resolve("cell.json"));
+        Released.unpack("fe2305f0.zip", directory);
+        peers.put("h2", List.of("1-e5d2f2ed", "2-18f5cde9", "3-c"));
+        assertThat(after(4))
+                .singleElement()
+                .asString()
+                .startsWith("h1 has revision 2-18f5cde9")
+                .endsWith("on h2");
+    }
 }

@@ -1,6 +1,5 @@
 package io.quorumfence.agent.setup;
 
-import io.quorumfence.testkit.Released;
 import static io.quorumfence.agent.setup.FakeCell.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +9,7 @@ import io.quorumfence.agent.doctor.Finding;
 import io.quorumfence.agent.doctor.HostReport;
 import io.quorumfence.agent.setup.AgentView.Life;
 import io.quorumfence.config.HookMode;
+import io.quorumfence.testkit.Released;
 import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -275,13 +275,14 @@ class AnyHostTest {
         assertThat(cell.read("h3", SshKeySteps.AUTHORIZED)).doesNotContain(before);
     }
 
-@Test
-void theCopyThatRelease04KeptOpensWhole() throws IOException {
-Released.unpack("fe2305f0.zip", directory.resolve("released"));
-AppliedFile copy = AppliedFile.parse(Files.readString(directory.resolve("released/cell.json")));
+    @Test
+    void theCopyThatRelease04KeptOpensWhole() throws IOException {
+        Released.unpack("fe2305f0.zip", directory.resolve("released"));
+        AppliedFile copy = AppliedFile.parse(Files.readString(directory.resolve("released/cell.json")));
 
-assertThat(copy.shown()).startsWith("# Revision 2-18f5cde9").endsWith(TTL);
-assertThat(copy.recoveryDefaults()).containsEntry("migrationTransport", "tls");
-assertThat(copy.undoneBy(new CellText(copy.text().replace(TTL, ""), "kvm1", "/root/cell.yaml"))).containsExactly("coordinator.permit.ttl (changed from kvm2)");
-}
+        assertThat(copy.shown()).startsWith("# Revision 2-18f5cde9").endsWith(TTL);
+        assertThat(copy.recoveryDefaults()).containsEntry("migrationTransport", "tls");
+        assertThat(copy.undoneBy(new CellText(copy.text().replace(TTL, ""), "kvm1", "/root/cell.yaml")))
+                .containsExactly("coordinator.permit.ttl (changed from kvm2)");
+    }
 }
