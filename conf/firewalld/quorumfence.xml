@@ -13,4 +13,6 @@
   <!-- Live migration: libvirt over TLS, and qemu -->
   <port protocol="tcp" port="16514"/>
   <port protocol="tcp" port="49152-49215"/>
+  <!-- The cell's own etcd, if it has one: clients and members -->
+  <port protocol="tcp" port="7379-7380"/>
 </service>

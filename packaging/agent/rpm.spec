@@ -1,7 +1,7 @@
 Requires: (java-17-openjdk-headless or java-21-openjdk-headless or java-25-openjdk-headless), libvirt-client, libvirt-libs >= 6.5
 Requires(pre): shadow-utils
 Recommends: fence-agents-ipmilan, openssh-server
-Suggests: ceph-common, librados2
+Suggests: ceph-common, etcd, librados2
 
 # The group of qf-fence-shell must exist before the files are unpacked.
 %pre

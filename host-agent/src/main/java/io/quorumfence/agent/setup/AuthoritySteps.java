@@ -70,19 +70,27 @@ record AuthoritySteps(CellState state) {
         List<PublicKey> own =
                 anew ? List.of() : KeyState.publicKeys(state.keys().authority());
         // Files tell a host's stage only once its services have read them.
-        pass("load the present certificates", AuthoritySteps::isRestartDue, (host, keys) -> "", plan);
+        pass(
+                "load the present certificates",
+                EtcdSteps.Stage.LOAD,
+                AuthoritySteps::isRestartDue,
+                (host, keys) -> "",
+                plan);
         pass(
                 "trust the new authority",
+                EtcdSteps.Stage.TRUST_BOTH,
                 host -> anew || !host.authorities().containsAll(own),
                 (host, keys) -> keys.trusting(host.text(CA)),
                 plan);
         pass(
                 "use new certificates",
+                EtcdSteps.Stage.NEW_CERTIFICATE,
                 host -> anew || !hasNewCertificates(host),
                 (host, keys) -> keys.certificates(host.host(), host.isCoordinator()),
                 plan);
         pass(
                 "drop the old authority",
+                EtcdSteps.Stage.TRUST_NEW,
                 host -> !own.containsAll(host.authorities()),
                 (host, keys) -> keys.trusting(""),
                 plan);
@@ -116,11 +124,15 @@ record AuthoritySteps(CellState state) {
                 .anyMatch(own -> own.getIssuerX500Principal().equals(authority.getSubjectX500Principal()));
     }
 
-    private void pass(String what, Predicate<HostState> needed, Script script, Plan plan) {
+    private void pass(String what, EtcdSteps.Stage stage, Predicate<HostState> needed, Script script, Plan plan) {
         for (HostState host : state.staying().stream().filter(needed).toList()) {
             Plan.Action restart = AgentSteps.restart(state, host, plan);
             plan.step(what + " on " + host.name() + ", and restart its services", MEANWHILE, tools -> {
-                tools.run(host, CertificateSteps.restartsDue(host) + script.of(host, tools.keys()));
+                tools.run(
+                        host,
+                        CertificateSteps.restartsDue(host)
+                                + new EtcdSteps(state).follow(stage, host, tools.keys())
+                                + script.of(host, tools.keys()));
                 restart.run(tools);
                 if (host.isCoordinator()) {
                     CoordinatorSteps.setup(tools).restart(host.host());

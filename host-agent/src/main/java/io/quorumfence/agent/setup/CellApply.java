@@ -16,6 +16,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         Optional<CellState> state = Optional.of(runner.survey());
         if (new StorageSteps(state.get()).isUnfinished()) {
             Plan first = checked(state.get(), options);
+            new EtcdSteps(state.get()).certify(state.get().staying(), first);
             new StorageSteps(state.get()).plan(first);
             state = runner.runFirst(first, state.get());
         }
@@ -51,14 +52,17 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         AgentSteps agents = new AgentSteps(state, options);
         MemberSteps members = new MemberSteps(state, agents, options);
         CoordinatorSteps coordinators = new CoordinatorSteps(state);
+        EtcdSteps etcd = new EtcdSteps(state);
 
         // What can still refuse comes before any change.
         agents.checkHealth(plan);
+        etcd.certify(state.hosts(), plan);
         members.prepareNewcomers(plan);
         new CellFileSteps(state).store(plan);
         new AuthoritySteps(state).checkFinished(plan);
         // An agent with an expired certificate cannot even be asked whether it may restart.
         List<HostState> renewed = new CertificateSteps(state, options, now).plan(plan);
+        etcd.grow(state.hosts(), renewed, plan);
         // A coordinator hands its tokens on and gets a successor while its host is still a member.
         new TokenSteps(state).plan(plan);
         ReceiverSteps receivers = new ReceiverSteps(state, sources, coordinators.wanted());
@@ -76,6 +80,7 @@ public record CellApply(CellFile cell, CellKeys keys, RemoteShell shell, Steps s
         // These two change the agent.yaml that the steps above have left, on all hosts, the new ones too.
         new StorageSteps(state).plan(plan);
         new MacKeySteps(state, options).plan(plan);
+        etcd.shrink(plan);
         new SshKeySteps(state, options).plan(plan);
         new KnownHostsSteps(state.hosts()).plan(plan);
         return plan;

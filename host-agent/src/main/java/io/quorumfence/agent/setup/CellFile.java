@@ -234,7 +234,7 @@ public record CellFile(
         return new CellFile(
                 cell,
                 hosts,
-                storages,
+                EtcdEntry.completed(storages, hosts),
                 top.number(
                         "capacity",
                         Math.max(Layout.CAPACITY_DEFAULT, hosts.size() + SPARE_PLACES),
@@ -288,14 +288,16 @@ public record CellFile(
         return Optional.of(new Host(id, login, addresses));
     }
 
-    /** A mount point or a device stands for a whole entry. */
+    /** A mount point, a device or the word etcd stands for a whole entry. */
     private static Map<String, ?> storage(String id, YamlValue value) {
         Map<String, @Nullable Object> entry = new LinkedHashMap<>(Map.of("id", id));
         if (value instanceof Mapping mapping) {
             entry.putAll(mapping.plain());
+        } else if ("etcd".equals(value.plain())) {
+            entry.put("kind", "etcd");
         } else if (!(value.plain() instanceof String path) || !path.startsWith("/")) {
             throw new ConfigException("storages, line " + value.line()
-                    + ": must be the absolute path of a mount point or a device, or a mapping");
+                    + ": must be the absolute path of a mount point or a device, the word etcd, or a mapping");
         } else if (path.startsWith("/dev/")) {
             entry.put("path", path);
         } else {

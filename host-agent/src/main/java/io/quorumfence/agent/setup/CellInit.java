@@ -60,7 +60,7 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                     plan);
             plan.note("The cell exists. Its files stay as they are; qf cell apply changes them.");
         } else {
-            prepare(hosts, preflight.surveys(), applied, plan);
+            prepare(state, preflight.surveys(), applied, plan);
             new MigrationSteps(cell, hosts, state.file().wholeRecovery(), false).plan(plan);
         }
         hosts.stream()
@@ -85,7 +85,8 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
         return plan;
     }
 
-    private void prepare(List<HostState> hosts, List<HostSurvey> surveys, AppliedFile applied, Plan plan) {
+    private void prepare(CellState state, List<HostSurvey> surveys, AppliedFile applied, Plan plan) {
+        List<HostState> hosts = state.hosts();
         GeneratedFiles files = new GeneratedFiles(cell);
         for (HostState host : hosts) {
             plan.step(
@@ -97,6 +98,9 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
                         tools.agent(host).keep(applied);
                     });
         }
+        EtcdSteps etcd = new EtcdSteps(state);
+        etcd.certify(hosts, plan);
+        etcd.grow(hosts, List.of(), plan);
         String paths = files.agentConfig().cell().storages().stream()
                 .map(StorageSpec::path)
                 .collect(Collectors.joining(", "));

@@ -202,7 +202,7 @@ public final class CellKeyFiles {
         Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private PrivateKey authorityKey() throws IOException, GeneralSecurityException {
+    PrivateKey authorityKey() throws IOException, GeneralSecurityException {
         if (Files.notExists(cell.resolve("ca.key"))) {
             throw new IOException(cell.resolve("ca.key") + " is missing. If it is lost, see docs/security.md#keys");
         }

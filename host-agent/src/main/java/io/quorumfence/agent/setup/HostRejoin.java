@@ -86,6 +86,9 @@ public record HostRejoin(CellFile cell, CellKeys keys, RemoteShell shell, Steps 
         List<HostState> hosts = Stream.concat(Stream.of(own), state.staying().stream())
                 .distinct()
                 .toList();
+        EtcdSteps etcd = new EtcdSteps(state);
+        etcd.certify(List.of(own), plan);
+        etcd.grow(hosts, List.of(), plan);
         for (HostState one : hosts) {
             if (one.survey().isConfigured()) {
                 AgentSteps.amend(

@@ -53,7 +53,11 @@ record HostState(HostSurvey survey, String failure, Settings agent, Optional<Age
                             host,
                             cell,
                             shell,
-                            SCRIPT + ReceiverSteps.SURVEY + MigrationSteps.SURVEY + TlsPortAccess.survey(cell, host)),
+                            SCRIPT
+                                    + ReceiverSteps.SURVEY
+                                    + EtcdSteps.SURVEY
+                                    + MigrationSteps.SURVEY
+                                    + TlsPortAccess.survey(cell, host)),
                     "");
         } catch (StartException e) {
             return new HostState(new HostSurvey(host, List.of()), String.valueOf(e.getMessage()));

@@ -41,20 +41,29 @@ record MigrationKeys(String authority, String secret) {
     /** @param user libvirt or qemu */
     static MigrationKeys make(CellFile.Host host, String user) throws IOException {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec("secp256r1"));
-            KeyPair signer = generator.generateKeyPair();
-            KeyPair own = generator.generateKeyPair();
             X500Principal issuer = new X500Principal("CN=qf %s %016x".formatted(user, new SecureRandom().nextLong()));
-            JcaX509v3CertificateBuilder authority = certificate(issuer, issuer, signer);
-            authority.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
-            JcaX509v3CertificateBuilder leaf = certificate(issuer, new X500Principal("CN=" + host.id()), own);
-            leaf.addExtension(Extension.subjectAlternativeName, false, names(host));
-            String key = Base64.getEncoder().encodeToString(withPublicHalf(own));
-            return new MigrationKeys(signed(authority, signer), pem(signed(leaf, signer)) + pem("PRIVATE KEY", key));
+            return signedBy(keyPair(), issuer, host);
         } catch (GeneralSecurityException | OperatorCreationException e) {
             throw new IOException("cannot make the migration keys of " + host.id() + ": " + Causes.of(e), e);
         }
+    }
+
+    /** A new key for the host from this authority. {@link EtcdAuthority} keeps its own for all hosts. */
+    static MigrationKeys signedBy(KeyPair signer, X500Principal issuer, CellFile.Host host)
+            throws IOException, GeneralSecurityException, OperatorCreationException {
+        KeyPair own = keyPair();
+        JcaX509v3CertificateBuilder authority = certificate(issuer, issuer, signer);
+        authority.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
+        JcaX509v3CertificateBuilder leaf = certificate(issuer, new X500Principal("CN=" + host.id()), own);
+        leaf.addExtension(Extension.subjectAlternativeName, false, names(host));
+        String key = Base64.getEncoder().encodeToString(withPublicHalf(own));
+        return new MigrationKeys(signed(authority, signer), pem(signed(leaf, signer)) + pem("PRIVATE KEY", key));
+    }
+
+    private static KeyPair keyPair() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        return generator.generateKeyPair();
     }
 
     static String pem(String certificate) {

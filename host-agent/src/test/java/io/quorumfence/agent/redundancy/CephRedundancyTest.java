@@ -58,7 +58,7 @@ class CephRedundancyTest {
         stop("osd.0");
         assertThat(await(ceph, second, CephRedundancyTest::isNeeded).why())
                 .matches("\\d+ placement groups would stop serving");
-        admin("rados", "-p", "vms", "bench", "2", "write", "-b", "4096", "--no-cleanup");
+        admin("rados", "-p", "vms", "bench", "2", "write", "-b", "4096", "--max-objects", "30", "--no-cleanup");
         admin("ceph", "osd", "set", "norecover");
         Files.createFile(home.resolve("again"));
         assertThat(await(ceph, second, answer -> answer.resync() != null)).matches(CephRedundancyTest::isNeeded);

@@ -192,7 +192,7 @@ final class FakeCell implements RemoteShell {
 
     private Path prepared(String name) throws IOException {
         Path root = directory.resolve(name);
-        if (!Files.exists(root)) {
+        if (!Files.exists(root.resolve("doctor"))) {
             Files.createDirectories(root.resolve("run"));
             Files.createDirectories(root.resolve("etc/quorumfence"));
             Files.writeString(
