@@ -108,7 +108,11 @@ natives() { # DIRECTORY
 agent() {
   begin quorumfence-agent
   program host-agent
-  units agent keeper stand-in classes joined down drain
+  units agent keeper stand-in classes joined down drain mounts etcd
+  cp "$home/conf/systemd/quorumfence-storage.target" "$root/lib/systemd/system"
+  for prefix in ceph- drbd- drbd@ linstor-; do
+    install -D "$home/conf/systemd/storage.conf" "$root/lib/systemd/system/$prefix.service.d/quorumfence.conf"
+  done
   mkdir -p "$root/usr/libexec/quorumfence" "$root/usr/bin" "$root/usr/sbin" \
     "$root/usr/share/doc/$package/examples" "$root/etc/libvirt/hooks/qemu.d"
   natives "$root/usr/libexec/quorumfence"
@@ -122,7 +126,7 @@ agent() {
   mv "$work/$unpacked" "$root/usr/libexec/quorumfence"
   install -D "$here/agent/sleep.conf" "$root/usr/lib/systemd/sleep.conf.d/quorumfence.conf"
   install -D -t "$root/usr/lib/firewalld/services" "$home/conf/firewalld/quorumfence.xml"
-  cp "$here"/bin/qf-{down,drain,java,joined,migration} "$root/usr/libexec/quorumfence"
+  cp "$here"/bin/qf-{down,drain,etcd,java,joined,migration,mounts} "$root/usr/libexec/quorumfence"
   cp "$here/bin/qf-agent" "$root/usr/bin"
   cp "$home/conf/agent.yaml" "$home/conf/prometheus/alerts.yaml" "$root/usr/share/doc/$package/examples"
   manual qf-agent 8 "the host agent of Quorumfence, by hand" host-agent io.quorumfence.agent.app.AgentMain --help

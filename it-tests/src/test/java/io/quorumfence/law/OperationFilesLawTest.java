@@ -105,12 +105,12 @@ class OperationFilesLawTest {
         Path checkout = Files.createSymbolicLink(directory.resolve("checkout"), SourceTree.root());
         Path programs = checkout.resolve("host-agent/target/native");
         List<Path> units = new ArrayList<>();
-        for (String name :
-                List.of("agent", "classes", "coordinator", "down", "drain", "joined", "keeper", "stand-in")) {
+        for (String name : List.of(
+                "agent", "classes", "coordinator", "down", "drain", "etcd", "joined", "mounts", "keeper", "stand-in")) {
             // Of the package's directories there is none here; the programs are the ones that were just built.
             String text = unit(name)
                     .replaceAll(
-                            "/usr/libexec/quorumfence/(qf-down|qf-drain|qf-joined)",
+                            "/usr/libexec/quorumfence/(qf-down|qf-drain|qf-etcd|qf-joined|qf-mounts)",
                             checkout.resolve("packaging/bin") + "/$1")
                     .replaceAll(
                             "/usr/libexec/quorumfence/qf-(coordinator-)?java",

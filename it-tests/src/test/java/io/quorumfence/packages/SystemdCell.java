@@ -74,6 +74,14 @@ final class SystemdCell implements AutoCloseable {
         return bare(name, "");
     }
 
+    /** Only kvm1, which has nothing of ours. */
+    static SystemdCell oneHost(String name) {
+        return new SystemdCell(name).closedOnFailure(cell -> {
+            script("systemd-host.sh", "packages", cell.lab).check("cannot build the packages");
+            cell.host(1).powerOn();
+        });
+    }
+
     /** @param suite a suite of Debian, such as trixie; empty for the default */
     static SystemdCell bare(String name, String suite) {
         return new SystemdCell(name, BASE.resolve(Labs.freshId()), suite)
@@ -112,7 +120,9 @@ final class SystemdCell implements AutoCloseable {
      * @param kept if not empty, the name of a lab that stays on after this process, and that later runs use as it is
      */
     static SystemdCell onOwnKernels(String name, String kept) throws IOException {
-        SingleKernel.requireUserModeLinux(System.getenv().getOrDefault("QF_KERNEL_SUITE", "sid"));
+        if (System.getenv("QF_KERNEL_DIR") == null) {
+            SingleKernel.requireUserModeLinux(System.getenv().getOrDefault("QF_KERNEL_SUITE", "sid"));
+        }
         SystemdCell cell = kept.isEmpty() ? new SystemdCell(name) : new SystemdCell(name, BASE.resolve(kept), "");
         if (!kept.isEmpty()) {
             cell.guard.outputWriter().append("keep\n").flush();
