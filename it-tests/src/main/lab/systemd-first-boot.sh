@@ -27,7 +27,7 @@ install_system() {
     sed -i '/pam_systemd/d;/pam_motd/d' /etc/pam.d/{common-session,sshd}
     echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe-io
     rm -f /etc/systemd/system/{timers,getty}.target.wants/* /usr/bin/qemu-system-i386
-    mask {e2scrub_reap,exim4,cron,nfs-blkmap,systemd-binfmt,getty-static,quorumfence-classes}.service
+    mask {e2scrub_reap,etcd,exim4,cron,nfs-blkmap,systemd-binfmt,getty-static,quorumfence-classes}.service
 }
 
 install_nas() {

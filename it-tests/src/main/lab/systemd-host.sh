@@ -36,7 +36,11 @@ kernels() {
     local image kernel index names=(nas kvm1 kvm2 kvm3)
     image=$(bash "$SCRIPTS/systemd-image.sh")
     # System calls and page faults cost Debian 12's own kernel twice as much.
-    kernel=$(bash "$SCRIPTS/uml-kernel.sh" "${QF_KERNEL_SUITE:-sid}")
+    kernel=${QF_KERNEL_DIR:-$(bash "$SCRIPTS/uml-kernel.sh" "${QF_KERNEL_SUITE:-sid}")}
+    if [[ $kernel != /* || ! -x $kernel/usr/bin/linux.uml || ! -d $kernel/lib/modules ]]; then
+        echo "QF_KERNEL_DIR must be the absolute path of a directory with usr/bin/linux.uml and lib/modules" >&2
+        exit 64
+    fi
     printf '%s=%q\n' IMAGE "$image" KERNEL "$kernel" >>"$LAB/lab.env"
     mkdir -p "$LAB/shared/modules" "$LAB/boxes/nas/ctl"
     cp "$LAB"/operator* "$LAB/shared"

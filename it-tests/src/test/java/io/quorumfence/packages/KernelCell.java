@@ -4,8 +4,8 @@ import io.quorumfence.lab.ground.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +31,7 @@ final class KernelCell {
               selfFence: {scope: lost-storage, lostAfter: 30s}
             """;
 
-    private static Optional<KernelCell> shared = Optional.empty();
+    private static final Map<String, KernelCell> SHARED = new HashMap<>();
     private final SystemdCell cell;
 
     /** What counter-guest.s has written. */
@@ -42,18 +42,37 @@ final class KernelCell {
     }
 
     /** With {@code -Dqf.kernels.keep=NAME} the cell stays on for later runs, until {@code box.sh down}. */
-    static synchronized KernelCell shared() throws IOException {
-        if (shared.isEmpty()) {
-            SystemdCell hosts = SystemdCell.onOwnKernels("kernels", System.getProperty("qf.kernels.keep", ""));
-            Runtime.getRuntime().addShutdownHook(new Thread(hosts::close));
-            shared = Optional.of(new KernelCell(hosts));
-        }
-        KernelCell cell = shared.orElseThrow();
-        if (cell.host(1).attempt("test -e /root/installed").code() != 0) {
+    static KernelCell shared() throws IOException {
+        KernelCell cell = booted("kernels");
+        if (!cell.isInstalled()) {
             cell.attachSan();
-            cell.followTheGuide();
+            cell.followTheGuide("$0");
         }
         return cell;
+    }
+
+    /** A second cell, without the SAN, whose only quorum storage is its own etcd. */
+    static KernelCell onEtcd() throws IOException {
+        KernelCell cell = booted("kernels-etcd");
+        if (!cell.isInstalled()) {
+            cell.followTheGuide("storages: [etcd]");
+        }
+        return cell;
+    }
+
+    private static synchronized KernelCell booted(String name) throws IOException {
+        KernelCell cell = SHARED.get(name);
+        if (cell == null) {
+            SystemdCell hosts = SystemdCell.onOwnKernels(name, System.getProperty("qf.kernels.keep", ""));
+            Runtime.getRuntime().addShutdownHook(new Thread(hosts::close));
+            cell = new KernelCell(hosts);
+            SHARED.put(name, cell);
+        }
+        return cell;
+    }
+
+    private boolean isInstalled() {
+        return host(1).attempt("test -e /root/installed").code() == 0;
     }
 
     /** kvm1 has the only coordinator, so it stays on. */
@@ -141,6 +160,12 @@ final class KernelCell {
         }
     }
 
+    /** Cuts the power of all hosts, and boots them again. */
+    void powerCycleHosts() {
+        cell.onEach(SystemdHost::powerOff);
+        cell.onEach(SystemdHost::powerOn);
+    }
+
     /** Waits until a page of the coordinator contains a text without single quotes. */
     void awaitPage(String route, String text) {
         host(1).await(get(route) + " | " + mentions(text));
@@ -179,16 +204,18 @@ final class KernelCell {
 
     private void attachSan() {
         onEach("""
-                vgs local || vgcreate local /dev/ubdb
                 for portal in 198.51.100.10 203.0.113.10; do iscsiadm -m discovery -t st -p $portal; done
                 systemctl start open-iscsi""");
         cell.onEach(host -> host.await("test -e " + LUN + " -a -e /dev/mapper/pv"));
         host(1).run("vgs san || vgcreate san /dev/mapper/pv");
     }
 
-    private void followTheGuide() throws IOException {
+    /** @param storages replaces that line of the guide's cell file */
+    private void followTheGuide(String storages) throws IOException {
+        onEach("vgs local || vgcreate local /dev/ubdb");
         String guide = Files.readString(Checkout.find().home().resolve("docs/guide/install.md"))
-                .replaceFirst("(?m)^recovery: .*\n", SETTINGS);
+                .replaceFirst("(?m)^recovery: .*\n", SETTINGS)
+                .replaceFirst("(?m)^storages: .*$", storages);
         STEP.matcher(guide).results().forEach(step -> {
             if (step.group(1).equals("kvm1")) {
                 host(1).run(step.group(2));

@@ -1,0 +1,145 @@
+package io.quorumfence.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorumfence.testkit.Nightly;
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A site without a shared disk: the cell's own etcd, and a VM on DRBD 9 with replicas on kvm2 and kvm3 and the diskless
+ * kvm1. Both use the storage plane. No Debian kernel has DRBD 9, so {@code QF_KERNEL_DIR} must name one.
+ */
+@Nightly
+class KernelDrbd9Test {
+    private static final String VM = "guest";
+    private static final String DISK = "/dev/drbd/by-res/r0/0";
+    private static final String RESOURCE = """
+            grep 'version: 9' <(modprobe drbd && cat /proc/drbd)
+            echo 'global { usage-count no; udev-always-use-vnr; }' >/etc/drbd.d/global_common.conf
+            cat >/etc/drbd.d/r0.res <<END
+            resource r0 {
+              options {
+                quorum majority; on-no-quorum suspend-io; on-no-data-accessible suspend-io;
+                on-suspended-primary-outdated force-secondary;
+              }
+              net { allow-two-primaries yes; ping-int 5; ping-timeout 30; connect-int 3; }
+              disk { c-plan-ahead 0; c-min-rate 0; resync-rate 4G; }
+              volume 0 { device minor 0; disk /dev/local/r0; meta-disk internal; }
+              on kvm1 { node-id 1; address 198.51.100.11:7789; volume 0 { disk none; } }
+              on kvm2 { node-id 2; address 198.51.100.12:7789; }
+              on kvm3 { node-id 3; address 198.51.100.13:7789; }
+              connection-mesh { hosts kvm1 kvm2 kvm3; }
+            }
+            END
+            [ $(hostname) = kvm1 ] || { lvcreate -y -L 1G -n r0 local; drbdadm create-md --force r0; }
+            systemctl enable --now drbd""";
+
+    private KernelCell cell;
+    private SystemdHost first;
+
+    @BeforeEach
+    void startTheVm() throws IOException {
+        assumeTrue(System.getenv("QF_KERNEL_DIR") != null, "QF_KERNEL_DIR names no kernel with DRBD 9");
+        cell = KernelCell.onEtcd();
+        first = cell.host(1);
+        if (first.attempt("test -e /etc/drbd.d/r0.res").code() != 0) {
+            cell.onEach(RESOURCE);
+            cell.host(2).run("drbdadm wait-connect r0; drbdadm new-current-uuid --clear-bitmap r0/0");
+            cell.start(cell.host(2), VM, DISK);
+            first.run("qf vm policy " + VM + " --hosts kvm2,kvm3");
+        }
+        awaitHealthy();
+    }
+
+    @Test
+    void aPowerLoss() {
+        SystemdHost from = home();
+        SystemdHost to = other(from);
+        KernelCell.Counts before = cell.counts(from, DISK);
+
+        cell.failOver(from, to, VM);
+
+        assertThat(cell.counts(to, DISK)).matches(now -> now.writes() > before.writes() && now.errors() == 0);
+        cell.awaitPage("/v1/status", "would stop without");
+        first.attempt("qf status");
+        from.powerOn();
+        awaitHealthy();
+    }
+
+    @Test
+    void aPrimaryThatLosesTheStorageNetwork() {
+        SystemdHost from = home();
+        SystemdHost to = other(from);
+        String boot = "cat /proc/sys/kernel/random/boot_id";
+        String before = from.run(boot);
+
+        from.cut("storage");
+        cell.awaitWriting(to, VM);
+
+        assertThat(from.qemuPids()).isEmpty();
+        assertThat(from.run(boot)).isEqualTo(before);
+        from.mend("storage");
+        awaitHealthy();
+        assertThat(cell.counts(home(), DISK).errors()).isZero();
+    }
+
+    @Test
+    void aResyncThatSaturatesTheDisks() {
+        SystemdHost home = home();
+        Map<String, Long> before = cell.qemuPids();
+
+        other(home).run("while [ $SECONDS -lt 45 ]; do drbdadm invalidate r0; drbdsetup wait-sync 0; done");
+
+        assertThat(cell.qemuPids()).isEqualTo(before);
+        assertThat(cell.counts(home, DISK).errors()).isZero();
+    }
+
+    @Test
+    void aPlainReboot() {
+        SystemdHost from = home();
+        long boots = cell.counts(from, DISK).boots();
+
+        from.reboot();
+
+        awaitHealthy();
+        assertThat(cell.counts(home(), DISK)).matches(now -> now.boots() == boots && now.errors() == 0);
+    }
+
+    @Test
+    void aRollingRebootThatMeetsAResync() {
+        SystemdHost home = home();
+        SystemdHost target = other(home);
+        long boots = cell.counts(home, DISK).boots();
+        String rate = "drbdadm peer-device-options --c-plan-ahead=0 --resync-rate=20M r0";
+        cell.onEach(rate);
+        target.run("drbdadm invalidate r0");
+        cell.awaitPage("/v1/status", "storage-needs-host");
+
+        assertThat(first.attempt("qf plan --drain " + home.name()).out())
+                .contains("DRBD cannot do without " + home.name(), "etcd can do without");
+        assertThat(first.run("qf cell reboot --yes " + home.name() + " " + target.name()))
+                .contains("waiting for DRBD to resync", "REBOOTED");
+
+        assertThat(cell.counts(home(), DISK)).matches(now -> now.boots() == boots && now.errors() == 0);
+    }
+
+    /** Also until no VM is on its way back. */
+    private void awaitHealthy() {
+        cell.onEach("drbdsetup wait-sync-resource r0");
+        cell.awaitPage("/v1/status", "\"verdict\":\"HEALTHY\"");
+        cell.awaitProtected(VM);
+        cell.awaitPage("/v1/recovery", "\"migrations\":[]");
+    }
+
+    private SystemdHost home() {
+        return cell.host(cell.host(2).qemuPids().containsKey(VM) ? 2 : 3);
+    }
+
+    private SystemdHost other(SystemdHost host) {
+        return cell.host(host.name().equals("kvm2") ? 3 : 2);
+    }
+}
