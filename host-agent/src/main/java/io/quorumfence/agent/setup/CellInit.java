@@ -81,7 +81,9 @@ public record CellInit(CellFile cell, CellKeys keys, RemoteShell shell, Steps st
             receivers.distribute(plan);
         }
         new CoordinatorSteps(state).complete(hosts, state.file().coordinators(), plan);
-        new KnownHostsSteps(hosts).plan(plan);
+        if (plan.refusals().isEmpty()) {
+            new KnownHostsSteps(hosts).plan(plan);
+        }
         return plan;
     }
 
