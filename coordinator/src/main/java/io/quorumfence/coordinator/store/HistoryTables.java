@@ -13,12 +13,10 @@ import io.quorumfence.model.VmId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of the history and what is written to and read from them. Blocks; used by one thread at a time. */
@@ -57,8 +55,9 @@ final class HistoryTables {
             """;
 
     private static final String LATEST = """
-            SELECT v.*, r.cell, r.named_cell, r.vm, r.last_host, r.destination, r.siblings FROM verdicts v
-            JOIN requests r ON r.id = v.request ORDER BY v.seq DESC LIMIT ?
+            SELECT v.seq, v.at_ms AS at, v.request AS id, v.round, r.cell, r.vm, r.last_host AS lastHost, r.destination,
+              r.siblings, v.verdict, v.code AS reason, v.text AS detail, v.took_ms AS tookMs, v.evidence, v.permit
+            FROM verdicts v JOIN requests r ON r.id = v.request ORDER BY v.seq DESC LIMIT ?
             """;
 
     private static final String STICKY = """
@@ -82,22 +81,17 @@ final class HistoryTables {
     private HistoryTables() {}
 
     static void create(Connection db) throws SQLException {
-        try (Statement statement = db.createStatement()) {
-            statement.execute("PRAGMA journal_mode=WAL");
-            statement.execute("PRAGMA synchronous=FULL");
-            statement.execute("PRAGMA foreign_keys=ON");
-            statement.execute(CREATE_REQUESTS);
-            statement.execute(CREATE_VERDICTS);
-            statement.execute("CREATE INDEX IF NOT EXISTS verdicts_request ON verdicts(request, seq)");
-            statement.execute("PRAGMA user_version=" + LAYOUT);
+        for (String pragma : List.of("journal_mode=WAL", "synchronous=FULL", "foreign_keys=ON")) {
+            Sql.change(db, "PRAGMA " + pragma);
         }
+        Sql.change(db, CREATE_REQUESTS);
+        Sql.change(db, CREATE_VERDICTS);
+        Sql.change(db, "CREATE INDEX IF NOT EXISTS verdicts_request ON verdicts(request, seq)");
+        Sql.change(db, "PRAGMA user_version=" + LAYOUT);
     }
 
     static int layout(Connection db) throws SQLException {
-        try (Statement statement = db.createStatement();
-                ResultSet found = statement.executeQuery("PRAGMA user_version")) {
-            return found.next() ? found.getInt(1) : 0;
-        }
+        return Sql.select(db, "PRAGMA user_version", row -> row.getInt(1)).get(0);
     }
 
     static void write(Connection db, GateEvent event, long wallMs) throws SQLException {
@@ -109,58 +103,46 @@ final class HistoryTables {
 
     /** Deletes some of what is too old to count. */
     static void forget(Connection db) throws SQLException {
-        try (PreparedStatement old = db.prepareStatement(OLD);
-                PreparedStatement verdicts = db.prepareStatement("DELETE FROM verdicts WHERE seq <= ?");
-                PreparedStatement requests = db.prepareStatement(FORGET_REQUESTS)) {
-            old.setInt(1, VERDICTS_KEPT);
-            old.setInt(2, SLICE);
-            try (ResultSet slice = old.executeQuery()) {
-                slice.next();
-                // Without old verdicts both are NULL, which is read as 0 and deletes nothing.
-                verdicts.setLong(1, slice.getLong(1));
-                requests.setLong(1, slice.getLong(2));
-            }
-            verdicts.executeUpdate();
-            requests.executeUpdate();
-        }
+        // Without old verdicts both are NULL, which is read as 0 and deletes nothing.
+        List<Long> last = Sql.select(db, OLD, row -> List.of(row.getLong(1), row.getLong(2)), VERDICTS_KEPT, SLICE)
+                .get(0);
+        Sql.change(db, "DELETE FROM verdicts WHERE seq <= ?", last.get(0));
+        Sql.change(db, FORGET_REQUESTS, last.get(1));
     }
 
     private static void upsert(Connection db, StartRequest request, long wallMs) throws SQLException {
         StartQuestion question = request.question();
-        try (PreparedStatement row = db.prepareStatement(UPSERT)) {
-            row.setString(1, request.id());
-            row.setString(2, text(request.cell()));
-            row.setString(3, text(question.cell()));
-            row.setString(4, question.vm().toString());
-            row.setString(5, question.lastHost().value());
-            row.setString(6, question.destination().value());
-            row.setString(7, VerdictJson.hosts(question.siblings()).encode());
-            row.setInt(8, request.round());
-            row.setLong(9, wallMs);
-            row.executeUpdate();
-        }
+        Sql.change(
+                db,
+                UPSERT,
+                request.id(),
+                text(request.cell()),
+                text(question.cell()),
+                question.vm().toString(),
+                question.lastHost().value(),
+                question.destination().value(),
+                VerdictJson.hosts(question.siblings()).encode(),
+                request.round(),
+                wallMs);
     }
 
     private static void insert(Connection db, GateEvent.Judged judged, long wallMs) throws SQLException {
         Verdict verdict = judged.verdict();
-        try (PreparedStatement row = db.prepareStatement(INSERT)) {
-            row.setString(1, judged.request().id());
-            row.setInt(2, judged.request().round());
-            row.setLong(3, wallMs);
-            row.setString(4, verdict.word());
-            row.setString(5, verdict.code());
-            row.setString(6, verdict.text());
-            row.setLong(7, judged.tookNs() / 1_000_000);
-            row.setString(8, VerdictJson.evidence(verdict.evidence()).encode());
-            if (verdict instanceof Allow allow) {
-                row.setString(9, VerdictJson.permit(allow.permit()).encode());
-                row.setLong(10, allow.ttlMs());
-            } else {
-                row.setNull(9, java.sql.Types.VARCHAR);
-                row.setNull(10, java.sql.Types.INTEGER);
-            }
-            row.executeUpdate();
-        }
+        Sql.change(
+                db,
+                INSERT,
+                judged.request().id(),
+                judged.request().round(),
+                wallMs,
+                verdict.word(),
+                verdict.code(),
+                verdict.text(),
+                judged.tookNs() / 1_000_000,
+                VerdictJson.evidence(verdict.evidence()).encode(),
+                verdict instanceof Allow allow
+                        ? VerdictJson.permit(allow.permit()).encode()
+                        : null,
+                verdict instanceof Allow allow ? allow.ttlMs() : null);
     }
 
     private static @Nullable String text(@Nullable CellId cell) {
@@ -168,51 +150,19 @@ final class HistoryTables {
     }
 
     static List<JsonObject> latest(Connection db, int limit) throws SQLException {
-        List<JsonObject> rows = new ArrayList<>();
-        try (PreparedStatement query = db.prepareStatement(LATEST)) {
-            query.setInt(1, limit);
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    rows.add(shown(row));
-                }
+        List<JsonObject> rows = Sql.objects(db, LATEST, limit);
+        for (JsonObject row : rows) {
+            Stream.of("siblings", "evidence").forEach(list -> row.put(list, new JsonArray(row.getString(list))));
+            if (row.remove("permit") instanceof String permit) {
+                row.put("permit", new JsonObject(permit));
             }
         }
         return rows;
     }
 
-    private static JsonObject shown(ResultSet row) throws SQLException {
-        JsonObject json = new JsonObject()
-                .put("seq", row.getLong("seq"))
-                .put("at", java.time.Instant.ofEpochMilli(row.getLong("at_ms")).toString())
-                .put("id", row.getString("request"))
-                .put("round", row.getInt("round"))
-                .put("cell", row.getString("cell"))
-                .put("vm", row.getString("vm"))
-                .put("lastHost", row.getString("last_host"))
-                .put("destination", row.getString("destination"))
-                .put("siblings", new JsonArray(row.getString("siblings")))
-                .put("verdict", row.getString("verdict"))
-                .put("reason", row.getString("code"))
-                .put("detail", row.getString("text"))
-                .put("tookMs", row.getLong("took_ms"))
-                .put("evidence", new JsonArray(row.getString("evidence")));
-        String permit = row.getString("permit");
-        return permit == null ? json : json.put("permit", new JsonObject(permit));
-    }
-
     /** Requests whose newest verdict is final, newest first. */
     static List<Remembered> sticky(Connection db, int limit) throws SQLException {
-        List<Remembered> found = new ArrayList<>();
-        try (PreparedStatement query = db.prepareStatement(STICKY)) {
-            query.setInt(1, VERDICTS_KEPT);
-            query.setInt(2, limit);
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    found.add(remembered(row));
-                }
-            }
-        }
-        return found;
+        return Sql.select(db, STICKY, HistoryTables::remembered, VERDICTS_KEPT, limit);
     }
 
     private static Remembered remembered(ResultSet row) throws SQLException {

@@ -1,9 +1,11 @@
 package io.quorumfence.coordinator.store;
 
+import io.vertx.core.json.JsonObject;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +30,22 @@ final class Sql {
         }
     }
 
+    /** Each row as an object whose fields are the columns. The column {@code at} holds Unix milliseconds. */
+    static List<JsonObject> objects(Connection db, String sql, @Nullable Object... values) throws SQLException {
+        return select(db, sql, Sql::object, values);
+    }
+
+    private static JsonObject object(ResultSet row) throws SQLException {
+        JsonObject json = new JsonObject();
+        for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+            json.put(row.getMetaData().getColumnLabel(i), row.getObject(i));
+        }
+        return json.put("at", Instant.ofEpochMilli(json.getLong("at")).toString());
+    }
+
     static void change(Connection db, String sql, @Nullable Object... values) throws SQLException {
         try (PreparedStatement statement = db.prepareStatement(sql)) {
-            bound(statement, values).executeUpdate();
+            bound(statement, values).execute();
         }
     }
 
