@@ -156,6 +156,7 @@ export interface RiskSummary {
     atRisk: number;
     accepted: number;
     byOlderAgents: number;
+    nextStep: string | null;
     vms: VmAtRisk[];
 }
 

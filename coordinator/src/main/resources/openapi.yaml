@@ -747,8 +747,9 @@ paths:
         - name: kind
           in: query
           schema:
-            enum: [host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved, vm-down, vm-up,
-                   start-failed, migration-failed, pending, allow, refuse, cancelled, cloudstack, unreachable, reachable]
+            enum: [host-down, failed, planned, suspected, claim, fenced, host-up, alert, alert-cleared, vm-stopped,
+                   vm-moved, vm-down, vm-up, start-failed, migration-failed, pending, allow, refuse, cancelled,
+                   cloudstack, unreachable, reachable]
         - {name: sinceMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
         - {name: untilMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
       responses:
@@ -1022,6 +1023,7 @@ components:
         atRisk: {type: integer}
         accepted: {type: integer, description: Further VMs whose policy accepts the risk}
         byOlderAgents: {type: integer, description: Other VMs that are placed by the rule of older agents}
+        nextStep: {type: [string, "null"]}
         vms:
           type: array
           description: The first 50 at risk, by name; /v1/recovery has all
@@ -1699,13 +1701,13 @@ components:
             type: object
             required: [id, host, atMs, sinceMs, planned, restarted, down, outcome]
             properties:
-              id: {type: string, description: "Of its host-down event. It changes if an earlier report arrives"}
+              id: {type: string, description: "As in status and notifications; up to 0.4, of its host-down event"}
               host: {type: string}
               atMs: {type: integer, description: When the host was last seen}
               sinceMs: {type: integer, description: The time of its first event}
               backMs: {type: [integer, "null"], description: When the host was back}
               untilMs: {type: [integer, "null"], description: "The time of its last event, once the host is back"}
-              planned: {type: boolean, description: The host was shut down in order}
+              planned: {type: boolean, description: "The host was shut down in order, or was drained empty"}
               restarted: {type: integer, description: VMs that ran again}
               down: {type: integer, description: VMs that have not been seen running since}
               outcome: {type: string}
@@ -2120,6 +2122,7 @@ components:
         id: {type: [string, "null"], description: "The host and the incarnation that ended, such as kvm1-7"}
         planned: {type: boolean, description: "The host was shut down in order, was drained empty, or is silent on hold"}
         vmIds: {type: [array, "null"], items: {type: string}, description: "The UUIDs of the VMs that it had"}
+        downMs: {type: [integer, "null"], description: "The longest time until one of them ran again"}
         nextStep: {type: string, description: "What an operator should do about the host; empty if nothing"}
     Decision:
       description: "One verdict on a start request."
@@ -2167,11 +2170,7 @@ components:
         id: {type: string}
         atMs: {type: integer}
         cell: {type: [string, "null"]}
-        kind:
-          type: string
-          description: >
-            Host-down, suspected, claim, fenced, host-up, alert, alert-cleared, vm-moved, vm-down, vm-up,     start-
-            failed, migration-failed, pending, allow, refuse, cancelled, cloudstack, unreachable or reachable
+        kind: {type: string, description: "As the parameter kind of GET /v1/events lists them"}
         host: {type: string, description: "For an event of a VM, its last host"}
         vm: {type: [string, "null"]}
         text: {type: string}
@@ -2180,6 +2179,7 @@ components:
         wouldChange: {type: string}
         evidence: {type: array, items: {$ref: "#/components/schemas/Evidence"}}
         vmName: {type: string, description: "Absent if this coordinator does not know it"}
+        incident: {type: string, description: "The id of the incident that it belongs to"}
     Call:
       description: "One call that asked for a change."
       type: object

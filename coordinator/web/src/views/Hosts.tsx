@@ -96,7 +96,7 @@ function HostTable({ cell, viewer, hosts }: Props & { hosts: Host[] }) {
                         ))}
                 </td>
             </tr>
-            {host.state !== "up" && (
+            {(host.state !== "up" || host.nextStep) && (
                 <tr class="continued">
                     <td />
                     <td colSpan={5} class="text note">

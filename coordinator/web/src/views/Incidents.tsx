@@ -8,7 +8,7 @@ import { Attention } from "./Attention";
 import { Timeline } from "./Timeline";
 
 const ROWS_MAX = 1_000;
-const ROUTINE = new Set(["pending", "unreachable", "reachable"]);
+const ROUTINE = new Set(["pending", "vm-stopped", "unreachable", "reachable"]);
 
 interface Props {
     cell: Cell;
@@ -29,7 +29,7 @@ export function Incidents({ host, atMs, ...props }: Props & { host: string | nul
                         <nav aria-label="Incidents">
                             {rows.map((one) => (
                                 <a
-                                    key={one.id}
+                                    key={one.id + String(one.sinceMs)}
                                     href={link("incidents", { host: one.host, at: one.sinceMs })}
                                     aria-current={one === selected && "page"}
                                 >

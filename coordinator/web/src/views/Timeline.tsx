@@ -6,7 +6,9 @@ import { link } from "../route";
 import type { CellEvent, Evidence } from "../server";
 
 export const KINDS: Record<string, [label: string, tone: Tone]> = {
-    "host-down": ["incident", "bad"],
+    "host-down": ["incident", "warn"],
+    failed: ["failed", "bad"],
+    planned: ["planned", "plain"],
     suspected: ["suspected", "warn"],
     claim: ["fencing", "warn"],
     fenced: ["fenced", "plain"],
@@ -20,7 +22,8 @@ export const KINDS: Record<string, [label: string, tone: Tone]> = {
     allow: ["permit", "plain"],
     refuse: ["refused", "bad"],
     cancelled: ["cancelled", "plain"],
-    "vm-moved": ["moved", "good"],
+    "vm-stopped": ["stopped", "bad"],
+    "vm-moved": ["new host", "plain"],
     "vm-up": ["running", "good"],
     "start-failed": ["start failed", "bad"],
     "migration-failed": ["not migrated", "bad"],

@@ -10,7 +10,6 @@ import io.quorumfence.coordinator.live.CellChanges;
 import io.quorumfence.coordinator.live.CellPictures;
 import io.quorumfence.coordinator.live.LatencySamples;
 import io.quorumfence.coordinator.live.Visibility;
-import io.quorumfence.coordinator.live.VmChanges;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateListener;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -48,7 +47,7 @@ public final class LiveFeed implements GateListener {
     /** Rises with every event and decision, which tells a page to read the history again. */
     private long revision;
 
-    private record Watched(CellChanges changes, VmChanges vms, LatencySamples latency, List<LiveViewer> viewers) {}
+    private record Watched(CellChanges changes, LatencySamples latency, List<LiveViewer> viewers) {}
 
     /** For cells without recovery. */
     public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access) {
@@ -101,17 +100,14 @@ public final class LiveFeed implements GateListener {
 
     private Watched watched(CellView view) {
         return cells.computeIfAbsent(
-                view.state().cell(),
-                cell -> new Watched(new CellChanges(), new VmChanges(), new LatencySamples(), new ArrayList<>()));
+                view.state().cell(), cell -> new Watched(new CellChanges(), new LatencySamples(), new ArrayList<>()));
     }
 
     private void update(CellView view) {
         Watched cell = watched(view);
         long wallMs = System.currentTimeMillis();
         cell.latency().sample(view, wallMs);
-        recordChanges(view);
-        CellPicture picture = pictures.of(view);
-        record(view, cell.vms().next(picture, pictures.planner(view.state().cell())));
+        CellPicture picture = recordChanges(view);
         if (cell.viewers().isEmpty()) {
             return;
         }
@@ -137,15 +133,15 @@ public final class LiveFeed implements GateListener {
         }
     }
 
-    private void recordChanges(CellView view) {
-        record(view, watched(view).changes().next(view));
-    }
-
-    private void record(CellView view, List<EventLog.Event> events) {
-        for (EventLog.Event event : events) {
-            log.add(view.state().cell(), event, System.currentTimeMillis());
+    private CellPicture recordChanges(CellView view) {
+        CellId cell = view.state().cell();
+        CellPicture picture = pictures.of(view);
+        for (EventLog.Event event :
+                watched(view).changes().next(picture, pictures.conditions(cell).changes())) {
+            log.add(cell, event, System.currentTimeMillis());
             revision++;
         }
+        return picture;
     }
 
     private String state(CellPicture picture) {

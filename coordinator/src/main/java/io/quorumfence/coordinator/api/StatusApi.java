@@ -144,7 +144,7 @@ public final class StatusApi {
     private Future<List<Event>> events(String cell, VmId vm) {
         List<Future<List<JsonObject>>> reads = Stream.concat(
                         Stream.of(new EventLog.Filter(cell, null, vm.toString(), null, 0, Long.MAX_VALUE)),
-                        Stream.of("host-up", "fenced", "suspected", "host-down")
+                        Stream.of("host-up", "fenced", "suspected", "planned", "failed", "host-down")
                                 .map(kind -> new EventLog.Filter(cell, null, null, kind, 0, Long.MAX_VALUE)))
                 .map(filter -> log.events(filter, EVENTS_READ))
                 .toList();

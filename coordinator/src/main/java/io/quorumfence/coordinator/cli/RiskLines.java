@@ -5,6 +5,7 @@ import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The lines of {@code qf status} about running VMs that would not come back. Pure. */
 final class RiskLines {
@@ -21,7 +22,8 @@ final class RiskLines {
             lines.add("and " + (risks.atRisk() - lines.size()) + " more; qf recovery lists them");
         }
         if (risks.atRisk() > 0) {
-            lines.addAll(StatusScreen.next(RecoveryRefusal.AT_RISK.remedy()));
+            lines.addAll(
+                    StatusScreen.next(Objects.requireNonNullElse(risks.nextStep(), RecoveryRefusal.AT_RISK.remedy())));
         }
         return lines;
     }

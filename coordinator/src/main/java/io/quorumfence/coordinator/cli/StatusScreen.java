@@ -118,7 +118,7 @@ final class StatusScreen {
 
     private List<String> hosts() {
         List<HostCondition> notUp = cell.hosts().stream()
-                .filter(host -> host.state() != HostState.UP)
+                .filter(host -> host.state() != HostState.UP || !host.nextStep().isEmpty())
                 .toList();
         List<String> body = new ArrayList<>();
         notUp.stream().limit(all ? notUp.size() : HOSTS_MAX).forEach(host -> {

@@ -1,7 +1,6 @@
 package io.quorumfence.coordinator.core;
 
 import io.quorumfence.coordinator.core.status.AgentStatus;
-import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.SelfFencing;
@@ -91,12 +90,9 @@ public final class CellAlerts {
         if (view.record().isEmpty()) {
             return Optional.of(ofCell(StartRefusal.NO_RECORD, "No agent has read the cell record."));
         }
-        RecordView record = view.record().get();
-        int counted = (int) record.members().stream()
-                .filter(host -> view.assessment(host).belongs()
-                        && record.host(host).filter(RecordView.RecordHost::gone).isEmpty())
-                .count();
-        long fit = view.assessments().stream().filter(HostAssessment::isFit).count();
+        Voters voters = Voters.of(view, view.record().get());
+        int fit = voters.fit();
+        int counted = fit + voters.absent();
         long closed = view.assessments().stream()
                 .filter(host -> host.isFit() && has(AlertCode.STORAGES_CHANGED, host))
                 .count();
@@ -113,7 +109,7 @@ public final class CellAlerts {
                 : Optional.empty();
     }
 
-    private static Alert ofCell(Message message, String text) {
+    public static Alert ofCell(Message message, String text) {
         return new Alert(message.code(), text, message.remedy(), null, List.of(), List.of());
     }
 

@@ -122,6 +122,17 @@ public record HostAssessment(
         return !answers && !suspectedBy.isEmpty();
     }
 
+    /** Whether this coordinator gets no answer, and no peer a heartbeat. Without storage, the peers suspect no host. */
+    public boolean isUnheard() {
+        return !answers
+                && !sights.isEmpty()
+                && sights.stream()
+                        .map(Sight::view)
+                        .allMatch(seen -> Stream.of(seen.networkAgeMs(), seen.storageAgeMs())
+                                .allMatch(ms ->
+                                        ms == null || (seen.suspectAfterMs() != null && ms > seen.suspectAfterMs())));
+    }
+
     /** Whether its agent said lately that it has joined and holds a lease. */
     public boolean isFit() {
         return own.filter(AgentStatus::isFit).isPresent();
@@ -142,6 +153,7 @@ public record HostAssessment(
         return own.isPresent()
                 ? isFit()
                 : !isSilent()
+                        && !isUnheard()
                         && state != HostState.AGENT_AWAY
                         && sights.stream().anyMatch(sight -> sight.view().phase() == AgentPhase.JOINED);
     }

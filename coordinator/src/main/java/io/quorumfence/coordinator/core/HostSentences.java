@@ -51,7 +51,7 @@ public final class HostSentences {
 
     /** Empty if there is nothing to do. */
     public static String nextStep(HostAssessment host, CellView view) {
-        boolean isMissed = host.state() == HostState.SUSPECTED || host.state() == HostState.UNREACHABLE;
+        boolean isMissed = host.state() == HostState.SUSPECTED || host.isUnheard();
         return isMissed && view.hold().remainingMs(host.host()).isPresent()
                 ? "Restore its network, and do not start its VMs by hand. If it is powered off, qf host confirm-dead "
                         + host.host() + " --why TEXT ends the wait."

@@ -2,13 +2,17 @@ package io.quorumfence.coordinator.live;
 
 import io.quorumfence.coordinator.core.AgentTrack;
 import io.quorumfence.coordinator.core.CellAlerts;
-import io.quorumfence.coordinator.core.CellState.Sighting;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.CellView.Sight;
 import io.quorumfence.coordinator.core.Evidence;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
 import io.quorumfence.coordinator.core.VmRefs;
+import io.quorumfence.coordinator.core.condition.CellConditions;
+import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.condition.IncidentChange;
+import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
+import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView;
@@ -16,46 +20,67 @@ import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.store.EventLog.Event;
 import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.Incident;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares successive views of one cell and describes the differences as events. */
+/** Turns the changes of one cell's incidents into events, and adds those of its agents, alerts and fence claims. */
 public final class CellChanges {
     /** Observers named in one event. In a large cell the others would say the same. */
     private static final int WITNESSES_MAX = 5;
 
-    private final Set<HostId> down = new HashSet<>();
-    private final Set<HostId> up = new HashSet<>();
+    private final CellConditions own = new CellConditions();
     private final Set<HostId> unreachable = new HashSet<>();
     private final Set<HostId> suspected = new HashSet<>();
     private Map<List<Object>, Alert> alerts = Map.of();
     private @Nullable RecordView newest;
-    private Map<VmId, Sighting> places = Map.of();
+    private Map<String, Incident> incidents = Map.of();
+
+    /** For a caller that makes no pictures of its own. */
+    public List<Event> next(CellView view) {
+        return next(own.next(view, Optional.empty(), Risks.NONE), own.changes());
+    }
 
     /** What changed since the last call. The first call reports hosts and standing problems, but no past claims. */
-    public List<Event> next(CellView view) {
-        List<Event> events = new ArrayList<>();
+    public List<Event> next(CellPicture picture, List<IncidentChange> tracked) {
+        CellView view = picture.view();
+        incidents = picture.status().incidents().stream().collect(Collectors.toMap(Incident::host, one -> one));
+        List<Event> events = new ArrayList<>(events(tracked, false));
         view.state().agents().forEach((host, track) -> {
             if (track.latest() != null && view.assessment(host).belongs()) {
                 agent(view.assessment(host), track, events);
-                host(view.assessment(host), view, events);
+                suspicion(view.assessment(host), events);
             }
         });
         alerts(view, events);
         view.record().ifPresent(record -> claims(record, events));
-        moves(view.state().lastKnown(), events);
+        events.addAll(events(tracked, true));
         return events;
+    }
+
+    static List<Event> events(List<IncidentChange> changes, boolean ofVms) {
+        return changes.stream()
+                .filter(one -> (one.vm() != null) == ofVms)
+                .map(one ->
+                        new Event(one.kind().word(), one.host(), one.vm(), one.text(), one.evidence(), one.incident()))
+                .toList();
+    }
+
+    private Event ofHost(Kind kind, HostId host, String text, List<Evidence> evidence) {
+        Incident incident = incidents.get(host.value());
+        return new Event(kind.word(), host, null, text, evidence, incident == null ? null : incident.id());
     }
 
     public boolean hasNewClaims(RecordView record) {
@@ -66,17 +91,11 @@ public final class CellChanges {
 
     /** Whether the host has failed or stopped answering, and is not back. */
     public boolean isDown(HostId host) {
-        return down.contains(host) || unreachable.contains(host);
+        return incidents.containsKey(host.value()) || unreachable.contains(host);
     }
 
-    private void host(HostAssessment host, CellView view, List<Event> events) {
+    private void suspicion(HostAssessment host, List<Event> events) {
         HostId id = host.host();
-        boolean isDown = host.state().hasFailed() || host.state() == HostState.CUT_OFF;
-        if (isDown && down.add(id)) {
-            up.remove(id);
-            List<Evidence> proof = host.proof().map(CellChanges::proof).stream().toList();
-            events.add(new Event("host-down", id, null, HostSentences.text(host, view), proof));
-        }
         if (host.suspectedBy().isEmpty()) {
             suspected.remove(id);
         } else if (suspected.add(id)) {
@@ -86,11 +105,7 @@ public final class CellChanges {
                     .flatMap(CellChanges::silence)
                     .toList();
             String text = "No heartbeat from " + id + " on any storage or network.";
-            events.add(new Event("suspected", id, null, text, evidence));
-        }
-        if (!isDown && host.answers() && host.isFit() && up.add(id)) {
-            down.remove(id);
-            events.add(new Event("host-up", id, id + " is back."));
+            events.add(ofHost(Kind.SUSPECTED, id, text, evidence));
         }
     }
 
@@ -102,10 +117,6 @@ public final class CellChanges {
         } else if (host.answers() && unreachable.remove(id)) {
             events.add(new Event("reachable", id, "The agent of " + id + " answers again."));
         }
-    }
-
-    private static Evidence proof(ClaimView claim) {
-        return new Evidence(Objects.toString(claim.claimer(), "a peer"), claim.suspect(), claim.evidence(), null, null);
     }
 
     private static Stream<Evidence> silence(Sight sight) {
@@ -168,41 +179,18 @@ public final class CellChanges {
         }
     }
 
-    private static Event describe(ClaimView claim) {
+    private Event describe(ClaimView claim) {
         HostId host = claim.suspect();
         String claimer = Objects.toString(claim.claimer(), "a peer");
         if (claim.stage() == ClaimStage.PROVEN) {
-            return new Event(
-                    "fenced",
-                    host,
-                    null,
-                    host + " is fenced: " + HostSentences.fencingMethod(String.valueOf(claim.rung())) + ".",
-                    List.of(proof(claim)));
+            String text = host + " is fenced: " + HostSentences.fencingMethod(String.valueOf(claim.rung())) + ".";
+            return ofHost(Kind.FENCED, host, text, List.of(Evidence.of(claimer, host, claim.evidence())));
         }
         String news = switch (claim.stage()) {
             case CLAIMED -> claimer + " has begun to fence " + host;
             case POWER_INTENT -> claimer + " is about to power " + host + " off";
             default -> "Fencing of " + host + " has ended without a proof";
         };
-        return new Event("claim", host, news + " (fence claim " + claim.token() + ").");
-    }
-
-    /** During a migration both hosts list the VM, one of them as paused. Only the one that runs it counts. */
-    private void moves(Map<VmId, Sighting> known, List<Event> events) {
-        Map<VmId, Sighting> next = new HashMap<>();
-        known.forEach((vm, now) -> {
-            Sighting before = places.getOrDefault(vm, now);
-            boolean moved = now.state().equals("running") && !now.host().equals(before.host());
-            next.put(vm, moved ? now : before);
-            if (moved) {
-                events.add(new Event(
-                        "vm-moved",
-                        before.host(),
-                        vm,
-                        "It runs on " + now.host() + ". It was on " + before.host() + ".",
-                        List.of()));
-            }
-        });
-        places = next;
+        return ofHost(Kind.CLAIM, host, news + " (fence claim " + claim.token() + ").", List.of());
     }
 }

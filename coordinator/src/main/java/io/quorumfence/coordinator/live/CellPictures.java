@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -52,13 +53,20 @@ public final class CellPictures {
 
     /** Adds the coordinator's own alerts to each picture of the cell. */
     public void include(CellId cell, Supplier<List<Alert>> alerts) {
-        cells.computeIfAbsent(cell, id -> new CellConditions()).include(alerts);
+        conditions(cell).include(alerts);
+    }
+
+    public CellConditions conditions(CellId cell) {
+        return cells.computeIfAbsent(
+                cell,
+                id -> new CellConditions(
+                        ns -> System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(gate.nowNs() - ns)));
     }
 
     public CellPicture of(CellView view) {
         CellId cell = view.state().cell();
-        CellPicture picture = cells.computeIfAbsent(cell, id -> new CellConditions())
-                .next(view, planner(cell), risks(cell), coordinators.apply(cell), inCloud.apply(cell));
+        CellPicture picture =
+                conditions(cell).next(view, planner(cell), risks(cell), coordinators.apply(cell), inCloud.apply(cell));
         latest.put(cell, picture);
         return picture;
     }

@@ -1,164 +1,125 @@
 package io.quorumfence.coordinator.live;
 
+import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
+import io.quorumfence.coordinator.core.condition.IncidentRecord;
 import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.IncidentSummary;
 import io.quorumfence.coordinator.view.Observation;
-import io.quorumfence.model.message.Phrases;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the incidents and their outcomes in a cell's events. Pure. */
+/** Sorts a cell's stored events into their incidents. It infers what the events of earlier releases do not say. Pure. */
 public final class IncidentSummaries {
     /** A host that reboots quickly is back before its VMs have restarted. */
     private static final long AFTERMATH_MS = 120_000;
 
-    private final List<Outage> outages = new ArrayList<>();
-    private final Map<String, Outage> latestByHost = new HashMap<>();
-    private final Map<String, Outage> byAwaitedVm = new HashMap<>();
+    private final List<Stored> all = new ArrayList<>();
+    private final Map<String, Stored> latestByHost = new HashMap<>();
+    private final Map<String, Stored> byId = new HashMap<>();
+    private final Map<String, Stored> byAwaitedVm = new HashMap<>();
 
-    private IncidentSummaries() {}
+    /** From a host-down event to the host-up that follows it. */
+    private static final class Stored {
+        final IncidentRecord record;
+        final List<Event> ofHost = new ArrayList<>();
+
+        @Nullable
+        String id;
+
+        Stored(Event start) {
+            record = new IncidentRecord(start.host(), start.atMs());
+        }
+    }
+
+    private IncidentSummaries(List<Event> oldestFirst) {
+        for (Event event : oldestFirst) {
+            String vm = event.vm();
+            Kind.of(event.kind()).ifPresent(vm == null ? kind -> ofHost(kind, event) : kind -> ofVm(kind, vm, event));
+        }
+    }
 
     /** Events and result are newest first. */
     public static List<IncidentSummary> of(List<Event> events) {
-        IncidentSummaries found = new IncidentSummaries();
-        for (int i = events.size() - 1; i >= 0; i--) {
-            Event event = events.get(i);
-            if (event.vm() == null) {
-                found.ofHost(event);
-            } else {
-                found.ofVm(event.vm(), event);
-            }
-        }
-        Collections.reverse(found.outages);
-        return found.outages.stream()
-                .filter(Outage::isIncident)
-                .map(Outage::summary)
+        List<Event> oldestFirst = new ArrayList<>(events);
+        Collections.reverse(oldestFirst);
+        List<Stored> all = new IncidentSummaries(oldestFirst).all;
+        Collections.reverse(all);
+        return all.stream()
+                .filter(one -> one.id == null ? wasIncident(one.record) : one.record.has(Kind.FAILED, Kind.PLANNED))
+                .map(one ->
+                        one.record.summary(one.id == null ? one.ofHost.get(0).id() : one.id))
                 .toList();
     }
 
-    private void ofHost(Event event) {
-        Outage outage = latestByHost.get(event.host());
-        if (event.kind().equals("host-down") && (outage == null || outage.backMs != null)) {
-            outage = new Outage(event);
-            outages.add(outage);
-            latestByHost.put(event.host(), outage);
+    /** The hosts' events of those incidents that have hit one VM, or are open on its present host. */
+    static Stream<Event> around(List<Event> oldestFirst, String presentHost) {
+        return new IncidentSummaries(oldestFirst)
+                .all.stream()
+                        .filter(one ->
+                                one.record.has(Kind.ALLOW, Kind.VM_STOPPED, Kind.VM_DOWN, Kind.VM_MOVED, Kind.VM_UP)
+                                        || (!one.record.has(Kind.HOST_UP)
+                                                && one.ofHost.get(0).host().equals(presentHost)))
+                        .flatMap(one -> one.ofHost.stream());
+    }
+
+    private void ofHost(Kind kind, Event event) {
+        Stored one = latestByHost.get(event.host());
+        if (one == null || one.record.has(Kind.HOST_UP)) {
+            if (kind != Kind.HOST_DOWN) {
+                return;
+            }
+            one = new Stored(event);
+            all.add(one);
+            latestByHost.put(event.host(), one);
         }
-        if (outage != null && outage.backMs == null) {
-            outage.note(event);
+        if (event.incident() != null && one.id == null) {
+            one.id = event.incident();
+            byId.put(one.id, one);
+        }
+        one.ofHost.add(event);
+        one.record.add(kind, null, event.atMs());
+        List<Observation> evidence = event.evidence();
+        evidence.stream()
+                .flatMap(seen -> Stream.ofNullable(seen.ageMs()))
+                .min(Long::compare)
+                .map(ageMs -> event.atMs() - ageMs)
+                .ifPresent(one.record::lastSeenAt);
+        if ((kind == Kind.HOST_DOWN || kind == Kind.FENCED) && !evidence.isEmpty()) {
+            one.record.add(Kind.FENCED, null, event.atMs());
+            if (evidence.get(0).who().equals(event.host())) {
+                one.record.add(Kind.PLANNED, null, event.atMs());
+            }
         }
     }
 
-    private void ofVm(String vm, Event event) {
-        boolean runs = event.kind().equals("vm-moved") || event.kind().equals("vm-up");
-        Outage outage = latestByHost.get(event.host());
-        if (outage != null
-                && !outage.runningAtMs.containsKey(vm)
-                && (outage.backMs == null || (!runs && event.atMs() - outage.backMs < AFTERMATH_MS))) {
-            byAwaitedVm.put(vm, outage);
-            outage.awaited.add(vm);
-            outage.hasStoppedVms |= !runs;
-            outage.lastMs = event.atMs();
-            if (event.kind().equals("vm-down")) {
-                outage.stayedDown.add(vm);
-            }
-        }
-        Outage ended = runs ? byAwaitedVm.remove(vm) : null;
-        if (ended != null) {
-            ended.awaited.remove(vm);
-            ended.runningAtMs.put(vm, event.atMs());
-            ended.lastMs = event.atMs();
+    private void ofVm(Kind kind, String vm, Event event) {
+        Stored one = event.incident() == null ? inferred(kind, vm, event) : byId.get(event.incident());
+        if (one != null) {
+            one.record.add(kind, vm, event.atMs());
+            byAwaitedVm.compute(vm, (same, before) -> kind.isRunning() ? null : one);
         }
     }
 
-    /** From a host-down event to the host-up that follows it. */
-    private static final class Outage {
-        final Event start;
-        final Set<String> kinds = new HashSet<>();
-        final Set<String> awaited = new HashSet<>();
-        final Set<String> stayedDown = new HashSet<>();
-        final Map<String, Long> runningAtMs = new HashMap<>();
-        boolean hasStoppedVms;
-        long lastSeenMs;
-        long lastMs;
+    private @Nullable Stored inferred(Kind kind, String vm, Event event) {
+        Stored one = latestByHost.get(event.host());
+        boolean isHit = one != null
+                && one.id == null
+                && !one.record.hasRunAgain(vm)
+                && one.record
+                        .backMs()
+                        .map(ms -> !kind.isRunning() && event.atMs() - ms < AFTERMATH_MS)
+                        .orElse(true);
+        return isHit ? one : byAwaitedVm.get(vm);
+    }
 
-        @Nullable
-        Long backMs;
-
-        @Nullable
-        String fencedBy;
-
-        Outage(Event start) {
-            this.start = start;
-            lastSeenMs = start.atMs();
-        }
-
-        void note(Event event) {
-            boolean isFirst = kinds.add(event.kind());
-            lastMs = event.atMs();
-            if (event.kind().equals("host-up")) {
-                backMs = event.atMs();
-            } else if (!event.kind().equals("suspected")) {
-                event.evidence().stream().findFirst().ifPresent(proof -> fencedBy = proof.who());
-            } else if (isFirst) {
-                event.evidence().stream()
-                        .map(Observation::ageMs)
-                        .filter(Objects::nonNull)
-                        .min(Long::compare)
-                        .ifPresent(ageMs -> lastSeenMs = Math.min(lastSeenMs, event.atMs() - ageMs));
-            }
-        }
-
-        /** A silence that ended without fencing and cost no VM was a slow poll or a restart of the agent. */
-        boolean isIncident() {
-            return fencedBy != null
-                    || kinds.contains("claim")
-                    || (kinds.contains("suspected") && (backMs == null || hasStoppedVms));
-        }
-
-        IncidentSummary summary() {
-            return new IncidentSummary(
-                    start.id(),
-                    start.host(),
-                    lastSeenMs,
-                    start.atMs(),
-                    backMs,
-                    backMs == null ? null : lastMs,
-                    start.host().equals(fencedBy),
-                    runningAtMs.size(),
-                    awaited.size(),
-                    outcome());
-        }
-
-        private String outcome() {
-            if (awaited.isEmpty() && runningAtMs.isEmpty()) {
-                return fencedBy == null && backMs == null ? "It is not fenced yet." : "No restart of a VM is recorded.";
-            }
-            String missing = awaited.isEmpty()
-                    ? ""
-                    : Phrases.count(awaited.size(), "VM") + Phrases.agreeing(awaited.size(), " has", " have")
-                            + " not come back.";
-            return Phrases.joined(
-                    ranAgain(false, " running again after "), ranAgain(true, " down for up to "), missing);
-        }
-
-        /** A VM that waited hours for an operator must not hide how quickly the others came back. */
-        private String ranAgain(boolean late, String how) {
-            LongSummaryStatistics times = runningAtMs.entrySet().stream()
-                    .filter(vm -> stayedDown.contains(vm.getKey()) == late)
-                    .mapToLong(Map.Entry::getValue)
-                    .summaryStatistics();
-            return times.getCount() == 0
-                    ? ""
-                    : Phrases.count(times.getCount(), "VM") + Phrases.agreeing(times.getCount(), " was", " were") + how
-                            + Phrases.roughly(times.getMax() - lastSeenMs) + ".";
-        }
+    /** Earlier releases also stored host-down for a slow poll and a restart of the agent. */
+    private static boolean wasIncident(IncidentRecord record) {
+        return record.has(Kind.FENCED, Kind.CLAIM)
+                || (record.has(Kind.SUSPECTED) && (!record.has(Kind.HOST_UP) || record.has(Kind.ALLOW, Kind.VM_DOWN)));
     }
 }

@@ -19,20 +19,19 @@ import io.quorumfence.model.recovery.VmEntry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Tells what happened to one VM, from its condition and the event log. Pure. */
 public final class VmStories {
     private static final int STEPS_MAX = 50;
     private static final Set<String> FAILURES = Set.of(
-            "host-down",
+            "failed",
             "suspected",
+            "vm-stopped",
             RecoveryRefusal.START_FAILED.code(),
             "migration-failed",
             "vm-down",
@@ -44,7 +43,7 @@ public final class VmStories {
     /**
      * Empty if nothing is known of the VM.
      *
-     * @param events of the VM, and those of kind host-down, suspected, fenced and host-up; each kind newest first
+     * @param events of the VM, and those of the hosts' incidents; each kind newest first
      */
     public static Optional<VmStory> of(
             VmId vm, CellPicture picture, Optional<VmEntry> entry, List<Event> events, String historyTrouble) {
@@ -121,35 +120,18 @@ public final class VmStories {
                 .orElse(seen != null && seen.isBestEffort() ? "best-effort" : "protected");
     }
 
-    /** A host's failure belongs to the story if the VM has an event on that host before the host is back. */
     private static List<VmStory.Step> steps(VmCondition vm, List<Event> events, VmNames names) {
         List<Event> inOrder = new ArrayList<>(events);
         Collections.reverse(inOrder);
         inOrder.sort(Comparator.comparingLong(Event::atMs));
-        Map<String, List<Event>> untold = new HashMap<>();
-        List<Event> told = new ArrayList<>();
-        for (Event event : inOrder) {
-            if (event.vm() != null) {
-                told.addAll(Objects.requireNonNullElse(untold.remove(event.host()), List.of()));
-                told.add(event);
-            } else if (event.kind().equals("host-up")) {
-                untold.remove(event.host());
-            } else {
-                untold.computeIfAbsent(event.host(), host -> new ArrayList<>()).add(event);
-            }
-        }
-        if (vm.state() != VmState.STOPPED) {
-            told.addAll(untold.getOrDefault(vm.host(), List.of()));
-        }
-        told.sort(Comparator.comparingLong(Event::atMs));
+        List<Event> told = Stream.concat(
+                        IncidentSummaries.around(inOrder, vm.state() == VmState.STOPPED ? "" : vm.host()),
+                        inOrder.stream().filter(event -> event.vm() != null))
+                .sorted(Comparator.comparingLong(Event::atMs))
+                .toList();
         List<VmStory.Step> steps = new ArrayList<>();
         for (Event event : told) {
-            // The suspicion says more than that the agent stopped answering a moment earlier.
-            if (event.kind().equals("suspected")
-                    && !steps.isEmpty()
-                    && steps.get(steps.size() - 1).kind().equals("host-down")) {
-                steps.remove(steps.size() - 1);
-            }
+
             sentence(event, names)
                     .filter(text -> steps.isEmpty()
                             || !steps.get(steps.size() - 1).text().equals(text))
@@ -164,7 +146,8 @@ public final class VmStories {
         String text = Phrases.ended(names.in(event.text()));
         String destination = event.destination();
         return switch (event.kind()) {
-            case "pending", "cancelled" -> Optional.empty();
+            case "pending", "cancelled", "host-down", "host-up" -> Optional.empty();
+            case "vm-stopped" -> Optional.of(text).filter(any -> event.incident() == null);
             case "allow" ->
                 Optional.of(destination == null ? text : "It got a permit to start on " + destination + ".");
             case "refuse" ->

@@ -21,9 +21,19 @@ public interface EventLog {
      *
      * @param host for a VM that moved, the host that it left
      */
-    record Event(String kind, HostId host, @Nullable VmId vm, String text, List<Evidence> evidence) {
+    record Event(
+            String kind,
+            HostId host,
+            @Nullable VmId vm,
+            String text,
+            List<Evidence> evidence,
+            @Nullable String incident) {
         public Event {
             evidence = List.copyOf(evidence);
+        }
+
+        public Event(String kind, HostId host, @Nullable VmId vm, String text, List<Evidence> evidence) {
+            this(kind, host, vm, text, evidence, null);
         }
 
         public Event(String kind, HostId host, String text) {

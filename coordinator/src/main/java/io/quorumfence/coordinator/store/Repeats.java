@@ -19,8 +19,17 @@ final class Repeats {
     private static final Set<String> ENDINGS = Set.of("host-up", "reachable", "alert-cleared", "vm-moved", "vm-up");
 
     /** Their text depends on the moment at which a coordinator looked. */
-    private static final Set<String> WORDED_FREELY =
-            Set.of("host-down", "unreachable", "alert", "alert-cleared", "vm-down", "pending", "refuse");
+    private static final Set<String> WORDED_FREELY = Set.of(
+            "host-down",
+            "unreachable",
+            "alert",
+            "alert-cleared",
+            "vm-stopped",
+            "vm-down",
+            "vm-moved",
+            "vm-up",
+            "pending",
+            "refuse");
 
     private final List<Occurrence> recent = new ArrayList<>();
     private boolean isTroubled;
@@ -90,7 +99,9 @@ final class Repeats {
 
     private static boolean isSameFact(Report one, Report other) {
         return one.kind().equals(other.kind())
-                && Objects.equals(one.code(), other.code())
+                && (one.source().equals("e")
+                        ? one.host().equals(other.host())
+                        : Objects.equals(one.code(), other.code()))
                 && (WORDED_FREELY.contains(one.kind()) || one.text().equals(other.text()));
     }
 }

@@ -41,8 +41,8 @@ final class ShownEvents {
                 SELECT at_ms, origin, source, number, cell, kind, host, vm, '' AS text, code, destination,
                   iif(vm IS NULL, evidence, '[]') AS evidence
                 FROM reports AS one INDEXED BY reports_kind WHERE shown AND cell = ?1
-                  AND kind IN ('host-down', 'suspected', 'claim', 'fenced', 'host-up', 'allow', 'vm-down', 'vm-moved',
-                    'vm-up')
+                  AND kind IN ('host-down', 'failed', 'planned', 'suspected', 'claim', 'fenced', 'host-up', 'allow',
+                    'vm-stopped', 'vm-down', 'vm-moved', 'vm-up')
                   AND (kind != 'allow' OR source != 'f' AND EXISTS (
                     SELECT 1 FROM reports WHERE shown AND kind = 'host-down' AND host = one.host
                       AND at_ms BETWEEN one.at_ms - 3600000 AND one.at_ms))
@@ -56,9 +56,10 @@ final class ShownEvents {
                 row.getString("source") + row.getLong("number") + "-" + row.getString("origin"),
                 "atMs",
                 row.getLong("at_ms"));
-        for (String column : List.of("cell", "kind", "host", "vm", "text", "code", "destination")) {
+        for (String column : List.of("cell", "kind", "host", "vm", "text", "destination")) {
             json.put(column, row.getString(column));
         }
+        json.put(row.getString("source").equals("e") ? "incident" : "code", code);
         if (row.getString("kind").equals("refuse")) {
             HostId host = new HostId(row.getString("host"));
             HostId destination = new HostId(Objects.requireNonNullElse(row.getString("destination"), host.value()));

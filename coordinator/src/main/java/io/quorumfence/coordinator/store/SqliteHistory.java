@@ -290,7 +290,7 @@ public final class SqliteHistory implements History, AuditLog, EventLog, SharedH
                 written = 0;
                 HistoryTables.forget(db);
                 AuditTable.forget(db);
-                EventTable.forget(db);
+
                 ReportTable.forget(db);
             }
             db.commit();

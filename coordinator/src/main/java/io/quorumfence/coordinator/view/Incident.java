@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param id the host and the incarnation that ended, such as kvm1-7; null from a coordinator of an earlier release
  * @param planned the host was shut down in order, had been emptied by a drain or for its removal, or is silent on hold
  * @param vmIds the UUIDs of the VMs that it had; null from a coordinator of an earlier release
+ * @param downMs the longest time until one of them ran again; null if none does
  */
 public record Incident(
         String host,
@@ -29,7 +30,22 @@ public record Incident(
         String nextStep,
         @Nullable String id,
         boolean planned,
-        @Nullable List<String> vmIds) {
+        @Nullable List<String> vmIds,
+        @Nullable Long downMs) {
+    public Incident(
+            String host,
+            @Nullable Long agoMs,
+            String headline,
+            @Nullable Long restartInMs,
+            VmCounts vms,
+            int moved,
+            String nextStep,
+            @Nullable String id,
+            boolean planned,
+            @Nullable List<String> vmIds) {
+        this(host, agoMs, headline, restartInMs, vms, moved, nextStep, id, planned, vmIds, null);
+    }
+
     public Incident(
             String host,
             @Nullable Long agoMs,

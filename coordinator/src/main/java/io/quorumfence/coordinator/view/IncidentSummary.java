@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A host's failure or shutdown in the history, with its outcome.
  *
- * @param id of its host-down event
+ * @param id as in {@link Incident#id}; for an incident of an earlier release, that of its host-down event
  * @param atMs when the host was last seen, or else {@code sinceMs}
  * @param sinceMs the time of its first event
  * @param backMs when the host was back; null until then
  * @param untilMs the time of its last event; null while the host is away
- * @param planned the host was shut down in order
+ * @param planned the host was shut down in order, or had been emptied by a drain
  * @param restarted how many of its VMs ran again
  * @param down how many have not been seen running since
  */

@@ -45,8 +45,22 @@ class EventHistoryTest {
 
             assertThat(kinds(rig, "host=h1"))
                     .containsExactly(
-                            "host-up", "vm-moved", "allow", "fenced", "suspected", "host-down", "refuse", "refuse");
-            assertThat(kinds(rig, "vm=" + VM.toUpperCase(Locale.ROOT))).containsExactly("vm-moved", "allow", "refuse");
+                            "host-up",
+                            "vm-moved",
+                            "allow",
+                            "vm-stopped",
+                            "fenced",
+                            "suspected",
+                            "failed",
+                            "host-down",
+                            "refuse",
+                            "refuse");
+            assertThat(kinds(rig, "vm=" + VM.toUpperCase(Locale.ROOT)))
+                    .containsExactly("vm-moved", "allow", "vm-stopped", "refuse");
+            assertThat(rig.get("/v1/incidents").body())
+                    .containsOnlyOnce("\"id\":\"h1-1\"")
+                    .contains("1 VM was running again");
+            assertThat(rig.get("/v1/events?kind=vm-moved").body()).contains("\"incident\":\"h1-1\"");
             assertThat(List.of("cell=other", "untilMs=1", "kind=x'--"))
                     .allMatch(query -> kinds(rig, query).isEmpty());
             assertThat(rig.get("/v1/events?sinceMs=today").statusCode()).isEqualTo(400);

@@ -103,7 +103,7 @@ class SharedStoryTest {
             assertThat(story.apply("a")).endsWith(steps).doesNotContain("refuse", "Stop the VM");
             assertThat(new JsonArray(steps))
                     .extracting(step -> ((JsonObject) step).getString("kind"))
-                    .containsExactly("suspected", "fenced", "allow", "vm-moved");
+                    .containsExactly("failed", "suspected", "fenced", "allow", "vm-moved");
             assertThat(get.apply("a", "/v1/incidents")).containsOnlyOnce("outcome");
         }
     }

@@ -22,7 +22,7 @@ class IncidentStoryTest {
                 .replace(FakeIncident.LIBVIRT_REASON, "LIBVIRT")
                 .replaceAll("\\d{4}-\\d\\d-\\d\\d [\\d:]{8}", "TIME")
                 .replaceAll("\\b\\d+ s\\b", "N s")
-                .replaceAll("(start on|runs on|running on) h[23]\\.", "$1 hN.");
+                .replaceAll("(start on|restarted on|running on) h[23]([.,])", "$1 hN$2");
     }
 
     @Test
@@ -84,6 +84,7 @@ class IncidentStoryTest {
                 h1 is fenced: its watchdog deadline passed.
 
                 What happened:
+                  TIME  Incident h1-1: h1 failed.
                   TIME  No heartbeat from h1 on any storage or network.
                   TIME  h1 is fenced: its watchdog deadline passed.
                   TIME  It got a permit to start on hN.
@@ -96,10 +97,11 @@ class IncidentStoryTest {
                 web1 is running on hN.
 
                 What happened:
+                  TIME  Incident h1-1: h1 failed.
                   TIME  No heartbeat from h1 on any storage or network.
                   TIME  h1 is fenced: its watchdog deadline passed.
                   TIME  It got a permit to start on hN.
-                  TIME  It runs on hN. It was on h1.
+                  TIME  It was restarted on hN, because its host failed. It was on h1.
                 """);
     }
 }

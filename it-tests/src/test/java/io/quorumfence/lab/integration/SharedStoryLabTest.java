@@ -103,7 +103,7 @@ class SharedStoryLabTest {
                 .asString()
                 .matches("2 VMs were running again after [^.]+\\.");
         assertThat(returned.read("/v1/vms/v1").path("steps").findValuesAsText("kind"))
-                .containsExactly("suspected", "fenced", "allow", "vm-moved");
+                .containsExactly("failed", "suspected", "fenced", "allow", "vm-moved");
         assertThat(story(cell, 1)).doesNotContain("permit-exists", "Stop the VM");
     }
 

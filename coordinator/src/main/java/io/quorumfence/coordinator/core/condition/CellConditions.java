@@ -11,6 +11,7 @@ import io.quorumfence.coordinator.core.HostSentences;
 import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
 import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.view.Alert;
@@ -28,6 +29,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.VmNames;
+import io.quorumfence.model.recovery.Catalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -36,6 +38,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,9 +48,27 @@ import java.util.stream.Stream;
 public final class CellConditions {
     private static final int VMS_SHOWN_MAX = 200;
 
-    private final Failures failures = new Failures();
+    private final LongUnaryOperator wallMs;
+    private final IncidentTracker tracker;
+    private final VmRuns runs;
     private final TwoWriters writers = new TwoWriters();
     private final List<Supplier<List<Alert>>> included = new ArrayList<>();
+
+    public CellConditions() {
+        this(TimeUnit.NANOSECONDS::toMillis);
+    }
+
+    /** @param wallMs converts the time of a view */
+    public CellConditions(LongUnaryOperator wallMs) {
+        this.wallMs = wallMs;
+        tracker = new IncidentTracker(wallMs);
+        runs = new VmRuns(tracker);
+    }
+
+    /** What the pictures since the last call have found to have happened, oldest first. */
+    public List<IncidentChange> changes() {
+        return tracker.takeChanges();
+    }
 
     /** Adds these alerts to each picture. */
     public void include(Supplier<List<Alert>> alerts) {
@@ -99,13 +121,16 @@ public final class CellConditions {
                 .filter(alert ->
                         (recovery.isEmpty() && followed.isEmpty()) || !CellAlerts.repeatsRecovery(alert.code()))
                 .toList();
-        failures.open(view, host -> isDrained(host, recovery));
-        Map<VmId, VmCondition> vms = new VmConditions(view, recovery, inCloud, names, alerts).all(failures.vmsByHost());
-        failures.close(view, vms);
+        tracker.open(view, host -> isDrained(host, recovery));
+        VmReasons reasons = new VmReasons(view, recovery);
+        Map<VmId, VmCondition> vms =
+                new VmConditions(view, recovery, inCloud, names, reasons, alerts).all(tracker.vmsByHost());
+        tracker.close(view, vms);
+        runs.next(view, recovery.map(Planner::catalog).orElseGet(Catalog::new), vms);
         Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);
         boolean restarts = recovery.filter(VmConditions::restarts).isPresent();
-        List<Incident> incidents = failures.all().stream()
-                .map(failure -> Headlines.incident(failure, view, vms, restarts))
+        List<Incident> incidents = tracker.all().stream()
+                .map(one -> Headlines.incident(one, view, vms, restarts, wallMs.applyAsLong(view.nowNs())))
                 .toList();
         List<VmCondition> all = List.copyOf(vms.values());
         CellHealth health = CellHealth.of(view, raised, needingOperator(all));
@@ -125,7 +150,7 @@ public final class CellConditions {
                         .toList(),
                 alerts,
                 failover(coordinators.limit(outlook.limitedTo(risks.survives())), view),
-                PlannedVms.risks(risks),
+                PlannedVms.risks(risks, reasons.riskRemedy),
                 coordinators.count(outlook).orElse(null),
                 mode(recovery),
                 recovery.map(PlannedVms::migrations).orElse(List.of()));
@@ -198,7 +223,9 @@ public final class CellConditions {
                             name,
                             host.state(),
                             HostSentences.text(host, view),
-                            HostSentences.nextStep(host, view),
+                            host.state() == HostState.UP
+                                    ? returnStep(host.host(), recovery)
+                                    : HostSentences.nextStep(host, view),
                             host.selfFencing(),
                             isDrained(host.host(), recovery),
                             counts.getOrDefault(name, 0L).intValue(),
@@ -208,6 +235,17 @@ public final class CellConditions {
                             view.hold().remainingMs(host.host()).orElse(null)));
         }
         return hosts;
+    }
+
+    /** A repaired host stays empty unless an operator asks for its VMs. */
+    private static String returnStep(HostId host, Optional<Planner> recovery) {
+        long vms = recovery.stream()
+                .flatMap(planner -> planner.returns().stream())
+                .filter(vm -> vm.home().equals(host) && vm.state() == ReturnOutlook.State.STAYS)
+                .count();
+        return vms == 0 || isDrained(host, recovery)
+                ? ""
+                : "Run qf host return " + host + " to bring back " + Phrases.count(vms, "VM") + " that left it.";
     }
 
     private static Failover failover(FailoverOutlook outlook, CellView view) {

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core.condition;
 import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
+import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Incident;
@@ -30,7 +31,8 @@ final class Headlines {
     private Headlines() {}
 
     /** @param restarts whether the coordinator restarts VMs itself */
-    static Incident incident(Failures.Failure failure, CellView view, Map<VmId, VmCondition> all, boolean restarts) {
+    static Incident incident(
+            IncidentTracker.Open failure, CellView view, Map<VmId, VmCondition> all, boolean restarts, long wallMs) {
         HostAssessment host = view.assessment(failure.host());
         List<VmCondition> vms =
                 failure.vms().stream().map(all::get).filter(Objects::nonNull).toList();
@@ -38,22 +40,19 @@ final class Headlines {
                 .filter(vm ->
                         isUp(vm.state()) && !vm.host().equals(failure.host().value()))
                 .count();
-        Long agoMs = failure.atNs().isPresent()
-                ? Math.max(0, view.nowNs() - failure.atNs().getAsLong()) / NS_PER_MS
-                : null;
+        IncidentRecord record = failure.record();
+        Long agoMs = failure.isDated() ? Math.max(0, wallMs - record.lastSeenMs()) : null;
         Long restartInMs = restartInMs(host, view).orElse(null);
         VmCounts counts = VmCounts.of(vms);
         String ago = agoMs == null ? "" : " " + Phrases.roughly(agoMs) + " ago";
         long paused = vms.stream().filter(VmConditions::cameBackPaused).count();
         String ofVms = Phrases.joined(
-                ofVms(counts, moved, restarts, restartInMs),
+                ofVms(vms, moved, restarts, restartInMs),
                 paused == 0 ? "" : Phrases.count(paused, "VM") + " came back paused.");
-        boolean isHeld = host.state() == HostState.SUSPECTED
-                && view.hold().remainingMs(host.host()).isPresent();
-        String headline = isHeld
+        String headline = isHeld(host, view)
                 ? host.host() + " fell silent" + ago + " and may still be running. "
                         + (counts.total() == 0 ? "" : "If it stays silent, ") + ofVms
-                : Phrases.joined(ofHost(host, failure.wasShutDown(), ago), ofVms);
+                : Phrases.joined(ofHost(host, record, ago), ofVms);
         return new Incident(
                 failure.host().value(),
                 agoMs,
@@ -62,9 +61,15 @@ final class Headlines {
                 counts,
                 moved,
                 HostSentences.nextStep(host, view),
-                failure.host() + "-" + failure.incarnation(),
-                failure.isPlanned() || isHeld,
-                failure.vms().stream().map(VmId::toString).sorted().toList());
+                failure.id(),
+                record.has(Kind.PLANNED) || !record.has(Kind.FAILED),
+                failure.vms().stream().map(VmId::toString).sorted().toList(),
+                record.downMs(vm -> true).orElse(null));
+    }
+
+    static boolean isHeld(HostAssessment host, CellView view) {
+        return host.state() == HostState.SUSPECTED
+                && view.hold().remainingMs(host.host()).isPresent();
     }
 
     private static boolean isUp(VmState state) {
@@ -87,21 +92,24 @@ final class Headlines {
                 .map(ms -> ms + ROUNDS_TO_PERMIT * view.storageRound().ms());
     }
 
-    private static String ofHost(HostAssessment host, boolean wasShutDown, String ago) {
-        String ended = (wasShutDown ? " was shut down" : " failed") + ago;
+    private static String ofHost(HostAssessment host, IncidentRecord record, String ago) {
+        String ended = record.verb() + ago;
         return host.host()
                 + switch (host.state()) {
-                    case SUSPECTED, FENCING -> ended + ".";
-                    case LEASE_LOST -> wasShutDown ? ended + "." : " lost its lease" + ago + " and is fencing itself.";
+                    case SUSPECTED, FENCING, SHUT_DOWN, UNREACHABLE -> ended + ".";
+                    case LEASE_LOST ->
+                        record.has(Kind.PLANNED) ? ended + "." : " lost its lease" + ago + " and is fencing itself.";
                     case FENCED -> ended + " and is fenced.";
-                    case SHUT_DOWN -> " was shut down" + ago + ".";
                     case JOINING -> ended + " and is rejoining.";
-                    case UNREACHABLE -> ended + ".";
                     default -> ended + " and is back.";
                 };
     }
 
-    private static String ofVms(VmCounts vms, int moved, boolean restarts, @Nullable Long restartInMs) {
+    private static String ofVms(List<VmCondition> all, int moved, boolean restarts, @Nullable Long restartInMs) {
+        VmCounts vms = VmCounts.of(all);
+        int blocked = (int) all.stream()
+                .filter(vm -> vm.state() == VmState.UNKNOWN && !vm.code().isEmpty())
+                .count();
         String when = restartInMs == null ? " once it is fenced" : " in about " + Phrases.roughly(restartInMs);
         Clauses clauses = new Clauses()
                 .add(moved, "moved", "moved")
@@ -111,7 +119,8 @@ final class Headlines {
                         (restarts ? "restarts" : "can start elsewhere") + when,
                         (restarts ? "restart" : "can start elsewhere") + when)
                 .add(vms.restarting(), "is restarting", "are restarting")
-                .add(vms.unknown(), "will not be restarted", "will not be restarted")
+                .add(blocked, "will not be restarted", "will not be restarted")
+                .add(vms.unknown() - blocked, "is in an unknown state", "are in an unknown state")
                 .add(vms.down(), "is down", "are down");
         return vms.total() == 0 ? "No VM is affected." : clauses.sentence();
     }

@@ -8,6 +8,7 @@ import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Policy;
 import io.quorumfence.coordinator.view.RiskSummary;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.VmPolicy;
 import java.util.List;
@@ -22,6 +23,10 @@ public final class PlannedVms {
     private PlannedVms() {}
 
     public static RiskSummary risks(Risks risks) {
+        return risks(risks, RecoveryRefusal.AT_RISK.remedy());
+    }
+
+    static RiskSummary risks(Risks risks, String nextStep) {
         return new RiskSummary(
                 risks.atRisk().size(),
                 risks.accepted(),
@@ -29,7 +34,8 @@ public final class PlannedVms {
                 risks.atRisk().stream()
                         .limit(RISKS_MAX)
                         .map(vm -> of(vm, null, null))
-                        .toList());
+                        .toList(),
+                nextStep);
     }
 
     public static List<PlannedVm> of(List<VmOutlook> outlooks, Catalog catalog) {

@@ -13,6 +13,7 @@ import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.view.Alert;
+import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.coordinator.view.VmState;
@@ -73,12 +74,13 @@ final class VmConditions {
             Optional<Planner> recovery,
             Map<VmId, CloudOutlook> inCloud,
             VmNames names,
+            VmReasons reasons,
             List<Alert> raised) {
         this.view = view;
         this.recovery = recovery;
         this.inCloud = inCloud;
         this.names = names;
-        reasons = new VmReasons(recovery);
+        this.reasons = reasons;
         recovery.ifPresent(planner -> planner.outlooks().forEach(outlook -> outlooks.put(outlook.vm(), outlook)));
         for (Alert alert : raised) {
             for (VmRef vm : alert.vms()) {
@@ -137,6 +139,10 @@ final class VmConditions {
                 silent.add(host);
             }
         }
+        // Only this coordinator misses such a host. Its heartbeat shows the VMs that another has restarted there.
+        silent.forEach(host -> inHeartbeats(host).stream()
+                .filter(vm -> lost.values().stream().anyMatch(vms -> vms.contains(vm)))
+                .forEach(vm -> places.putIfAbsent(vm, new Place(host.host(), "running", null))));
         outlooks.forEach((vm, outlook) -> places.putIfAbsent(vm, new Place(outlook.host(), null, null)));
         silent.forEach(host -> remember(host.host(), lastListed(host), places));
         lost.forEach((host, vms) -> {
@@ -265,8 +271,11 @@ final class VmConditions {
     /** No host lists it, and it is not proven to have stopped. */
     private VmCondition unlisted(VmRef vm, HostAssessment host, @Nullable VmOutlook outlook) {
         if (host.state().hasFailed()) {
+            // Another coordinator may find a place on a host that this one does not reach.
+            boolean isBlind = view.assessments().stream().anyMatch(other -> other.state() == HostState.UNREACHABLE);
             return outlook != null && staysDown(outlook)
-                    ? condition(vm, VmState.UNKNOWN, host.host(), null, reasons.of(vm, outlook))
+                    ? condition(
+                            vm, VmState.UNKNOWN, host.host(), null, isBlind ? VmReasons.NONE : reasons.of(vm, outlook))
                     : condition(vm, VmState.WAITING, host.host(), destination(outlook), VmReasons.NONE);
         }
         // The catalog shows a start sooner than the host's list does.

@@ -1,6 +1,8 @@
 package io.quorumfence.coordinator.core.condition;
 
 import io.quorumfence.coordinator.core.Awaited;
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.RecoveryRaces;
 import io.quorumfence.coordinator.core.Remedies;
 import io.quorumfence.coordinator.core.recovery.Planner;
@@ -13,6 +15,7 @@ import io.quorumfence.model.message.ApiRefusal;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.RecoveryRefusal;
 import io.quorumfence.model.message.StartRefusal;
+import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.Machine;
 import io.quorumfence.model.recovery.VmEntry;
 import io.quorumfence.model.recovery.VmFailure;
@@ -48,8 +51,24 @@ final class VmReasons {
 
     private final Optional<Planner> recovery;
 
-    VmReasons(Optional<Planner> recovery) {
+    /** An accepted risk stays accepted, so that is not offered while the cause may be one that passes. */
+    final String riskRemedy;
+
+    VmReasons(CellView view, Optional<Planner> recovery) {
         this.recovery = recovery;
+        Catalog catalog = recovery.map(Planner::catalog).orElseGet(Catalog::new);
+        List<HostId> away = view.assessments().stream()
+                .filter(host -> host.state().isProblem() || (host.belongs() && catalog.isDrained(host.host())))
+                .map(HostAssessment::host)
+                .toList();
+        if (!away.isEmpty()) {
+            riskRemedy = "Put " + Phrases.some(away) + " back in service, then check again.";
+        } else if (catalog.wanted().stream()
+                .anyMatch(vm -> vm.profile().startsAtBoot() && !vm.profile().resumes())) {
+            riskRemedy = "Run qf cell enforce, which makes autostart safe, then check again.";
+        } else {
+            riskRemedy = RecoveryRefusal.AT_RISK.remedy();
+        }
     }
 
     Why paused(VmRef vm, HostId host, String libvirtState) {
@@ -124,7 +143,9 @@ final class VmReasons {
         }
         String nextStep = entry.filter(known -> RecoveryRefusal.NO_HOST.is(outlook.code()))
                 .flatMap(known -> whenRestricted(vm, known))
-                .orElseGet(() -> Remedies.ofRefusal(outlook.code(), outlook.host(), vm));
+                .orElseGet(() -> RecoveryRefusal.AT_RISK.is(outlook.code())
+                        ? Remedies.filled(riskRemedy, null, List.of(vm))
+                        : Remedies.ofRefusal(outlook.code(), outlook.host(), vm));
         String repair = RecoveryRefusal.START_FAILED.is(outlook.code())
                 ? Remedies.filled(
                         "If its definition is the cause, run qf vm edit VM as root on a host.", null, List.of(vm))

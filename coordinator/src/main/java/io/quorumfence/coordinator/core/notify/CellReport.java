@@ -1,5 +1,6 @@
 package io.quorumfence.coordinator.core.notify;
 
+import io.quorumfence.coordinator.core.CellAlerts;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.status.AgentStatus;
@@ -8,6 +9,7 @@ import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Incident;
 import io.quorumfence.coordinator.view.PlannedVm;
+import io.quorumfence.coordinator.view.RiskSummary;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmRef;
 import io.quorumfence.model.SelfFenceAction;
@@ -53,12 +55,13 @@ public record CellReport(
         picture.view()
                 .hold()
                 .text()
-                .ifPresent(text -> alerts.add(alert(AlertCode.FAILOVER_SUSPENDED, text, List.of())));
-        for (PlannedVm vm : picture.status().risks().vms()) {
-            alerts.add(alert(
-                    AlertCode.RECOVERY_AT_RISK,
-                    vm.name() + ": " + Phrases.ended(vm.detail()),
-                    List.of(new VmRef(vm.vm(), vm.name()))));
+                .ifPresent(text -> alerts.add(CellAlerts.ofCell(AlertCode.FAILOVER_SUSPENDED, text)));
+        RiskSummary risks = picture.status().risks();
+        for (PlannedVm vm : risks.vms()) {
+            String text = vm.name() + ": " + Phrases.ended(vm.detail());
+            List<VmRef> vms = List.of(new VmRef(vm.vm(), vm.name()));
+            alerts.add(new Alert(
+                    AlertCode.RECOVERY_AT_RISK.code(), text, String.valueOf(risks.nextStep()), null, vms, List.of()));
         }
         Set<String> shuttingDown = new HashSet<>();
         picture.view().state().agents().forEach((host, track) -> {
@@ -73,10 +76,6 @@ public record CellReport(
                 List.copyOf(picture.vms().values()),
                 alerts,
                 shuttingDown);
-    }
-
-    private static Alert alert(AlertCode code, String text, List<VmRef> vms) {
-        return new Alert(code.code(), text, code.remedy(), null, vms, List.of());
     }
 
     /** A coordinator that is cut off would otherwise report all other hosts as failed. */

@@ -14,16 +14,14 @@ import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.Severity;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/** Drafts the messages about hosts that have failed or were shut down. It remembers how long their VMs were down. */
+/** Drafts the messages about hosts that have failed or were shut down.  */
 final class IncidentDrafts {
     static final String FAILED = "host-failed";
     static final String SHUT_DOWN = "host-shut-down";
@@ -32,10 +30,9 @@ final class IncidentDrafts {
     /** At a shutdown, an older agent gives up its lease some storage writes before the record says why. */
     private static final Duration MAY_BE_SHUTDOWN = Duration.ofSeconds(20);
 
-    /** By topic and VM, when this coordinator last saw that the VM did not run. */
-    private final Map<Topic, Map<String, Long>> downMs = new HashMap<>();
+    private IncidentDrafts() {}
 
-    List<Draft> of(Moment now) {
+    static List<Draft> of(Moment now) {
         Map<Topic, Draft> drafts = new LinkedHashMap<>();
         for (Incident incident : now.cell().incidents()) {
             String id = Objects.requireNonNull(incident.id());
@@ -55,7 +52,7 @@ final class IncidentDrafts {
                 drafts.put(told.topic(), afterwards(told, now));
             }
         }
-        downMs.keySet().retainAll(drafts.keySet());
+
         return List.copyOf(drafts.values());
     }
 
@@ -82,7 +79,7 @@ final class IncidentDrafts {
         return (incident.agoMs() == null ? " before " : " at ") + now.clock().apply(sinceMs);
     }
 
-    private Draft failure(Topic topic, Incident incident, Moment now) {
+    private static Draft failure(Topic topic, Incident incident, Moment now) {
         String host = incident.host();
         Optional<Content> told = now.log().open(topic).map(Notice::content);
         List<String> ids = new ArrayList<>(told.map(Content::vms).orElse(List.of()));
@@ -96,7 +93,7 @@ final class IncidentDrafts {
         boolean isSettled = !Set.of(HostState.SUSPECTED, HostState.FENCING, HostState.LEASE_LOST)
                         .contains(state)
                 && down.stream().noneMatch(VmDrafts::isUnderWay);
-        down.forEach(vm -> downMs.computeIfAbsent(topic, any -> new HashMap<>()).put(vm.vm(), now.wallMs()));
+
         long sinceMs = sinceMs(topic, incident, now);
         List<String> lines = new ArrayList<>(List.of(Phrases.joined(
                 host + " failed" + when(incident, sinceMs, now) + ".",
@@ -110,8 +107,8 @@ final class IncidentDrafts {
                     new Content(Phase.BEGUN, sinceMs, List.of(host), VmDrafts.ids(vms), title, lines),
                     mayBeShutdown(host, now.cell()) ? MAY_BE_SHUTDOWN : BRIEF);
         }
-        lines.add(VmDrafts.running(
-                vms, " again" + (isSettled && incident.agoMs() != null ? took(topic, vms, sinceMs) : "")));
+        Long downMs = isSettled && incident.agoMs() != null ? incident.downMs() : null;
+        lines.add(VmDrafts.running(vms, downMs == null ? " again" : " again after " + Phrases.roughly(downMs)));
         told.ifPresent(content -> lines.add(VmDrafts.givenUp(content.vms(), now.cell())));
         lines.addAll(VmDrafts.reasons(down));
         lines.add(Draft.nextStep(incident.nextStep()));
@@ -159,16 +156,6 @@ final class IncidentDrafts {
             return reported == 0 ? "no VM needs a restart" : VmDrafts.stayStopped(reported);
         }
         return VmDrafts.areRunning(vms.size()) + " again";
-    }
-
-    private String took(Topic topic, List<VmCondition> vms, long sinceMs) {
-        Map<String, Long> seenMs = downMs.getOrDefault(topic, Map.of());
-        return vms.stream()
-                .filter(VmDrafts::runs)
-                .flatMap(vm -> Stream.ofNullable(seenMs.get(vm.vm())))
-                .max(Long::compare)
-                .map(lastMs -> " after " + Phrases.roughly(lastMs - sinceMs))
-                .orElse("");
     }
 
     /** The status no longer has the incident. Its topic stays open until the host answers and its VMs run. */

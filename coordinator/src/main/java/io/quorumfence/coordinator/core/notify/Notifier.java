@@ -92,7 +92,7 @@ public final class Notifier {
     private final List<Route> routes;
     private final LongFunction<String> clock;
     private final NoticeLog log;
-    private final IncidentDrafts incidents = new IncidentDrafts();
+
     private final RestartDrafts restarts = new RestartDrafts();
     private final Map<String, Outbox> outboxes = new LinkedHashMap<>();
     private final Map<String, Heard> others = new TreeMap<>();
@@ -201,7 +201,7 @@ public final class Notifier {
         if (!seesCell()) {
             return AlertDrafts.unreachable(self.coordinator(), now);
         }
-        List<Draft> drafts = new ArrayList<>(incidents.of(now));
+        List<Draft> drafts = new ArrayList<>(IncidentDrafts.of(now));
         Set<String> covered =
                 drafts.stream().flatMap(draft -> draft.content().vms().stream()).collect(Collectors.toSet());
         VmDrafts.of(now, covered).ifPresent(drafts::add);

@@ -252,7 +252,7 @@ class NotifierTest {
     }
 
     @Test
-    void aCloudThatRestartsVmsOneByOneCausesFewUpdatesAndATrueDowntime() {
+    void aCloudThatRestartsVmsOneByOneCausesFewUpdatesAndTellsTheDowntime() {
         startNinetyVmsOneByOne(false);
         assertThat(pages()).hasSize(4);
         assertThat(world.inbox(NotifierWorld.PAGER).get(3).content().lines().get(1))

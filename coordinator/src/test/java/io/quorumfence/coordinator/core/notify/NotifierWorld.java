@@ -120,7 +120,8 @@ final class NotifierWorld {
                             host + "-" + incarnation++,
                             planned,
                             Stream.concat(Stream.of("vm-" + host), guests.stream())
-                                    .toList()));
+                                    .toList(),
+                            270_000L));
         }
 
         void fence(VmState outcome) {

@@ -1,0 +1,123 @@
+package io.quorumfence.coordinator.core.condition;
+
+import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
+import io.quorumfence.coordinator.view.IncidentSummary;
+import io.quorumfence.model.message.Phrases;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sum of one incident's changes: its cause, times and outcome. The tracker adds each change as it happens, and the
+ * history adds the stored ones. Times are wall times. One thread owns it.
+ */
+public final class IncidentRecord {
+    private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+    private final Set<String> awaited = new HashSet<>();
+    private final Set<String> stayedDown = new HashSet<>();
+    private final Map<String, Long> runningAtMs = new HashMap<>();
+    private final String host;
+    private final long sinceMs;
+    private long lastSeenMs;
+    private long lastMs;
+    private @Nullable Long backMs;
+
+    public IncidentRecord(String host, long sinceMs) {
+        this.host = host;
+        this.sinceMs = sinceMs;
+        lastSeenMs = sinceMs;
+    }
+
+    public void add(Kind kind, @Nullable String vm, long atMs) {
+        kinds.add(kind);
+        lastMs = atMs;
+        if (kind == Kind.HOST_UP) {
+            backMs = atMs;
+        } else if (vm != null && kind.isRunning()) {
+            awaited.remove(vm);
+            runningAtMs.putIfAbsent(vm, atMs);
+        } else if (vm != null) {
+            awaited.add(vm);
+            runningAtMs.remove(vm);
+            if (kind == Kind.VM_DOWN) {
+                stayedDown.add(vm);
+            }
+        }
+    }
+
+    /** The host has been silent since then. */
+    public void lastSeenAt(long atMs) {
+        lastSeenMs = Math.min(lastSeenMs, atMs);
+    }
+
+    public boolean has(Kind... anyOf) {
+        return Stream.of(anyOf).anyMatch(kinds::contains);
+    }
+
+    public boolean hasRunAgain(String vm) {
+        return runningAtMs.containsKey(vm);
+    }
+
+    /** Empty while the host is away. */
+    public Optional<Long> backMs() {
+        return Optional.ofNullable(backMs);
+    }
+
+    long lastSeenMs() {
+        return lastSeenMs;
+    }
+
+    /** The longest time until one of these VMs ran again. */
+    Optional<Long> downMs(Predicate<String> vms) {
+        return runningAtMs.entrySet().stream()
+                .filter(vm -> vms.test(vm.getKey()))
+                .map(vm -> vm.getValue() - lastSeenMs)
+                .max(Long::compare);
+    }
+
+    /** Follows the name of the host. */
+    String verb() {
+        return has(Kind.PLANNED) ? " was shut down" : " failed";
+    }
+
+    public IncidentSummary summary(String id) {
+        Long untilMs = backMs == null ? null : lastMs;
+        return new IncidentSummary(
+                id,
+                host,
+                lastSeenMs,
+                sinceMs,
+                backMs,
+                untilMs,
+                has(Kind.PLANNED),
+                runningAtMs.size(),
+                awaited.size(),
+                outcome());
+    }
+
+    private String outcome() {
+        if (awaited.isEmpty() && runningAtMs.isEmpty()) {
+            return has(Kind.FENCED, Kind.HOST_UP) ? "No restart of a VM is recorded." : "It is not fenced yet.";
+        }
+        String missing = Phrases.count(awaited.size(), "VM") + Phrases.agreeing(awaited.size(), " has", " have");
+        // A VM that waited hours for an operator must not hide how quickly the others came back.
+        return Phrases.joined(
+                ranAgain(vm -> !stayedDown.contains(vm), " running again after "),
+                ranAgain(stayedDown::contains, " down for up to "),
+                awaited.isEmpty() ? "" : missing + " not come back.");
+    }
+
+    private String ranAgain(Predicate<String> which, String how) {
+        long vms = runningAtMs.keySet().stream().filter(which).count();
+        String subject = Phrases.count(vms, "VM") + Phrases.agreeing(vms, " was", " were");
+        return downMs(which)
+                .map(ms -> subject + how + Phrases.roughly(ms) + ".")
+                .orElse("");
+    }
+}

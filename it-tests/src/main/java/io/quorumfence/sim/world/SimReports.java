@@ -1,0 +1,114 @@
+package io.quorumfence.sim.world;
+
+import io.quorumfence.coordinator.core.condition.CellConditions;
+import io.quorumfence.coordinator.core.condition.CellPicture;
+import io.quorumfence.coordinator.core.notify.CellReport;
+import io.quorumfence.coordinator.core.notify.Notifier;
+import io.quorumfence.coordinator.core.recovery.Planner;
+import io.quorumfence.coordinator.core.recovery.Risks;
+import io.quorumfence.coordinator.live.CellChanges;
+import io.quorumfence.coordinator.live.IncidentSummaries;
+import io.quorumfence.coordinator.live.VmStories;
+import io.quorumfence.coordinator.store.EventLog;
+import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.Event;
+import io.quorumfence.coordinator.view.IncidentSummary;
+import io.quorumfence.coordinator.view.Notice;
+import io.quorumfence.coordinator.view.Observation;
+import io.quorumfence.coordinator.view.VmStory;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Severity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Runs one coordinator's incident tracker once a second, and its readers: status, history and notifications. */
+public final class SimReports {
+    private static final long LOOK_NS = 1_000 * SimCell.MILLI;
+
+    /** Newest first. */
+    public final List<Event> history = new ArrayList<>();
+
+    /** What a receiver of every severity has got. */
+    public final List<Notice> notices = new ArrayList<>();
+
+    private final SimCell cell;
+    private final SimPlanner coordinator;
+    private final CellConditions conditions;
+    private final CellChanges changes = new CellChanges();
+    private final Notifier notifier;
+    private CellPicture picture;
+
+    public SimReports(SimCell cell, SimPlanner coordinator) {
+        this.cell = cell;
+        this.coordinator = coordinator;
+        conditions = new CellConditions(ns -> wallMs() - (coordinator.view().nowNs() - ns) / SimCell.MILLI);
+        notifier = new Notifier(
+                new Notifier.Self("cell", "c", "c", wallMs()),
+                List.of(new Notifier.Route("mail", Severity.INFO, false)),
+                ms -> "TIME",
+                cell.time.nowNs());
+        picture = look();
+    }
+
+    public long wallMs() {
+        return cell.time.nowNs() / SimCell.MILLI;
+    }
+
+    /** What {@code qf status} and the head of the page show. */
+    public CellStatus status() {
+        return picture.status();
+    }
+
+    /** The page's list of incidents. */
+    public List<IncidentSummary> incidents() {
+        return IncidentSummaries.of(history);
+    }
+
+    /** What {@code qf explain vm} tells. */
+    public List<String> story(VmId vm) {
+        List<Event> events = history.stream()
+                .filter(event -> event.vm() == null
+                        ? !event.kind().equals("claim")
+                        : event.vm().equals(vm.toString()))
+                .toList();
+        return VmStories.of(vm, picture, coordinator.planner().catalog().vm(vm), events, "").stream()
+                .flatMap(story -> story.steps().stream())
+                .map(VmStory.Step::text)
+                .toList();
+    }
+
+    private CellPicture look() {
+        Planner planner = coordinator.planner();
+        CellPicture now = conditions.next(
+                coordinator.view(), Optional.of(planner), Risks.of(planner.survives(), planner.outlooks()));
+        changes.next(now, conditions.changes()).forEach(event -> history.add(0, stored(event)));
+        for (Notifier.Send send : notifier.step(CellReport.of(now), wallMs(), cell.time.nowNs())) {
+            notices.addAll(send.notices());
+            notifier.sent(send, new Notifier.Result(true, ""), wallMs());
+        }
+        cell.time.after(LOOK_NS, () -> picture = look());
+        return now;
+    }
+
+    private Event stored(EventLog.Event event) {
+        List<Observation> evidence = event.evidence().stream()
+                .map(seen -> new Observation(seen.who(), seen.host().value(), seen.saw(), seen.plane(), seen.ageMs()))
+                .toList();
+        return new Event(
+                "e" + history.size(),
+                wallMs(),
+                "cell",
+                event.kind(),
+                event.host().value(),
+                Objects.toString(event.vm(), null),
+                event.text(),
+                null,
+                null,
+                null,
+                evidence,
+                null,
+                event.incident());
+    }
+}
