@@ -79,6 +79,26 @@ public final class DomainHandle {
         return downtimeMs.getValue();
     }
 
+    /** Has qemu report the next write beyond this offset, once. Waits for qemu. */
+    public boolean setWriteThreshold(String disk, long bytes) {
+        return calls.virDomainSetBlockThreshold(domain, disk, bytes, 0) == 0;
+    }
+
+    /** qemu's answer to a QMP command; empty if libvirt does not pass it on. Waits for qemu. */
+    public Optional<String> askMonitor(String command) {
+        PointerByReference result = new PointerByReference();
+        if (QemuLibrary.CALLS.virDomainQemuMonitorCommand(domain, command, result, 0) < 0) {
+            return Optional.empty();
+        }
+        String answer = result.getValue().getString(0, "UTF-8");
+        Native.free(Pointer.nativeValue(result.getValue()));
+        return Optional.of(answer);
+    }
+
+    private static final class QemuLibrary {
+        static final LibvirtCalls.Qemu CALLS = Native.load("libvirt-qemu.so.0", LibvirtCalls.Qemu.class);
+    }
+
     /** The live definition; empty if it cannot be read. */
     public Optional<String> xml() {
         Pointer text = calls.virDomainGetXMLDesc(domain, 0);

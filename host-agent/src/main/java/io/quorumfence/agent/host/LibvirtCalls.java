@@ -27,6 +27,23 @@ interface LibvirtCalls extends Library {
                 Pointer key);
     }
 
+    interface OnThreshold extends Callback {
+        void invoke(
+                Pointer connection,
+                Pointer domain,
+                @Nullable String disk,
+                Pointer path,
+                long threshold,
+                long excess,
+                Pointer key);
+    }
+
+    /** The calls of libvirt-qemu, which is loaded at their first use. */
+    interface Qemu extends Library {
+        /** The caller frees the result. */
+        int virDomainQemuMonitorCommand(Pointer domain, String command, PointerByReference result, int flags);
+    }
+
     interface OnClose extends Callback {
         void invoke(Pointer connection, int reason, Pointer key);
     }
@@ -90,6 +107,8 @@ interface LibvirtCalls extends Library {
 
     @Nullable
     Pointer virDomainLookupByUUIDString(ConnectionPointer connection, String uuid);
+
+    int virDomainSetBlockThreshold(Pointer domain, String disk, long threshold, int flags);
 
     int virDomainFree(Pointer domain);
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -37,6 +38,7 @@ public class LibvirtClient extends Connect {
     private static final Logger LOG = LoggerFactory.getLogger(LibvirtClient.class);
     private static final int EVENT_LIFECYCLE = 0;
     private static final int EVENT_IO_ERROR_REASON = 6;
+    private static final int EVENT_BLOCK_THRESHOLD = 24;
     private static final int SECRET_USAGE_CEPH = 2;
     private static final int NO_DOMAIN = 42;
 
@@ -94,6 +96,12 @@ public class LibvirtClient extends Connect {
     public void onIoError(IoErrors listener) throws IOException {
         listen(EVENT_IO_ERROR_REASON, (LibvirtCalls.OnIoError) (from, domain, path, alias, action, reason, key) ->
                 listener.failed(new DomainHandle(calls, domain).vm, String.valueOf(alias), "enospc".equals(reason)));
+    }
+
+    /** The listener gets the VM and its disk, such as {@code vda}. */
+    public void onWriteThreshold(BiConsumer<VmId, String> listener) throws IOException {
+        listen(EVENT_BLOCK_THRESHOLD, (LibvirtCalls.OnThreshold) (from, domain, disk, path, threshold, excess, key) ->
+                listener.accept(new DomainHandle(calls, domain).vm, String.valueOf(disk)));
     }
 
     /** The listener hears that the daemon or the keepalive has ended the connection. */

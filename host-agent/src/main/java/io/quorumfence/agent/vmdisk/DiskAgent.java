@@ -10,6 +10,7 @@ import io.quorumfence.agent.vmdisk.core.DiskAlert;
 import io.quorumfence.agent.vmdisk.core.DiskCalls;
 import io.quorumfence.agent.vmdisk.core.DiskCommand;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.model.observation.PeerObservation;
@@ -19,10 +20,13 @@ import io.quorumfence.wire.RecordImage;
 import io.quorumfence.wire.api.PeerMessages;
 import io.quorumfence.wire.api.Size;
 import io.quorumfence.wire.api.StatusMessage;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -93,7 +97,20 @@ public final class DiskAgent {
             return CompletableFuture.completedFuture(
                     Heard.of(spec.sight().get().agent().recordFor(report)));
         }));
-        return new ApiSources(api.health(), api.status(), api.scrape(), api.pages(), all);
+        return new ApiSources(api.health(), () -> withWrites(api.status().get()), api.scrape(), api.pages(), all);
+    }
+
+    /** Adds {@link StatusMessage.Vm#awaitsWrite}, which the agent's core does not know. */
+    private JsonObject withWrites(JsonObject status) {
+        Set<VmId> awaiting = watch.awaitingWrite();
+        JsonArray vms = status.getJsonArray("vms", new JsonArray());
+        for (int i = 0; i < vms.size(); i++) {
+            JsonObject vm = vms.getJsonObject(i);
+            if (awaiting.contains(VmId.of(vm.getString("vm")))) {
+                vm.put("awaitsWrite", true);
+            }
+        }
+        return status;
     }
 
     private CompletableFuture<Record> answer(DiskCalls.Question question) {

@@ -11,6 +11,7 @@ import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
 import io.quorumfence.model.VmId;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +36,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
     private final ExecutorService resumes = Threads.queueing("vm-resumes", RESUMES_AT_ONCE);
     private final LibvirtGuests guests;
     private final DiskChecks checks;
+    private final WriteWatch writes;
     private volatile Set<VmId> troubled = Set.of();
 
     /**
@@ -63,7 +65,8 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
         this.spec = spec;
         this.outlets = outlets;
         core = new DiskCore(spec.settings());
-        guests = new LibvirtGuests(spec.uri(), spec.nowNs(), this, this::take);
+        writes = new WriteWatch(spec.uri(), spec.nowNs());
+        guests = new LibvirtGuests(spec.uri(), spec.nowNs(), this, this::take, writes);
         checks = new DiskChecks(spec.disks(), guests::cephKey, threads, this::take);
     }
 
@@ -77,6 +80,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
     public void close() {
         threads.shutdownNow();
         resumes.shutdownNow();
+        writes.close();
     }
 
     @Override
@@ -91,6 +95,11 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
 
     synchronized void take(DiskInput input) {
         core.take(input, spec.nowNs().getAsLong());
+        writes.take(input);
+    }
+
+    Set<VmId> awaitingWrite() {
+        return writes.awaitingWrite();
     }
 
     synchronized DiskCalls.Answer answer(DiskCalls.Question question, long availableMiB) {
@@ -117,7 +126,15 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
             List<DiskAlert> alerts;
             synchronized (this) {
                 commands = core.tick(spec.sight().get(), spec.nowNs().getAsLong());
-                alerts = core.alerts();
+                alerts = new ArrayList<>(core.alerts());
+            }
+            for (DiskAlert found : writes.tick(guests::device)) {
+                if (alerts.stream()
+                        .noneMatch(known -> known.isTrouble()
+                                && known.vm().equals(found.vm())
+                                && known.disk().equals(found.disk()))) {
+                    alerts.add(found);
+                }
             }
             // A VM that was stopped for its disk says nothing about those that still run here.
             troubled = alerts.stream()

@@ -3,6 +3,7 @@ package io.quorumfence.agent.vmdisk;
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.LibvirtXml;
+import io.quorumfence.agent.probe.libvirt.GuestWrites;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
 import io.quorumfence.agent.vmdisk.core.DiskSource.Kind;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
@@ -20,8 +21,9 @@ import org.w3c.dom.Element;
  * The disks in a VM's live definition.
  *
  * @param targets the disks' names by the aliases that libvirt's events use
+ * @param devices by the disks' names
  */
-record DomainDisks(RunningVm vm, Map<String, String> targets) {
+record DomainDisks(RunningVm vm, Map<String, String> targets, Map<String, GuestWrites.Device> devices) {
     /**
      * What the definition does not say.
      *
@@ -33,6 +35,7 @@ record DomainDisks(RunningVm vm, Map<String, String> targets) {
         DomainDefinition domain = DomainDefinition.parse(xml);
         List<RunningVm.Disk> disks = new ArrayList<>();
         Map<String, String> targets = new HashMap<>();
+        Map<String, GuestWrites.Device> devices = new HashMap<>();
         for (DomainDisk disk : domain.fixedDisks()) {
             List<DiskSource> chain = disk.chain().stream()
                     .map(image -> source(image, disk.writes(image), host))
@@ -43,9 +46,26 @@ record DomainDisks(RunningVm vm, Map<String, String> targets) {
                     disk.isCached(host.volumes()),
                     disk.job().isPresent()));
             targets.put(disk.alias(), disk.target());
+            devices.put(disk.target(), device(vm, disk, host));
         }
         return new DomainDisks(
-                new RunningVm(vm, run, domain.name(), domain.memoryMiB(), RunningVm.Pause.NONE, disks), targets);
+                new RunningVm(vm, run, domain.name(), domain.memoryMiB(), RunningVm.Pause.NONE, disks),
+                targets,
+                devices);
+    }
+
+    private static GuestWrites.Device device(VmId vm, DomainDisk disk, Host host) {
+        String virtio = switch (LibvirtXml.attribute(disk.xml(), "target", "bus")) {
+            case "virtio" -> disk.alias();
+            case "scsi" -> "scsi" + LibvirtXml.attribute(disk.xml(), "address", "controller");
+            default -> "";
+        };
+        boolean mayGrow = !LibvirtXml.attribute(disk.xml(), "driver", "type").equals("raw")
+                && disk.chain().stream()
+                        .limit(1)
+                        .anyMatch(image -> image.type().equals("block")
+                                || image.hostPath(host.volumes()).orElse("").startsWith("/dev/"));
+        return new GuestWrites.Device(vm, disk.target(), virtio, !mayGrow);
     }
 
     /** The image at this path, if its ids are known. */

@@ -2,7 +2,9 @@ package io.quorumfence.agent.vmdisk;
 
 import io.quorumfence.agent.host.disk.Identities;
 import io.quorumfence.agent.probe.libvirt.DiskConnection;
+import io.quorumfence.agent.probe.libvirt.GuestWrites;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.agent.vmdisk.core.PendingWrites;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.VmId;
@@ -46,6 +48,7 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private final LongSupplier nowNs;
     private final DiskTrouble trouble;
     private final Consumer<DiskInput> sink;
+    private final WriteWatch writes;
     private final Semaphore events = new Semaphore(0);
     /** Whether the latest error was for lack of space. */
     private final Map<Device, Boolean> errors = new ConcurrentHashMap<>();
@@ -53,7 +56,8 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     private final Map<VmId, Known> known = new ConcurrentHashMap<>();
     private String lastTrouble = "";
 
-    LibvirtGuests(String uri, LongSupplier nowNs, DiskTrouble trouble, Consumer<DiskInput> sink) {
+    LibvirtGuests(String uri, LongSupplier nowNs, DiskTrouble trouble, Consumer<DiskInput> sink, WriteWatch writes) {
+        this.writes = writes;
         connection = new DiskConnection(uri, this);
         this.nowNs = nowNs;
         this.trouble = trouble;
@@ -64,6 +68,22 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
     public void ioError(VmId vm, String alias, boolean isFull) {
         errors.put(new Device(vm, alias), isFull);
         changed();
+    }
+
+    @Override
+    public void writeBegun(VmId vm, String target) {
+        writes.submitted(vm, target);
+    }
+
+    @Override
+    public void connected() {
+        writes.reconnected();
+    }
+
+    /** Any thread. */
+    Optional<GuestWrites.Device> device(PendingWrites.Disk disk) {
+        return Optional.ofNullable(known.get(disk.vm()))
+                .map(vm -> vm.disks().devices().get(disk.target()));
     }
 
     @Override

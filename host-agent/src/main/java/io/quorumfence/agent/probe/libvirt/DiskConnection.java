@@ -23,6 +23,12 @@ public final class DiskConnection implements AutoCloseable {
 
         /** A VM has started, paused, resumed or ended. */
         void changed();
+
+        /** qemu has begun the write that {@link GuestWrites#reportNextWrite} asked for. */
+        default void writeBegun(VmId vm, String target) {}
+
+        /** Events before this one may have been lost. */
+        default void connected() {}
     }
 
     /** An active domain; {@code id} differs for each start. */
@@ -42,6 +48,8 @@ public final class DiskConnection implements AutoCloseable {
             client.onEnd(() -> isAlive = false);
             client.onIoError(events::ioError);
             client.onLifecycle((domain, event, detail) -> events.changed());
+            client.onWriteThreshold(events::writeBegun);
+            events.connected();
         });
     }
 
