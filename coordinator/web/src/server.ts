@@ -123,6 +123,7 @@ export interface HostCondition {
     selfFencing: SelfFencing;
     suspendedForMs?: number;
     drained: boolean;
+    drainedForReboot: boolean;
     vms: number;
     alerts: Alert[];
 }

@@ -307,6 +307,24 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Problem"}
+  /v1/hosts/{host}/reboot-report:
+    post:
+      operationId: reportReboot
+      x-role: operate
+      summary: Tell all coordinators how a rolling reboot stands at a host
+      description: qf cell reboot calls it. A round that runs and is not reported for five minutes counts as halted.
+      parameters:
+        - {name: host, in: path, required: true, schema: {type: string}}
+        - {name: cell, in: query, schema: {$ref: "#/components/schemas/CellId"}}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/RebootReport"}}}
+      responses:
+        "200":
+          description: The report is on its way into the history
+          content: {application/json: {schema: {$ref: "#/components/schemas/RebootNoted"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
   /v1/hosts/{host}/return:
     post:
       operationId: returnVms
@@ -406,7 +424,7 @@ paths:
       x-role: operate
       summary: Stop trying to restart a VM that is down
       description: |
-        Deletes no definition or disk. Refused with vm-not-down, vm-stopped or no-definition. An agent of this release
+        Deletes no definition or disk. Refused with vm-not-down, vm-ended or no-definition. An agent of this release
         must answer.
       parameters:
         - {name: vm, in: path, required: true, schema: {type: string}}
@@ -747,9 +765,9 @@ paths:
         - name: kind
           in: query
           schema:
-            enum: [host-down, failed, planned, suspected, claim, fenced, host-up, alert, alert-cleared, vm-stopped,
+            enum: [host-down, failed, planned, suspected, claim, fenced, host-up, alert, alert-cleared, vm-ended,
                    vm-moved, vm-down, vm-up, start-failed, migration-failed, pending, allow, refuse, cancelled,
-                   cloudstack, unreachable, reachable]
+                   cloudstack, unreachable, reachable, reboot-running, reboot-halted, reboot-ended]
         - {name: sinceMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
         - {name: untilMs, in: query, description: Inclusive Unix time, schema: {type: integer, minimum: 0}}
       responses:
@@ -1028,6 +1046,19 @@ components:
           type: array
           description: The first 50 at risk, by name; /v1/recovery has all
           items: {$ref: "#/components/schemas/VmOutlook"}
+    RebootReport:
+      type: object
+      additionalProperties: false
+      required: [state, text]
+      properties:
+        state: {type: string, enum: [reboot-running, reboot-halted, reboot-ended]}
+        text: {type: string, minLength: 1, maxLength: 200, description: The step or the reason for the halt}
+    RebootNoted:
+      type: object
+      required: [host, state]
+      properties:
+        host: {type: string}
+        state: {type: string}
     Retry:
       type: object
       additionalProperties: false
@@ -1896,6 +1927,7 @@ components:
           items: {$ref: "#/components/schemas/Alert"}
           description: "Those that concern it, whichever host raised them"
         suspendedForMs: {type: integer, description: How long a hold keeps it from being fenced; absent without one}
+        drainedForReboot: {type: boolean, description: "The drain is that of qf cell reboot, which also ends it"}
     FailedStart:
       description: "How often starts or migrations failed in one way on one host."
       type: object

@@ -23,8 +23,9 @@ function offered(host: Host, cell: Cell): Action[] {
     const actions: Action[] = [];
     if (!host.answers && host.incarnation && MAY_BE_DEAD.has(host.state)) actions.push("confirm-dead");
     if (host.state === "awaiting-release") actions.push("release");
-    if (host.drained) actions.push("resume");
-    else if (host.answers && cell.recovers) actions.push("drain");
+    // A host that qf cell reboot has drained may be half upgraded.
+    if (host.drained && !host.drainedForReboot) actions.push("resume");
+    if (!host.drained && host.answers && cell.recovers) actions.push("drain");
     return actions;
 }
 

@@ -8,7 +8,7 @@ import { Attention } from "./Attention";
 import { Timeline } from "./Timeline";
 
 const ROWS_MAX = 1_000;
-const ROUTINE = new Set(["pending", "vm-stopped", "unreachable", "reachable"]);
+const ROUTINE = new Set(["pending", "vm-ended", "unreachable", "reachable"]);
 
 interface Props {
     cell: Cell;

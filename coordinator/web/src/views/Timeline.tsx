@@ -22,12 +22,15 @@ export const KINDS: Record<string, [label: string, tone: Tone]> = {
     allow: ["permit", "plain"],
     refuse: ["refused", "bad"],
     cancelled: ["cancelled", "plain"],
-    "vm-stopped": ["stopped", "bad"],
+    "vm-ended": ["stopped", "bad"],
     "vm-moved": ["new host", "plain"],
     "vm-up": ["running", "good"],
     "start-failed": ["start failed", "bad"],
     "migration-failed": ["not migrated", "bad"],
     "vm-down": ["down", "bad"],
+    "reboot-running": ["reboot", "plain"],
+    "reboot-halted": ["reboot halted", "bad"],
+    "reboot-ended": ["reboot ended", "plain"],
     cloudstack: ["CloudStack", "plain"],
 };
 

@@ -147,7 +147,13 @@ public final class StatusReader {
 
     private static OwnVms.OwnVm vm(StatusMessage.Vm vm) {
         String state = requireNonNullElse(vm.state(), "listed");
-        return new OwnVms.OwnVm(vm.vm(), text(vm.name()), requireNonNullElse(vm.pid(), 0L), state, text(vm.declared()));
+        return new OwnVms.OwnVm(
+                vm.vm(),
+                text(vm.name()),
+                requireNonNullElse(vm.pid(), 0L),
+                state,
+                text(vm.declared()),
+                Boolean.TRUE.equals(vm.awaitsWrite()));
     }
 
     /** The list of VMs belongs to the life of the beat; the life in the record is read from the record. */

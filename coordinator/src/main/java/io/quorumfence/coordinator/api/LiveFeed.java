@@ -47,7 +47,8 @@ public final class LiveFeed implements GateListener {
     /** Rises with every event and decision, which tells a page to read the history again. */
     private long revision;
 
-    private record Watched(CellChanges changes, LatencySamples latency, List<LiveViewer> viewers) {}
+    private record Watched(
+            CellChanges changes, HistoryRecall recall, LatencySamples latency, List<LiveViewer> viewers) {}
 
     /** For cells without recovery. */
     public LiveFeed(Vertx vertx, GateLoop gate, EventLog log, AccessControl access) {
@@ -79,6 +80,13 @@ public final class LiveFeed implements GateListener {
         router.get("/v1/live").handler(this::open);
         router.get("/v1/events").handler(this::events);
         router.get("/v1/shadow").handler(request -> HostPages.shadow(request, gate));
+        Bodies.post(
+                router,
+                "/v1/hosts/:host/reboot-report",
+                OneHost.endpoint(
+                        gate,
+                        (request, one) -> RebootReports.note(
+                                request, one, event -> record(one.view().state().cell(), event))));
         gate.listen(this);
         vertx.setPeriodic(
                 INTERVAL_MS,
@@ -100,7 +108,12 @@ public final class LiveFeed implements GateListener {
 
     private Watched watched(CellView view) {
         return cells.computeIfAbsent(
-                view.state().cell(), cell -> new Watched(new CellChanges(), new LatencySamples(), new ArrayList<>()));
+                view.state().cell(),
+                cell -> new Watched(
+                        new CellChanges(),
+                        new HistoryRecall(log, cell, pictures.conditions(cell)),
+                        new LatencySamples(),
+                        new ArrayList<>()));
     }
 
     private void update(CellView view) {
@@ -108,6 +121,7 @@ public final class LiveFeed implements GateListener {
         long wallMs = System.currentTimeMillis();
         cell.latency().sample(view, wallMs);
         CellPicture picture = recordChanges(view);
+        cell.recall().update(revision, vertx.getOrCreateContext(), view.nowNs());
         if (cell.viewers().isEmpty()) {
             return;
         }
@@ -136,12 +150,16 @@ public final class LiveFeed implements GateListener {
     private CellPicture recordChanges(CellView view) {
         CellId cell = view.state().cell();
         CellPicture picture = pictures.of(view);
-        for (EventLog.Event event :
-                watched(view).changes().next(picture, pictures.conditions(cell).changes())) {
-            log.add(cell, event, System.currentTimeMillis());
-            revision++;
-        }
+        watched(view)
+                .changes()
+                .next(picture, pictures.conditions(cell).changes())
+                .forEach(event -> record(cell, event));
         return picture;
+    }
+
+    private void record(CellId cell, EventLog.Event event) {
+        log.add(cell, event, System.currentTimeMillis());
+        revision++;
     }
 
     private String state(CellPicture picture) {

@@ -2,12 +2,14 @@ package io.quorumfence.coordinator.cli;
 
 import io.quorumfence.coordinator.core.reboot.RebootRound;
 import io.quorumfence.coordinator.core.reboot.RebootSight;
+import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.view.HostDetail;
 import io.quorumfence.coordinator.view.Receipts;
 import io.quorumfence.coordinator.view.Recovery;
 import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.coordinator.view.Status;
 import io.quorumfence.coordinator.view.VmListing;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,15 @@ record RebootApi(Qf qf, String cell) {
 
     void resume(String host) {
         change(host + "/resume", new Requests.DrainChange(user(), RebootRound.WHY, true));
+    }
+
+    /** A coordinator of an earlier release refuses the reports, which changes nothing. */
+    RebootReporter reporter() {
+        return new RebootReporter((host, report) -> qf.client()
+                .post(
+                        "/v1/hosts/" + host + "/reboot-report" + Text.inCell(cell),
+                        ApiJson.object(report),
+                        Duration.ZERO));
     }
 
     private void change(String path, Requests.DrainChange body) {

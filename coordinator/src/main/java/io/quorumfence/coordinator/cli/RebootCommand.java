@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.core.reboot.RebootSight;
 import io.quorumfence.coordinator.core.reboot.RebootStage;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
+import io.quorumfence.coordinator.view.RebootState;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.message.Phrases;
@@ -271,6 +272,7 @@ final class RebootCommand implements Callable<Integer> {
                         new RebootRound(open.begun(), survey.nextRevision(), List.of(), "", List.of(), List.of()),
                         cell,
                         hosts));
+        api.reporter().stopped(cell.status().hosts().get(0).host(), RebootState.REBOOT_ENDED, "it was cancelled");
         lines.add(
                 survey.open().isEmpty()
                         ? "No reboot is unfinished."
@@ -297,8 +299,18 @@ final class RebootCommand implements Callable<Integer> {
         Optional<RebootRound> round = hosts.round(hosts.self())
                 .filter(own ->
                         own.hosts().contains(hosts.self()) && hosts.stage(hosts.self(), own) == RebootStage.BOOTED);
-        return round.isEmpty()
-                ? Exit.OK
-                : new RebootRun(api, hosts, round.get(), patience, "").through(List.of(hosts.self()));
+        if (round.isEmpty()) {
+            return Exit.OK;
+        }
+        int exit = new RebootRun(api, hosts, round.get(), patience, "").through(List.of(hosts.self()));
+        List<String> left = exit == Exit.OK ? RebootSurvey.of(api.look(), hosts).remaining() : List.of();
+        if (!left.isEmpty()) {
+            api.reporter()
+                    .stopped(
+                            left.get(0),
+                            RebootState.REBOOT_HALTED,
+                            "It ran on " + hosts.self() + ", and ended with the reboot of that host.");
+        }
+        return exit;
     }
 }

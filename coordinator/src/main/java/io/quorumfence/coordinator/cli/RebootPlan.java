@@ -34,6 +34,11 @@ record RebootPlan(List<String> lines, List<String> stuck) {
             drain.vms().forEach(vm -> planned.put(vm.vm(), vm));
             Map<String, List<String>> byDestination = new TreeMap<>();
             List<String> staying = new ArrayList<>();
+            // The host that is out now will be back in this one's turn, and may then take what fits nowhere else.
+            Optional<String> out = order.stream()
+                    .takeWhile(earlier -> !earlier.equals(host))
+                    .filter(cell::isDrainedForReboot)
+                    .findFirst();
             for (VmCondition vm : inItsTurn(host, cell)) {
                 Optional<PlannedVm> move = Optional.ofNullable(planned.get(vm.vm()));
                 Optional<String> destination =
@@ -42,6 +47,10 @@ record RebootPlan(List<String> lines, List<String> stuck) {
                     byDestination
                             .computeIfAbsent(destination.get(), key -> new ArrayList<>())
                             .add(vm.name());
+                    continue;
+                }
+                if (out.isPresent()) {
+                    staying.add("    " + vm.name() + " is planned once " + out.get() + " is back");
                     continue;
                 }
                 boolean mayStop = round.mayStop(vm.vm(), vm.name());
@@ -55,7 +64,10 @@ record RebootPlan(List<String> lines, List<String> stuck) {
                     .map(to -> Phrases.some(to.getValue()) + " to " + to.getKey())
                     .collect(Collectors.joining("; "));
             Recovery.Estimate estimate = going.isEmpty() ? null : drain.estimate();
-            lines.add("  " + host + ": " + (going.isEmpty() ? "no VM migrates" : going)
+            lines.add("  " + host + ": "
+                    + (going.isEmpty()
+                            ? (out.isPresent() && !staying.isEmpty() ? "not planned yet" : "no VM migrates")
+                            : going)
                     + (estimate == null ? "" : ", in " + MigrationLines.estimate(estimate)));
             lines.addAll(staying);
             migratingMs += estimate == null ? 0 : 2 * estimate.durationMs();

@@ -5,6 +5,7 @@ import io.quorumfence.coordinator.core.reboot.HostReboot.Action;
 import io.quorumfence.coordinator.core.reboot.RebootRound;
 import io.quorumfence.coordinator.core.reboot.RebootSight;
 import io.quorumfence.coordinator.core.reboot.RebootStage;
+import io.quorumfence.coordinator.view.RebootState;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.model.message.Phrases;
 import io.vertx.core.json.JsonObject;
@@ -30,7 +31,9 @@ final class RebootRun {
     private final RebootRound round;
     private final Duration patience;
     private final String finisher;
+    private final RebootReporter reporter;
     private String shown = "";
+    private volatile String current = "";
 
     /** What an interruption would leave; the shutdown hook reads it. */
     private volatile String state = "";
@@ -42,6 +45,7 @@ final class RebootRun {
         this.round = round;
         this.patience = patience;
         this.finisher = finisher;
+        reporter = api.reporter();
     }
 
     /** Returns the exit code. */
@@ -54,6 +58,7 @@ final class RebootRun {
                     return last == Action.HALT ? Exit.REFUSED : i + 1 < order.size() ? Exit.PENDING : Exit.OK;
                 }
             }
+            reporter.stopped(current, RebootState.REBOOT_ENDED, Phrases.list(round.hosts()) + " rebooted");
             say(api.qf(), "rebooted", List.of("REBOOTED: " + Phrases.list(order)));
             return Exit.OK;
         } finally {
@@ -63,6 +68,7 @@ final class RebootRun {
 
     /** Returns FINISH, HALT, or REBOOT if this very host is going down. */
     private Action take(String host, List<String> later) throws InterruptedException {
+        current = host;
         HostReboot core = new HostReboot(host, round, patience.toNanos());
         ProgressPace progress = new ProgressPace();
         for (int failures = 0; ; Thread.sleep(LOOK_MS)) {
@@ -76,6 +82,7 @@ final class RebootRun {
                 return halt(host, step.text(), stage);
             }
             show(host, step.text());
+            reporter.running(host, step.text(), System.nanoTime());
             cell.ifPresent(seen ->
                     progress.due(MigrationLines.ofHost(seen.recovery(), host)).forEach(line -> report(host, line)));
             try {
@@ -146,6 +153,7 @@ final class RebootRun {
     }
 
     private Action halt(String host, String why, RebootStage stage) {
+        reporter.stopped(host, RebootState.REBOOT_HALTED, why);
         List<String> lines =
                 new ArrayList<>(("HALTED at " + host + ": " + why).lines().toList());
         if (stage == RebootStage.FAILED || stage == RebootStage.RUNNING) {
@@ -161,6 +169,8 @@ final class RebootRun {
         String left = state;
         if (!left.isEmpty()) {
             say(api.qf(), "interrupted", List.of("INTERRUPTED: " + left, WAY_ON));
+            reporter.stopped(
+                    current, RebootState.REBOOT_HALTED, "It was interrupted, or its terminal was closed. " + left);
         }
     }
 

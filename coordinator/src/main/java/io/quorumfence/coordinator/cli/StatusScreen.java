@@ -128,8 +128,11 @@ final class StatusScreen {
         if (!all && notUp.size() > HOSTS_MAX) {
             body.add(more(notUp.size() - HOSTS_MAX));
         }
+        cell.hosts().stream()
+                .filter(HostCondition::drainedForReboot)
+                .forEach(host -> body.add(host.host() + " is drained until qf cell reboot has finished with it."));
         List<String> drained = cell.hosts().stream()
-                .filter(HostCondition::drained)
+                .filter(host -> host.drained() && !host.drainedForReboot())
                 .map(HostCondition::host)
                 .toList();
         if (!drained.isEmpty()) {

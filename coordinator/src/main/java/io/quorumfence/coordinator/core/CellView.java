@@ -139,6 +139,11 @@ public final class CellView {
                                 + 6 * track(status.host()).storage().ms();
     }
 
+    /** Whether agents answer, and none of them reaches a storage majority. */
+    public boolean isStorageStalled() {
+        return hasAgents() && recent.values().stream().map(Answered::status).noneMatch(this::readsStorage);
+    }
+
     /** How far the present storage latency extends the deadline of a pending request. */
     public long extraWaitNs(Awaited awaited) {
         return awaited.recordChanges() * storageRound().recordChangeMs() * NS_PER_MS;

@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.CellView.Sight;
 import io.quorumfence.coordinator.core.status.AgentPhase;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.HostTerms;
+import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.view.HostState;
@@ -131,6 +132,15 @@ public record HostAssessment(
                         .allMatch(seen -> Stream.of(seen.networkAgeMs(), seen.storageAgeMs())
                                 .allMatch(ms ->
                                         ms == null || (seen.suspectAfterMs() != null && ms > seen.suspectAfterMs())));
+    }
+
+    /** What a peer that cannot fence it yet has learnt from its fence device. */
+    public Optional<String> powerReport() {
+        return sights.stream()
+                .flatMap(sight -> Stream.ofNullable(sight.view().work()))
+                .filter(work -> !work.isActive() && !work.detail().isEmpty())
+                .map(HostView.Work::detail)
+                .findFirst();
     }
 
     /** Whether its agent said lately that it has joined and holds a lease. */

@@ -22,8 +22,13 @@ public final class HostSentences {
             case AGENT_AWAY ->
                 "The agent of " + id + " is not running. The host is alive, but its VMs are not watched.";
             case UNREACHABLE ->
-                "The agent of " + id + " does not answer the coordinator (" + view.silence(id) + ")."
-                        + (host.sights().isEmpty() ? "" : " No other host reports it as failed.");
+                host.isUnheard()
+                        ? id + " is silent on every network"
+                                + host.powerReport()
+                                        .map(said -> ", and " + said)
+                                        .orElse("") + "."
+                        : "The agent of " + id + " does not answer the coordinator (" + view.silence(id) + ")."
+                                + (host.sights().isEmpty() ? "" : " No other host reports it as failed.");
             case CUT_OFF ->
                 id + " answers the coordinator, but its heartbeats do not reach " + Phrases.some(host.suspectedBy())
                         + ".";
@@ -65,7 +70,10 @@ public final class HostSentences {
             case UP, JOINING, REMOVED -> "";
             case AWAITING_RELEASE -> Remedies.ofAlert(AlertCode.RELEASE_AWAITED.code(), id, List.of());
             case AGENT_AWAY -> Remedies.ofAlert(AlertCode.AGENT_AWAY.code(), id, List.of());
-            case UNREACHABLE -> "Check that its agent runs and that the coordinator reaches its HTTPS port.";
+            case UNREACHABLE ->
+                host.isUnheard()
+                        ? "Do not start its VMs by hand. Its peers can fence it once they reach the quorum storages."
+                        : "Check that its agent runs and that the coordinator reaches its HTTPS port.";
             case CUT_OFF, LEASE_LOST -> "Check its paths to the quorum storages and to the other hosts.";
             case SUSPECTED, FENCING -> whileUnfenced(host);
             case FENCED, SHUT_DOWN -> "Boot " + id + " when it is ready. It rejoins by itself.";

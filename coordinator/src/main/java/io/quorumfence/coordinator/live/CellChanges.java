@@ -64,7 +64,7 @@ public final class CellChanges {
                 suspicion(view.assessment(host), events);
             }
         });
-        alerts(view, events);
+        alerts(picture, events);
         view.record().ifPresent(record -> claims(record, events));
         events.addAll(events(tracked, true));
         return events;
@@ -134,7 +134,8 @@ public final class CellChanges {
     }
 
     /** The alerts of an agent that does not answer are not cleared: nothing is known of them. */
-    private void alerts(CellView view, List<Event> events) {
+    private void alerts(CellPicture picture, List<Event> events) {
+        CellView view = picture.view();
         Map<List<Object>, Alert> now = new LinkedHashMap<>();
         alerts.forEach((key, alert) -> {
             if (alert.raisedBy().stream()
@@ -142,7 +143,8 @@ public final class CellChanges {
                 now.put(key, alert);
             }
         });
-        CellAlerts.raised(view, VmRefs.listed(view.state()))
+        CellAlerts.raised(view, VmRefs.listed(view.state())).stream()
+                .filter(alert -> !CellConditions.isFolded(alert, picture.status()))
                 .forEach(alert -> now.put(List.of(alert.code(), String.valueOf(alert.host()), alert.vms()), alert));
         now.forEach((key, alert) -> {
             if (!alerts.containsKey(key)) {

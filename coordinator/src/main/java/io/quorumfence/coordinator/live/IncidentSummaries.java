@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sorts a cell's stored events into their incidents. It infers what the events of earlier releases do not say. Pure. */
+/** Sorts a cell's stored events into their incidents, and infers what those of earlier releases do not say. Pure. */
 public final class IncidentSummaries {
     /** A host that reboots quickly is back before its VMs have restarted. */
     private static final long AFTERMATH_MS = 120_000;
@@ -61,7 +61,7 @@ public final class IncidentSummaries {
         return new IncidentSummaries(oldestFirst)
                 .all.stream()
                         .filter(one ->
-                                one.record.has(Kind.ALLOW, Kind.VM_STOPPED, Kind.VM_DOWN, Kind.VM_MOVED, Kind.VM_UP)
+                                one.record.has(Kind.ALLOW, Kind.VM_ENDED, Kind.VM_DOWN, Kind.VM_MOVED, Kind.VM_UP)
                                         || (!one.record.has(Kind.HOST_UP)
                                                 && one.ofHost.get(0).host().equals(presentHost)))
                         .flatMap(one -> one.ofHost.stream());

@@ -31,7 +31,7 @@ public final class VmStories {
     private static final Set<String> FAILURES = Set.of(
             "failed",
             "suspected",
-            "vm-stopped",
+            "vm-ended",
             RecoveryRefusal.START_FAILED.code(),
             "migration-failed",
             "vm-down",
@@ -147,7 +147,7 @@ public final class VmStories {
         String destination = event.destination();
         return switch (event.kind()) {
             case "pending", "cancelled", "host-down", "host-up" -> Optional.empty();
-            case "vm-stopped" -> Optional.of(text).filter(any -> event.incident() == null);
+            case "vm-ended" -> Optional.of(text).filter(any -> event.incident() == null);
             case "allow" ->
                 Optional.of(destination == null ? text : "It got a permit to start on " + destination + ".");
             case "refuse" ->

@@ -21,7 +21,7 @@ final class EventTable {
                 """);
     }
 
-    /** The incident's id is stored as the report's code, which coordinators of earlier releases keep when they relay. */
+    /** The incident's id is stored as the report's code, which coordinators of earlier releases also relay. */
     static void write(Connection db, CellId cell, EventLog.Event event, long wallMs) throws SQLException {
         Peer.Report report = new Peer.Report(
                 wallMs,

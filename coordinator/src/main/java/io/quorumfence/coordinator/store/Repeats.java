@@ -1,6 +1,7 @@
 package io.quorumfence.coordinator.store;
 
 import io.quorumfence.coordinator.view.Peer.Report;
+import io.quorumfence.coordinator.view.RebootState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +25,7 @@ final class Repeats {
             "unreachable",
             "alert",
             "alert-cleared",
-            "vm-stopped",
+            "vm-ended",
             "vm-down",
             "vm-moved",
             "vm-up",
@@ -49,7 +50,8 @@ final class Repeats {
     static Optional<String> topic(Report report) {
         if (report.source().equals("d")
                 || report.source().equals("f")
-                || report.kind().equals("cloudstack")) {
+                || report.kind().equals("cloudstack")
+                || RebootState.of(report.kind()).isPresent()) {
             return Optional.empty();
         }
         String subject = switch (report.kind()) {

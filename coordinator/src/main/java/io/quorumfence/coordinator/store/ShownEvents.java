@@ -42,7 +42,7 @@ final class ShownEvents {
                   iif(vm IS NULL, evidence, '[]') AS evidence
                 FROM reports AS one INDEXED BY reports_kind WHERE shown AND cell = ?1
                   AND kind IN ('host-down', 'failed', 'planned', 'suspected', 'claim', 'fenced', 'host-up', 'allow',
-                    'vm-stopped', 'vm-down', 'vm-moved', 'vm-up')
+                    'vm-ended', 'vm-down', 'vm-moved', 'vm-up')
                   AND (kind != 'allow' OR source != 'f' AND EXISTS (
                     SELECT 1 FROM reports WHERE shown AND kind = 'host-down' AND host = one.host
                       AND at_ms BETWEEN one.at_ms - 3600000 AND one.at_ms))

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param vms how many VMs have it as their {@link VmCondition#host}
  * @param alerts those that concern it, whichever host raised them
  * @param suspendedForMs how long a hold keeps it from being fenced; absent without one
+ * @param drainedForReboot the drain is that of {@code qf cell reboot}, whose command may have left the host unfit
  */
 public record HostCondition(
         String host,
@@ -23,7 +24,21 @@ public record HostCondition(
         boolean drained,
         int vms,
         List<Alert> alerts,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long suspendedForMs) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long suspendedForMs,
+        boolean drainedForReboot) {
+    public HostCondition(
+            String host,
+            HostState state,
+            String text,
+            String nextStep,
+            SelfFencing selfFencing,
+            boolean drained,
+            int vms,
+            List<Alert> alerts,
+            @Nullable Long suspendedForMs) {
+        this(host, state, text, nextStep, selfFencing, drained, vms, alerts, suspendedForMs, false);
+    }
+
     /** Without a hold. */
     public HostCondition(
             String host,

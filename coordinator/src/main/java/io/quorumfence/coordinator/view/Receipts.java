@@ -33,6 +33,8 @@ public final class Receipts {
     /** The permit ends once its destination sees that the VM is not there. */
     public record PermitEnding(long id, String detail) {}
 
+    public record RebootNoted(String host, String state) {}
+
     public record DrainState(String cell, String host, boolean drained) {}
 
     /**

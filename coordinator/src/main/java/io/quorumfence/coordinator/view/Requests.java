@@ -69,6 +69,9 @@ public final class Requests {
 
     public record Release(String by, String why) {}
 
+    /** @param state the word of a {@link RebootState} */
+    public record RebootReport(String state, String text) {}
+
     public record HostFence(String by, String why) {}
 
     /** The counter and boot id name the incarnation that the operator has checked. */

@@ -48,7 +48,7 @@ class EventHistoryTest {
                             "host-up",
                             "vm-moved",
                             "allow",
-                            "vm-stopped",
+                            "vm-ended",
                             "fenced",
                             "suspected",
                             "failed",
@@ -56,7 +56,7 @@ class EventHistoryTest {
                             "refuse",
                             "refuse");
             assertThat(kinds(rig, "vm=" + VM.toUpperCase(Locale.ROOT)))
-                    .containsExactly("vm-moved", "allow", "vm-stopped", "refuse");
+                    .containsExactly("vm-moved", "allow", "vm-ended", "refuse");
             assertThat(rig.get("/v1/incidents").body())
                     .containsOnlyOnce("\"id\":\"h1-1\"")
                     .contains("1 VM was running again");

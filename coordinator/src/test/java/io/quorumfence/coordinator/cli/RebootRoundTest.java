@@ -25,6 +25,7 @@ import io.quorumfence.coordinator.view.VmState;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -97,5 +98,24 @@ class RebootRoundTest {
     void takesLoginsFromTheCellFile() {
         assertThat(RebootHosts.logins("hosts: [{host: H1, login: ops@one}, {host: h2}]"))
                 .isEqualTo(Map.of("h1", "ops@one"));
+    }
+
+    @Test
+    void aContinuedRoundDoesNotJudgeLaterHostsWhileOneIsOut() {
+        VmCondition db = new VmCondition("1", "db", VmState.RUNNING, "h2", null, "", "", "", List.of());
+        RebootRound round = new RebootRound("r", 2, HOSTS, "", List.of(), List.of());
+        Recovery.LossPlan noRoom = new Recovery.LossPlan(
+                "h2",
+                false,
+                List.of(new PlannedVm("1", "db", "h2", "blocked", "no-host", "no room", null, null, null)));
+        Function<RebootSight, List<String>> plan = cell -> RebootPlan.of(
+                        round,
+                        List.of("h1", "h2"),
+                        new RebootSight(cell.status(), List.of(db), cell.recovery()),
+                        host -> noRoom)
+                .lines();
+
+        assertThat(plan.apply(cell("h1"))).endsWith("  h2: not planned yet", "    db is planned once h1 is back");
+        assertThat(plan.apply(cell())).endsWith("    db CANNOT MOVE: no room");
     }
 }

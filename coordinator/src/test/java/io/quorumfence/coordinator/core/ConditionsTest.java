@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorumfence.coordinator.core.condition.CellConditions;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.notify.CellReport;
+import io.quorumfence.coordinator.core.notify.Notifier;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.status.AgentPhase;
 import io.quorumfence.coordinator.core.status.AgentStatus;
@@ -20,8 +21,12 @@ import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.message.Severity;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -190,5 +195,58 @@ class ConditionsTest {
                 .isEqualTo("Start the VM on h1, or run qf vm retry db-1.");
         assertThat(Remedies.filled(remedy, null, List.of(new VmRef("id", "a; $(b)"))))
                 .endsWith("qf vm retry id.");
+    }
+
+    @Test
+    void aRestartedVmIsRecoveredOnlyOnceItCanWrite() {
+        Notifier notifier = new Notifier(
+                new Notifier.Self("c", "c", "c", 0),
+                List.of(new Notifier.Route("mail", Severity.WARNING, false)),
+                ms -> "T",
+                bench.nowNs);
+        List<String> mails = new ArrayList<>();
+        IntConsumer looks = count -> IntStream.range(0, count).forEach(look -> {
+            for (Notifier.Send send : notifier.step(CellReport.of(picture()), look, bench.nowNs)) {
+                mails.add(send.notices().get(0).content().title()
+                        + send.notices().get(0).content().lines());
+                notifier.sent(send, new Notifier.Result(true, ""), look);
+            }
+        });
+        looks.accept(10);
+        bench.suspectedByAll(5_000);
+        looks.accept(5);
+        bench.record.claim(1, bench.h1, 1, "h2", ClaimStage.PROVEN);
+        bench.h2.vms.add(GateBench.VM);
+        bench.h2.awaitsWrite = true;
+        looks.accept(10);
+        assertThat(mails).singleElement().asString().startsWith("h1 failed with 1 VM");
+
+        bench.h2.awaitsWrite = false;
+        raise(bench.h2, "vm-disk-failed", "Disk vda returns errors", bench.h2, GateBench.VM);
+        looks.accept(10);
+        assertThat(picture().status().summary().get(0)).endsWith("1 VM moved. 1 VM cannot write.");
+        assertThat(mails)
+                .noneMatch(mail -> mail.contains("running again"))
+                .anyMatch(
+                        mail -> mail.contains("vm is down: It runs on h2, but cannot write. Disk vda returns errors."));
+
+        bench.h2.alerts.clear();
+        looks.accept(5);
+        assertThat(mails).last().asString().startsWith("h1 failed, 1 VM is running again");
+        assertThat(conditions.changes())
+                .filteredOn(change -> "h1-1".equals(change.incident()) && change.vm() != null)
+                .extracting(change -> change.kind().word())
+                .containsExactly("vm-ended", "vm-moved", "vm-down", "vm-up");
+    }
+
+    @Test
+    void theHeartbeatOfAHostThatOnlyThisCoordinatorMissesShowsARestart() {
+        bench.suspectedByAll(5_000);
+        picture();
+        bench.record.claim(1, bench.h1, 1, "h3", ClaimStage.PROVEN);
+        bench.silent.add(bench.h2.id);
+        bench.h3.sees(bench.h2).lists(true, GateBench.VM);
+
+        assertThat(picture().status().summary().get(0)).endsWith("is fenced. 1 VM moved.");
     }
 }

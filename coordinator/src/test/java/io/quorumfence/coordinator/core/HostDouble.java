@@ -30,6 +30,7 @@ final class HostDouble {
     UUID bootId;
     AgentPhase phase = AgentPhase.JOINED;
     boolean shuttingDown;
+    boolean awaitsWrite;
     boolean leaseLive = true;
     long leaseLeftMs = 5_000;
     boolean latched;
@@ -72,7 +73,12 @@ final class HostDouble {
                 new OwnVms(
                         vms.stream()
                                 .map(vm -> new OwnVms.OwnVm(
-                                        vm, "vm", 4711, vmState, bestEffort.contains(vm) ? "best-effort" : ""))
+                                        vm,
+                                        "vm",
+                                        4711,
+                                        vmState,
+                                        bestEffort.contains(vm) ? "best-effort" : "",
+                                        awaitsWrite))
                                 .toList(),
                         vmsComplete),
                 record,

@@ -15,9 +15,11 @@ import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.IncidentSummary;
 import io.quorumfence.coordinator.view.Notice;
 import io.quorumfence.coordinator.view.Observation;
+import io.quorumfence.coordinator.view.RebootState;
 import io.quorumfence.coordinator.view.VmStory;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.Severity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,15 +37,16 @@ public final class SimReports {
 
     private final SimCell cell;
     private final SimPlanner coordinator;
-    private final CellConditions conditions;
-    private final CellChanges changes = new CellChanges();
+    private CellConditions conditions;
+    private CellChanges changes = new CellChanges();
+    private long skippedMs;
     private final Notifier notifier;
     private CellPicture picture;
 
     public SimReports(SimCell cell, SimPlanner coordinator) {
         this.cell = cell;
         this.coordinator = coordinator;
-        conditions = new CellConditions(ns -> wallMs() - (coordinator.view().nowNs() - ns) / SimCell.MILLI);
+        conditions = newConditions();
         notifier = new Notifier(
                 new Notifier.Self("cell", "c", "c", wallMs()),
                 List.of(new Notifier.Route("mail", Severity.INFO, false)),
@@ -52,8 +55,28 @@ public final class SimReports {
         picture = look();
     }
 
+    private CellConditions newConditions() {
+        return new CellConditions(ns -> wallMs() - (coordinator.view().nowNs() - ns) / SimCell.MILLI);
+    }
+
+    /** Forgets all but the history and the notices, as a restart or another coordinator does. */
+    public void restart() {
+        conditions = newConditions();
+        changes = new CellChanges();
+    }
+
+    /** Moves only the wall clock, so that a deadline of hours needs no simulated hours. */
+    public void skip(Duration span) {
+        skippedMs += span.toMillis();
+    }
+
+    /** As {@code qf cell reboot} does. */
+    public void report(RebootState state, SimHost host, String text) {
+        history.add(0, stored(new EventLog.Event(state.word(), host.id, text)));
+    }
+
     public long wallMs() {
-        return cell.time.nowNs() / SimCell.MILLI;
+        return cell.time.nowNs() / SimCell.MILLI + skippedMs;
     }
 
     /** What {@code qf status} and the head of the page show. */
@@ -84,6 +107,9 @@ public final class SimReports {
         CellPicture now = conditions.next(
                 coordinator.view(), Optional.of(planner), Risks.of(planner.survives(), planner.outlooks()));
         changes.next(now, conditions.changes()).forEach(event -> history.add(0, stored(event)));
+        conditions.recall(history.stream()
+                .filter(event -> CellConditions.RECALLED.contains(event.kind()))
+                .toList());
         for (Notifier.Send send : notifier.step(CellReport.of(now), wallMs(), cell.time.nowNs())) {
             notices.addAll(send.notices());
             notifier.sent(send, new Notifier.Result(true, ""), wallMs());

@@ -62,7 +62,7 @@ class IncidentTextsTest {
         assertThat(reports.history)
                 .filteredOn(event -> "h1-1".equals(event.incident()))
                 .extracting(Event::kind)
-                .containsSubsequence("vm-moved", "vm-stopped", "fenced", "suspected", "failed", "host-down");
+                .containsSubsequence("vm-moved", "vm-ended", "fenced", "suspected", "failed", "host-down");
         assertThat(anyHost(reports.story(RecoveryStage.VM)))
                 .containsExactly(
                         "Incident h1-1: h1 failed.",
@@ -113,8 +113,8 @@ class IncidentTextsTest {
                 .noneMatch(text -> text.contains("failed"));
         assertThat(titles()).containsExactly("h1 was shut down");
         assertThat(anyHost(reports.story(RecoveryStage.VM)))
-                .containsExactly(
-                        "It migrated to hN without a restart, because its host was drained or shutting down. It was on h1.");
+                .containsExactly("It migrated to hN without a restart, because its host was drained or shutting down."
+                        + " It was on h1.");
     }
 
     @Test

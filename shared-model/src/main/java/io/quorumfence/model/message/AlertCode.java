@@ -34,6 +34,10 @@ public enum AlertCode implements Message {
             "config-rejected",
             "The agent's configuration is invalid, so it runs on the last good one.",
             "Correct the file, run qf-agent --check and reload the agent before the next reboot."),
+    DRAIN_OVERDUE(
+            "drain-overdue",
+            "A host has been drained for more than 4 hours.",
+            "If the work is done, run qf host resume HOST. If not, qf host drain HOST gives it another 4 hours."),
     FAILOVER_BLOCKED(
             "failover-blocked",
             "A silent host still counts as a voter, so no further host could be fenced.",
@@ -80,6 +84,10 @@ public enum AlertCode implements Message {
             "The host runs 80 % of the VMs that its heartbeat can list.",
             "Move VMs to other hosts, or migrate the storages to format 2.",
             "host-nearly-full-host-full"),
+    HOST_OVERDUE(
+            "host-overdue",
+            "A host that was shut down is not back after 15 minutes, or after 4 hours if an operator has drained it.",
+            "Check its console, and boot it. If it must stay off, qf host drain HOST gives it 4 hours."),
     HOST_REMOVED(
             "host-removed",
             "The host is leaving the cell or has left it.",
@@ -141,6 +149,11 @@ public enum AlertCode implements Message {
             "power-device",
             "A fence device failed, or reports a running host as off.",
             "Check its address and credentials, then run qf-agent power status HOST on every host."),
+    REBOOT_HALTED(
+            "reboot-halted",
+            "qf cell reboot has halted or was killed, and may have left a host half upgraded.",
+            "Remove the cause, then repeat qf cell reboot on any host. To give up, check the host and run"
+                    + " qf cell reboot --cancel."),
     RECEIVER_FAILING(
             "receiver-failing",
             "A coordinator cannot deliver notifications to a receiver.",

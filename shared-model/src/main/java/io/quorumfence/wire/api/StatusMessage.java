@@ -451,13 +451,24 @@ public record StatusMessage(
             @Nullable String power,
             @Nullable String detail) {}
 
-    /** A VM on the reporting host; {@code declared} is the class that its definition asks for. */
+    /**
+     * A VM on the reporting host.
+     *
+     * @param declared the class that its definition asks for
+     * @param awaitsWrite true while it has just started, and has yet to complete a write. It is for operators
+     */
     public record Vm(
             VmId vm,
             @Nullable String name,
             @Nullable Long pid,
             @Nullable String state,
-            @Nullable String declared) {}
+            @Nullable String declared,
+            @JsonInclude(NON_NULL) @Nullable Boolean awaitsWrite) {
+        public Vm(
+                VmId vm, @Nullable String name, @Nullable Long pid, @Nullable String state, @Nullable String declared) {
+            this(vm, name, pid, state, declared, null);
+        }
+    }
 
     /**
      * Older agents give neither host nor VMs, and nor does a coordinator's alert that this agent only relays.

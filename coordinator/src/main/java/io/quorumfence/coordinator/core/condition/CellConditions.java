@@ -10,20 +10,24 @@ import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.HostSentences;
 import io.quorumfence.coordinator.core.VmRefs;
 import io.quorumfence.coordinator.core.cloudstack.CloudOutlook;
+import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
 import io.quorumfence.coordinator.core.recovery.Planner;
 import io.quorumfence.coordinator.core.recovery.ReturnOutlook;
 import io.quorumfence.coordinator.core.recovery.Risks;
 import io.quorumfence.coordinator.core.recovery.VmOutlook;
 import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.CellStatus;
+import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.Failover;
 import io.quorumfence.coordinator.view.Health;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.Incident;
+import io.quorumfence.coordinator.view.RebootState;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmCounts;
 import io.quorumfence.coordinator.view.VmState;
+import io.quorumfence.coordinator.view.Word;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
@@ -33,24 +37,36 @@ import io.quorumfence.model.recovery.Catalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes the pictures of one cell. It remembers failed hosts and suspected second writers. One thread owns it. */
 public final class CellConditions {
+    /** The kinds of events that {@link #recall} wants. */
+    public static final List<String> RECALLED = Stream.<Word>concat(
+                    Stream.of(Kind.HOST_UP, Kind.PLANNED, Kind.FAILED), Stream.of(RebootState.values()))
+            .map(Word::word)
+            .toList();
+
     private static final int VMS_SHOWN_MAX = 200;
 
     private final LongUnaryOperator wallMs;
     private final IncidentTracker tracker;
     private final VmRuns runs;
+    private final StorageStall stall = new StorageStall();
+    private final PlannedWork planned = new PlannedWork();
     private final TwoWriters writers = new TwoWriters();
     private final List<Supplier<List<Alert>>> included = new ArrayList<>();
 
@@ -73,6 +89,41 @@ public final class CellConditions {
     /** Adds these alerts to each picture. */
     public void include(Supplier<List<Alert>> alerts) {
         included.add(alerts);
+    }
+
+    /**
+     * Takes what the history knows and this process may have missed: the newest events of the {@link #RECALLED} kinds.
+     */
+    public void recall(List<Event> events) {
+        Set<String> hosts = new HashSet<>();
+        events.stream().sorted(Comparator.comparingLong(Event::atMs).reversed()).forEach(event -> {
+            if (!planned.recall(event) && hosts.add(event.host())) {
+                tracker.recall(event);
+            }
+        });
+    }
+
+    /** Whether the picture leaves out an agent's alert, because an incident explains it. */
+    public static boolean isFolded(Alert alert, CellStatus status) {
+        return StorageStall.mayExplain(alert)
+                && status.alerts().stream()
+                        .noneMatch(shown ->
+                                shown.code().equals(alert.code()) && Objects.equals(shown.host(), alert.host()));
+    }
+
+    /** Whether the VM's process runs while one of its disks fails, is full or hangs. */
+    public static boolean cannotWrite(VmCondition vm) {
+        return vm.state().compareTo(VmState.UNKNOWN) < 0 && !diskTrouble(vm).isEmpty();
+    }
+
+    /** The text of its first disk alert; empty without one. */
+    public static String diskTrouble(VmCondition vm) {
+        return vm.alerts().stream()
+                .filter(alert -> Stream.of(AlertCode.VM_DISK_FAILED, AlertCode.VM_DISK_FULL, AlertCode.VM_DISK_HANGS)
+                        .anyMatch(code -> code.is(alert.code())))
+                .map(Alert::text)
+                .findFirst()
+                .orElse("");
     }
 
     /** Whether the VM is down because recovery was told not to restart it. */
@@ -109,42 +160,40 @@ public final class CellConditions {
                         .filter(name -> !name.isEmpty()));
         FailoverOutlook outlook = FailoverOutlook.of(view);
         List<Alert> damage = writers.next(view, recovery, names);
-        List<Alert> raised = new ArrayList<>(damage);
-        // An agent only repeats what a coordinator has found, and goes on for some seconds after the end.
-        CellAlerts.of(view, outlook, names).stream()
-                .filter(alert -> !AlertCode.TWO_WRITERS.is(alert.code()))
-                .forEach(raised::add);
-        coordinators.alert(outlook).ifPresent(raised::add);
-        included.forEach(source -> raised.addAll(source.get()));
-        List<Alert> alerts = raised.stream()
-                .filter(alert -> !AlertCode.FAILOVER_SUSPENDED.is(alert.code()))
-                .filter(alert ->
-                        (recovery.isEmpty() && followed.isEmpty()) || !CellAlerts.repeatsRecovery(alert.code()))
-                .toList();
+        long nowMs = wallMs.applyAsLong(view.nowNs());
+        Catalog catalog = recovery.map(Planner::catalog).orElseGet(Catalog::new);
+        List<Alert> raised = raised(view, damage, outlook, names, coordinators);
+        Predicate<Alert> isShown = alert -> !AlertCode.FAILOVER_SUSPENDED.is(alert.code())
+                && ((recovery.isEmpty() && followed.isEmpty()) || !CellAlerts.repeatsRecovery(alert.code()));
         tracker.open(view, host -> isDrained(host, recovery));
         VmReasons reasons = new VmReasons(view, recovery);
-        Map<VmId, VmCondition> vms =
-                new VmConditions(view, recovery, inCloud, names, reasons, alerts).all(tracker.vmsByHost());
+        Map<VmId, VmCondition> vms = new VmConditions(
+                        view,
+                        recovery,
+                        inCloud,
+                        names,
+                        reasons,
+                        raised.stream().filter(isShown).toList())
+                .all(tracker.vmsByHost());
         tracker.close(view, vms);
-        runs.next(view, recovery.map(Planner::catalog).orElseGet(Catalog::new), vms);
+        runs.next(view, catalog, vms);
+        raised.addAll(planned.overdue(view, tracker.all(), catalog, nowMs));
+        stall.next(view, tracker.all(), raised, nowMs);
+        List<Alert> alerts = stall.without(raised).stream().filter(isShown).toList();
         Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);
         boolean restarts = recovery.filter(VmConditions::restarts).isPresent();
         List<Incident> incidents = tracker.all().stream()
-                .map(one -> Headlines.incident(one, view, vms, restarts, wallMs.applyAsLong(view.nowNs())))
+                .map(one -> Headlines.incident(one, view, vms, restarts, stall.sentence(one.host), nowMs))
                 .toList();
         List<VmCondition> all = List.copyOf(vms.values());
-        CellHealth health = CellHealth.of(view, raised, needingOperator(all));
+        CellHealth health = CellHealth.of(view, stall.without(raised), needingOperator(all));
         CellStatus status = new CellStatus(
                 view.state().cell().value(),
                 Health.valueOf(health.level().name()),
                 summary(view, damage, incidents, List.copyOf(hosts.values()), all),
                 incidents,
                 VmCounts.of(all),
-                all.stream()
-                        .filter(vm -> !vm.code().isEmpty() && !VmOutlook.isAboutRisk(vm.code()))
-                        .sorted(Comparator.comparing(VmCondition::state).reversed())
-                        .limit(VMS_SHOWN_MAX)
-                        .toList(),
+                needingAttention(all),
                 hosts.values().stream()
                         .filter(host -> host.state() != HostState.REMOVED)
                         .toList(),
@@ -157,7 +206,27 @@ public final class CellConditions {
         return new CellPicture(view, status, health.problems(), hosts, vms, names);
     }
 
-    private static List<String> summary(
+    private List<Alert> raised(
+            CellView view, List<Alert> damage, FailoverOutlook outlook, VmNames names, CoordinatorCensus coordinators) {
+        List<Alert> raised = new ArrayList<>(damage);
+        // An agent only repeats what a coordinator has found, and goes on for some seconds after the end.
+        CellAlerts.of(view, outlook, names).stream()
+                .filter(alert -> !AlertCode.TWO_WRITERS.is(alert.code()))
+                .forEach(raised::add);
+        coordinators.alert(outlook).ifPresent(raised::add);
+        included.forEach(source -> raised.addAll(source.get()));
+        return raised;
+    }
+
+    private static List<VmCondition> needingAttention(List<VmCondition> vms) {
+        return vms.stream()
+                .filter(vm -> !vm.code().isEmpty() && !VmOutlook.isAboutRisk(vm.code()))
+                .sorted(Comparator.comparing(VmCondition::state).reversed())
+                .limit(VMS_SHOWN_MAX)
+                .toList();
+    }
+
+    private List<String> summary(
             CellView view,
             List<Alert> damage,
             List<Incident> incidents,
@@ -167,7 +236,8 @@ public final class CellConditions {
                         damage.stream().limit(1).map(Alert::text),
                         view.hold().text().stream(),
                         Headlines.summary(incidents, hosts, VmCounts.of(vms)).stream(),
-                        Headlines.ofMigrations(vms).stream())
+                        Headlines.ofMigrations(vms).stream(),
+                        planned.progress().stream())
                 .flatMap(lines -> lines)
                 .toList();
     }
@@ -210,7 +280,7 @@ public final class CellConditions {
         return problems;
     }
 
-    private static Map<HostId, HostCondition> hosts(
+    private Map<HostId, HostCondition> hosts(
             CellView view, Optional<Planner> recovery, Collection<VmCondition> vms, List<Alert> alerts) {
         Map<String, Long> counts =
                 vms.stream().collect(Collectors.groupingBy(VmCondition::host, Collectors.counting()));
@@ -222,7 +292,7 @@ public final class CellConditions {
                     new HostCondition(
                             name,
                             host.state(),
-                            HostSentences.text(host, view),
+                            Phrases.joined(HostSentences.text(host, view), stall.sentence(host.host())),
                             host.state() == HostState.UP
                                     ? returnStep(host.host(), recovery)
                                     : HostSentences.nextStep(host, view),
@@ -232,7 +302,9 @@ public final class CellConditions {
                             alerts.stream()
                                     .filter(alert -> name.equals(alert.host()))
                                     .toList(),
-                            view.hold().remainingMs(host.host()).orElse(null)));
+                            view.hold().remainingMs(host.host()).orElse(null),
+                            recovery.filter(planner -> PlannedWork.isDrainedForReboot(host.host(), planner.catalog()))
+                                    .isPresent()));
         }
         return hosts;
     }

@@ -32,43 +32,49 @@ final class Headlines {
 
     /** @param restarts whether the coordinator restarts VMs itself */
     static Incident incident(
-            IncidentTracker.Open failure, CellView view, Map<VmId, VmCondition> all, boolean restarts, long wallMs) {
-        HostAssessment host = view.assessment(failure.host());
+            IncidentTracker.Open failure,
+            CellView view,
+            Map<VmId, VmCondition> all,
+            boolean restarts,
+            String stall,
+            long wallMs) {
+        HostAssessment host = view.assessment(failure.host);
         List<VmCondition> vms =
-                failure.vms().stream().map(all::get).filter(Objects::nonNull).toList();
+                failure.vms.stream().map(all::get).filter(Objects::nonNull).toList();
         int moved = (int) vms.stream()
-                .filter(vm ->
-                        isUp(vm.state()) && !vm.host().equals(failure.host().value()))
+                .filter(vm -> isUp(vm.state()) && !vm.host().equals(failure.host.value()))
                 .count();
-        IncidentRecord record = failure.record();
-        Long agoMs = failure.isDated() ? Math.max(0, wallMs - record.lastSeenMs()) : null;
+        IncidentRecord record = failure.record;
+        Long agoMs = failure.isDated ? Math.max(0, wallMs - record.lastSeenMs()) : null;
         Long restartInMs = restartInMs(host, view).orElse(null);
         VmCounts counts = VmCounts.of(vms);
         String ago = agoMs == null ? "" : " " + Phrases.roughly(agoMs) + " ago";
         long paused = vms.stream().filter(VmConditions::cameBackPaused).count();
+        long unwritable = vms.stream().filter(CellConditions::cannotWrite).count();
         String ofVms = Phrases.joined(
                 ofVms(vms, moved, restarts, restartInMs),
-                paused == 0 ? "" : Phrases.count(paused, "VM") + " came back paused.");
+                paused == 0 ? "" : Phrases.count(paused, "VM") + " came back paused.",
+                unwritable == 0 ? "" : Phrases.count(unwritable, "VM") + " cannot write.");
         String headline = isHeld(host, view)
                 ? host.host() + " fell silent" + ago + " and may still be running. "
                         + (counts.total() == 0 ? "" : "If it stays silent, ") + ofVms
-                : Phrases.joined(ofHost(host, record, ago), ofVms);
+                : Phrases.joined(ofHost(host, record, ago), ofVms, stall);
         return new Incident(
-                failure.host().value(),
+                failure.host.value(),
                 agoMs,
                 headline,
                 restartInMs,
                 counts,
                 moved,
                 HostSentences.nextStep(host, view),
-                failure.id(),
+                failure.id,
                 record.has(Kind.PLANNED) || !record.has(Kind.FAILED),
-                failure.vms().stream().map(VmId::toString).sorted().toList(),
+                failure.vms.stream().map(VmId::toString).sorted().toList(),
                 record.downMs(vm -> true).orElse(null));
     }
 
     static boolean isHeld(HostAssessment host, CellView view) {
-        return host.state() == HostState.SUSPECTED
+        return (host.state() == HostState.SUSPECTED || host.state() == HostState.UNREACHABLE)
                 && view.hold().remainingMs(host.host()).isPresent();
     }
 

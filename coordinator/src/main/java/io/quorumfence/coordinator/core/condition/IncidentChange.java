@@ -29,7 +29,7 @@ public record IncidentChange(
         ALLOW,
         START_FAILED,
         MIGRATION_FAILED,
-        VM_STOPPED,
+        VM_ENDED,
         VM_DOWN,
         VM_MOVED,
         VM_UP;

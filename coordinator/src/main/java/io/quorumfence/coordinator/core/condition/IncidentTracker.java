@@ -10,6 +10,7 @@ import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
 import io.quorumfence.coordinator.core.status.AgentPhase;
 import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
+import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
@@ -17,6 +18,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,14 +38,42 @@ final class IncidentTracker {
     /** A list from longer before the failure may name VMs that were stopped in between. */
     private static final long LIST_AGE_MAX_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /**
-     * The end of one incarnation.
-     *
-     * @param isDated false if no agent and not this coordinator saw the host go
-     * @param vms those that it had, since a host that fences itself lists none
-     * @param wasEmptied an operator had drained or removed the host before
-     */
-    record Open(String id, HostId host, IncidentRecord record, boolean isDated, Set<VmId> vms, boolean wasEmptied) {}
+    /** After a stall, the peers need a moment to suspect the host, and may first read its last heartbeat. */
+    private static final long UNSURE_MS = 15_000;
+
+    /** For the history to show what other coordinators, or this one before its restart, saw of an incident. */
+    private static final long RECALL_MS = 10_000;
+
+    /** The end of one incarnation. */
+    static final class Open {
+        final String id;
+        final HostId host;
+        final IncidentRecord record;
+
+        /** Those that it had, since a host that fences itself lists none. */
+        final Set<VmId> vms;
+
+        /** The causes that the history has. */
+        private final Set<Kind> stored = EnumSet.noneOf(Kind.class);
+
+        /** False if no agent and no coordinator saw the host go. */
+        boolean isDated;
+
+        /** An operator had drained or removed the host before. */
+        private boolean wasEmptied;
+
+        /** Until then, the history may know better than this process, which did not see the host go. */
+        private long recallUntilMs;
+
+        private long lastFailedMs;
+
+        private Open(String id, HostId host, IncidentRecord record, Set<VmId> vms) {
+            this.id = id;
+            this.host = host;
+            this.record = record;
+            this.vms = vms;
+        }
+    }
 
     private final LongUnaryOperator wallMs;
     private final Map<HostId, Open> open = new LinkedHashMap<>();
@@ -65,12 +95,16 @@ final class IncidentTracker {
         for (HostAssessment host : view.assessments()) {
             HostId id = host.host();
             host.own().filter(AgentStatus::shuttingDown).ifPresent(own -> announced.put(id, id + "-" + own.counter()));
-            if (hasFailed(host)) {
+            if (hasFailed(host, view)) {
                 well.remove(id);
                 if (!open.containsKey(id) || lastWell.containsKey(id)) {
                     open.put(id, begun(host, view, isDrained.test(id) || host.isLeaving()));
                     emit(Kind.HOST_DOWN, id, null, open.get(id), HostSentences.text(host, view));
                 }
+                Open incident = Objects.requireNonNull(open.get(id));
+                incident.lastFailedMs = nowMs;
+                // A new process learns of the drain a moment after the failure.
+                incident.wasEmptied |= nowMs < incident.recallUntilMs && isDrained.test(id);
             } else if (!host.suspectedBy().isEmpty()) {
                 well.remove(id);
             } else if (host.answers() && host.isFit()) {
@@ -87,13 +121,33 @@ final class IncidentTracker {
     }
 
     /** A host that has no lease yet, or has not acted on its loss, still runs its VMs. */
-    private static boolean hasFailed(HostAssessment host) {
+    private static boolean hasFailed(HostAssessment host, CellView view) {
+        if (host.state() == HostState.UNREACHABLE) {
+            return hasDiedInStall(host, view);
+        }
         return host.state() == HostState.LEASE_LOST
                 ? host.own()
                         .filter(own -> own.phase() == AgentPhase.LATCHED
                                 || own.keeper().latched())
                         .isPresent()
                 : host.state().hasFailed();
+    }
+
+    /**
+     * Peers suspect no host while they cannot read the storage, which may have stalled because it ran on that host. If
+     * most hosts are silent, the few that answer may be the ones that are cut off.
+     */
+    private static boolean hasDiedInStall(HostAssessment host, CellView view) {
+        return host.isUnheard()
+                && view.isStorageStalled()
+                && (host.powerReport().isPresent()
+                        || view.assessments().stream()
+                                        .filter(HostAssessment::answers)
+                                        .count()
+                                > view.assessments().stream()
+                                        .filter(other -> other.isUnheard()
+                                                && !other.state().hasFailed())
+                                        .count());
     }
 
     private Open begun(HostAssessment host, CellView view, boolean wasEmptied) {
@@ -115,7 +169,28 @@ final class IncidentTracker {
                 .orElse(0L);
         IncidentRecord record = new IncidentRecord(host.host().value(), nowMs);
         atNs.ifPresent(ns -> record.lastSeenAt(wallMs.applyAsLong(ns)));
-        return new Open(host.host() + "-" + incarnation, host.host(), record, atNs.isPresent(), vms, wasEmptied);
+        Open incident = new Open(host.host() + "-" + incarnation, host.host(), record, vms);
+        incident.isDated = atNs.isPresent();
+        incident.recallUntilMs = last == null ? nowMs + RECALL_MS : 0;
+        incident.wasEmptied = wasEmptied;
+        return incident;
+    }
+
+    /** Takes the cause and the time of an incident from the host's newest stored cause or return. */
+    void recall(Event event) {
+        Open incident = open.get(new HostId(event.host()));
+        Kind kind = Kind.of(event.kind()).orElse(Kind.HOST_UP);
+        if (incident != null
+                && incident.recallUntilMs != 0
+                && incident.id.equals(event.incident())
+                && kind != Kind.HOST_UP) {
+            incident.stored.add(kind);
+            incident.record.add(kind, null, nowMs);
+            event.evidence()
+                    .forEach(seen ->
+                            incident.record.lastSeenAt(event.atMs() - Objects.requireNonNullElse(seen.ageMs(), 0L)));
+            incident.isDated = true;
+        }
     }
 
     /** Adds the VMs that only recovery knows of, decides the causes, and ends the incidents of hosts that are back. */
@@ -127,42 +202,48 @@ final class IncidentTracker {
         vms.forEach((id, vm) -> {
             Open incident = open.get(new HostId(vm.host()));
             if (incident != null && (vm.state() == VmState.WAITING || vm.state() == VmState.RESTARTING)) {
-                busy.add(incident.host());
+                busy.add(incident.host);
             }
-            if (incident != null && hasFailed(view.assessment(incident.host()))) {
-                incident.vms().add(id);
+            if (incident != null && hasFailed(view.assessment(incident.host), view)) {
+                incident.vms.add(id);
             }
         });
-        open.values().forEach(incident -> judge(incident, view));
-        open.keySet().removeIf(id -> {
-            HostAssessment host = view.assessment(id);
-            boolean isBack = !hasFailed(host) && host.state() != HostState.JOINING && view.hasAgents();
-            return !host.belongs() || !view.hosts().contains(id) || (isBack && !busy.contains(id));
+        open.values().removeIf(incident -> {
+            HostAssessment host = view.assessment(incident.host);
+            boolean isUnsure = host.state() == HostState.UNREACHABLE
+                    && (host.isUnheard() || host.sights().isEmpty() || nowMs - incident.lastFailedMs < UNSURE_MS);
+            boolean isBack = !hasFailed(host, view) && host.state() != HostState.JOINING && !isUnsure;
+            judge(incident, view, isBack);
+            return !host.belongs()
+                    || !view.hosts().contains(incident.host)
+                    || (isBack && !busy.contains(incident.host));
         });
     }
 
     /** A host that is silent on hold has no cause yet: the hold has announced the silence. */
-    private void judge(Open incident, CellView view) {
-        HostAssessment host = view.assessment(incident.host());
+    private void judge(Open incident, CellView view, boolean isBack) {
+        HostAssessment host = view.assessment(incident.host);
         boolean isPlanned = host.state() == HostState.SHUT_DOWN
-                || incident.id().equals(announced.get(host.host()))
-                || (incident.wasEmptied() && incident.vms().isEmpty());
-        Kind cause = isPlanned ? Kind.PLANNED : Kind.FAILED;
-        IncidentRecord record = incident.record();
-        if (hasFailed(host) && !Headlines.isHeld(host, view) && !record.has(cause, Kind.PLANNED)) {
-            record.add(cause, null, nowMs);
+                || incident.id.equals(announced.get(host.host()))
+                || (incident.wasEmptied && incident.vms.isEmpty());
+        IncidentRecord record = incident.record;
+        if (hasFailed(host, view) && !Headlines.isHeld(host, view)) {
+            record.add(isPlanned ? Kind.PLANNED : Kind.FAILED, null, nowMs);
+        }
+        Kind cause = record.has(Kind.PLANNED) ? Kind.PLANNED : Kind.FAILED;
+        if (record.has(cause) && (isBack || nowMs >= incident.recallUntilMs) && incident.stored.add(cause)) {
             Evidence seen =
                     new Evidence(Evidence.COORDINATOR, host.host(), "last sign", null, nowMs - record.lastSeenMs());
-            String text = "Incident " + incident.id() + ": " + host.host() + record.verb() + ".";
-            changes.add(new IncidentChange(cause, host.host(), null, incident.id(), text, List.of(seen)));
+            String text = "Incident " + incident.id + ": " + host.host() + record.verb() + ".";
+            changes.add(new IncidentChange(cause, host.host(), null, incident.id, text, List.of(seen)));
         }
     }
 
     void emit(Kind kind, HostId host, @Nullable VmId vm, @Nullable Open incident, String text) {
         if (incident != null) {
-            incident.record().add(kind, Objects.toString(vm, null), nowMs);
+            incident.record.add(kind, Objects.toString(vm, null), nowMs);
         }
-        changes.add(new IncidentChange(kind, host, vm, incident == null ? null : incident.id(), text, List.of()));
+        changes.add(new IncidentChange(kind, host, vm, incident == null ? null : incident.id, text, List.of()));
     }
 
     /** Those since the last call, oldest first. */
@@ -176,17 +257,17 @@ final class IncidentTracker {
     @Nullable
     Open of(HostId host, VmId vm) {
         Open incident = open.get(host);
-        return incident != null && incident.vms().contains(vm) ? incident : null;
+        return incident != null && incident.vms.contains(vm) ? incident : null;
     }
 
     Map<HostId, Set<VmId>> vmsByHost() {
-        return open.values().stream().collect(Collectors.toMap(Open::host, Open::vms));
+        return open.values().stream().collect(Collectors.toMap(one -> one.host, one -> one.vms));
     }
 
     /** Newest first. */
     List<Open> all() {
         return open.values().stream()
-                .sorted(Comparator.comparingLong(incident -> -incident.record().lastSeenMs()))
+                .sorted(Comparator.comparingLong(incident -> -incident.record.lastSeenMs()))
                 .toList();
     }
 }

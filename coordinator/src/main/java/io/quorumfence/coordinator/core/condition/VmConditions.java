@@ -68,6 +68,7 @@ final class VmConditions {
     private final Map<VmId, VmOutlook> outlooks = new HashMap<>();
     private final Map<String, List<Alert>> alerts = new HashMap<>();
     private final Map<VmId, HostId> permitted = new HashMap<>();
+    private Set<HostId> failed = Set.of();
 
     VmConditions(
             CellView view,
@@ -124,6 +125,7 @@ final class VmConditions {
 
     /** @param lost the VMs that each failed host had */
     Map<VmId, VmCondition> all(Map<HostId, Set<VmId>> lost) {
+        failed = lost.keySet();
         Map<VmId, Place> places = new HashMap<>();
         List<HostAssessment> silent = new ArrayList<>();
         for (HostAssessment host : view.assessments()) {
@@ -270,9 +272,10 @@ final class VmConditions {
 
     /** No host lists it, and it is not proven to have stopped. */
     private VmCondition unlisted(VmRef vm, HostAssessment host, @Nullable VmOutlook outlook) {
-        if (host.state().hasFailed()) {
+        if (host.state().hasFailed() || (host.state() == HostState.UNREACHABLE && failed.contains(host.host()))) {
             // Another coordinator may find a place on a host that this one does not reach.
-            boolean isBlind = view.assessments().stream().anyMatch(other -> other.state() == HostState.UNREACHABLE);
+            boolean isBlind = view.assessments().stream()
+                    .anyMatch(other -> other.state() == HostState.UNREACHABLE && !failed.contains(other.host()));
             return outlook != null && staysDown(outlook)
                     ? condition(
                             vm, VmState.UNKNOWN, host.host(), null, isBlind ? VmReasons.NONE : reasons.of(vm, outlook))

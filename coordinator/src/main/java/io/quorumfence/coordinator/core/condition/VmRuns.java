@@ -16,11 +16,20 @@ import io.quorumfence.model.recovery.VmOrigin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Follows each VM from one run to the next, and tells the tracker how and why the run ended and the next began. */
 final class VmRuns {
+    /** A disk that fails so soon after a restart has never worked for the guest. */
+    private static final long FIRST_WRITES_NS = TimeUnit.MINUTES.toNanos(2);
+
+    /** A VM that an incident has restarted. */
+    private record Restarted(IncidentTracker.Open incident, long atNs, boolean cannotWrite) {}
+
+    private final Map<VmId, Restarted> restarted = new HashMap<>();
     private final IncidentTracker tracker;
     private final Map<VmId, Run> runs = new HashMap<>();
     private Map<VmId, List<VmFailure>> failures = Map.of();
@@ -66,6 +75,12 @@ final class VmRuns {
                 running(id, run, new HostId(vm.host()), view, catalog);
             }
         });
+        restarted
+                .entrySet()
+                .removeIf(one -> !vms.containsKey(one.getKey())
+                        || (!one.getValue().cannotWrite()
+                                && view.nowNs() - one.getValue().atNs() > FIRST_WRITES_NS));
+        restarted.replaceAll((id, known) -> writes(id, Objects.requireNonNull(vms.get(id)), known));
         // A VM that its owner has stopped is remembered, so that its start on another host is told.
         runs.entrySet()
                 .removeIf(run -> !vms.containsKey(run.getKey())
@@ -73,13 +88,28 @@ final class VmRuns {
                                 || !view.state().lastKnown().containsKey(run.getKey())));
     }
 
+    private Restarted writes(VmId id, VmCondition vm, Restarted known) {
+        boolean cannotWrite = CellConditions.cannotWrite(vm);
+        if (cannotWrite == known.cannotWrite() || (!cannotWrite && vm.state() != VmState.RUNNING)) {
+            return known;
+        }
+        HostId host = new HostId(vm.host());
+        if (cannotWrite) {
+            tracker.emit(
+                    Kind.VM_DOWN, host, id, known.incident(), "It cannot write. " + CellConditions.diskTrouble(vm));
+        } else {
+            tracker.emit(Kind.VM_UP, host, id, known.incident(), "It can write again, on " + host + ".");
+        }
+        return new Restarted(known.incident(), known.atNs(), cannotWrite);
+    }
+
     private void stopped(VmId vm, Run run, boolean hasCrashed) {
         if (run.end.isEmpty()) {
             run.incident = hasCrashed ? null : tracker.of(run.host, vm);
             run.end = run.incident != null
-                    ? "its host" + run.incident.record().verb()
+                    ? "its host" + run.incident.record.verb()
                     : hasCrashed ? "it crashed" : "it ended without a shutdown";
-            tracker.emit(Kind.VM_STOPPED, run.host, vm, run.incident, "It stopped, because " + run.end + ".");
+            tracker.emit(Kind.VM_ENDED, run.host, vm, run.incident, "It stopped, because " + run.end + ".");
         }
     }
 
@@ -107,6 +137,9 @@ final class VmRuns {
         } else if (!run.end.isEmpty()) {
             String text = "It runs again, on " + host + ". It was restarted, because " + run.end + ".";
             tracker.emit(Kind.VM_UP, host, vm, run.incident, text);
+        }
+        if (run.incident != null) {
+            restarted.put(vm, new Restarted(run.incident, view.nowNs(), false));
         }
         Run next = new Run(host);
         next.entry = entry;

@@ -59,6 +59,9 @@ final class AlertDrafts {
             AlertCode.TOO_FEW_COORDINATORS,
             AlertCode.TOO_FEW_HOSTS);
 
+    /** These say that a planned absence has gone wrong, which its own message does not. */
+    private static final Set<AlertCode> OVERDUE = EnumSet.of(AlertCode.HOST_OVERDUE, AlertCode.REBOOT_HALTED);
+
     /** The messages about incidents and VMs say the same. */
     private static final Set<AlertCode> REPEATED = EnumSet.of(
             AlertCode.HOST_SUSPECTED, AlertCode.LEASE_LOST, AlertCode.RECOVERY_BLOCKED, AlertCode.RECOVERY_HELD);
@@ -85,7 +88,9 @@ final class AlertDrafts {
     static List<Draft> of(Moment now) {
         Map<String, List<Alert>> byCode = now.cell().alerts().stream()
                 .filter(alert -> !isAmong(REPEATED, alert.code()))
-                .filter(alert -> isAmong(AT_ONCE, alert.code()) || !now.cell().hasIncident(alert.host()))
+                .filter(alert -> isAmong(AT_ONCE, alert.code())
+                        || isAmong(OVERDUE, alert.code())
+                        || !now.cell().hasIncident(alert.host()))
                 .collect(Collectors.groupingBy(Alert::code, TreeMap::new, Collectors.toList()));
         List<Draft> drafts = new ArrayList<>();
         byCode.forEach((code, alerts) -> drafts.add(raised(code, alerts, now)));

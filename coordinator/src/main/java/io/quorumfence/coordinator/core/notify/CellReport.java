@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.CellAlerts;
 import io.quorumfence.coordinator.core.HostAssessment;
 import io.quorumfence.coordinator.core.condition.CellPicture;
 import io.quorumfence.coordinator.core.status.AgentStatus;
+import io.quorumfence.coordinator.core.status.OwnVms;
 import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.coordinator.view.HostCondition;
 import io.quorumfence.coordinator.view.HostState;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param answering the hosts whose agents have answered lately and know the cell record
  * @param alerts with those that the status shows elsewhere: the hold, and VMs at risk
  * @param shuttingDown the hosts whose last answer announced a shutdown
+ * @param unwritten the VMs that have just started, and have yet to complete a write
  */
 public record CellReport(
         List<Incident> incidents,
@@ -35,7 +38,18 @@ public record CellReport(
         Set<String> answering,
         List<VmCondition> vms,
         List<Alert> alerts,
-        Set<String> shuttingDown) {
+        Set<String> shuttingDown,
+        Set<String> unwritten) {
+    public CellReport(
+            List<Incident> incidents,
+            List<HostCondition> hosts,
+            Set<String> answering,
+            List<VmCondition> vms,
+            List<Alert> alerts,
+            Set<String> shuttingDown) {
+        this(incidents, hosts, answering, vms, alerts, shuttingDown, Set.of());
+    }
+
     public static CellReport of(CellPicture picture) {
         List<Alert> alerts = new ArrayList<>(picture.status().alerts());
         Set<String> answering = new HashSet<>();
@@ -75,7 +89,13 @@ public record CellReport(
                 answering,
                 List.copyOf(picture.vms().values()),
                 alerts,
-                shuttingDown);
+                shuttingDown,
+                picture.view().assessments().stream()
+                        .flatMap(host -> host.own().stream())
+                        .flatMap(status -> status.own().vms().stream())
+                        .filter(OwnVms.OwnVm::awaitsWrite)
+                        .map(vm -> vm.vm().toString())
+                        .collect(Collectors.toSet()));
     }
 
     /** A coordinator that is cut off would otherwise report all other hosts as failed. */

@@ -14,6 +14,7 @@ import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.Severity;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,9 +91,11 @@ final class IncidentDrafts {
         List<VmCondition> vms = VmDrafts.among(ids, now.cell());
         List<VmCondition> down = vms.stream().filter(vm -> !VmDrafts.runs(vm)).toList();
         HostState state = now.cell().state(host);
-        boolean isSettled = !Set.of(HostState.SUSPECTED, HostState.FENCING, HostState.LEASE_LOST)
+        boolean isSettled = !Set.of(HostState.SUSPECTED, HostState.FENCING, HostState.LEASE_LOST, HostState.UNREACHABLE)
                         .contains(state)
-                && down.stream().noneMatch(VmDrafts::isUnderWay);
+                && down.stream().noneMatch(VmDrafts::isUnderWay)
+                // A guest's first write shows whether it can write. Its agent gives an idle one half a minute.
+                && (!down.isEmpty() || Collections.disjoint(ids, now.cell().unwritten()));
 
         long sinceMs = sinceMs(topic, incident, now);
         List<String> lines = new ArrayList<>(List.of(Phrases.joined(

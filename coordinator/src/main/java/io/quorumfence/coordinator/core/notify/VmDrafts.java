@@ -69,6 +69,7 @@ final class VmDrafts {
 
     static boolean runs(VmCondition vm) {
         return !isDown(vm)
+                && !CellConditions.cannotWrite(vm)
                 && Set.of(VmState.RUNNING, VmState.MIGRATING, VmState.PAUSED).contains(vm.state());
     }
 
@@ -123,10 +124,14 @@ final class VmDrafts {
     static List<String> reasons(List<VmCondition> vms) {
         Map<List<String>, List<String>> names = new LinkedHashMap<>();
         for (VmCondition vm : vms) {
-            String step = vm.nextStep().isEmpty() ? "Run qf status." : vm.nextStep();
+            boolean cannotWrite = CellConditions.cannotWrite(vm);
+            String step = cannotWrite || vm.nextStep().isEmpty() ? "Run qf status." : vm.nextStep();
             String waits =
                     vm.state() == VmState.WAITING ? "The restart waits for fencing." : "The restart has not finished.";
-            names.computeIfAbsent(List.of(vm.reason().isEmpty() ? waits : vm.reason(), step), key -> new ArrayList<>())
+            String reason = cannotWrite
+                    ? "It runs on " + vm.host() + ", but cannot write. " + CellConditions.diskTrouble(vm)
+                    : vm.reason();
+            names.computeIfAbsent(List.of(reason.isEmpty() ? waits : reason, step), key -> new ArrayList<>())
                     .add(vm.name());
         }
         return Draft.some(names.entrySet().stream()

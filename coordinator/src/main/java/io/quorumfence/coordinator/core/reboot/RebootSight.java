@@ -21,14 +21,17 @@ import java.util.stream.Stream;
 public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.CellRecovery recovery) {
 
     /**
-     * These make a reboot no more dangerous, follow from the drain, or are left to {@link StorageWait}. Every other code
-     * halts, also an unknown one.
+     * These make a reboot no more dangerous, follow from the drain, or are left to {@link StorageWait}. Every other
+     * code halts, also an unknown one.
      */
     private static final List<AlertCode> HARMLESS = List.of(
             AlertCode.ALERT_UNDELIVERED,
             AlertCode.CERTIFICATE,
+            AlertCode.DRAIN_OVERDUE,
             AlertCode.GUEST_AGENT_MISSING,
             AlertCode.HOST_NEARLY_FULL,
+            AlertCode.HOST_OVERDUE,
+            AlertCode.REBOOT_HALTED,
             AlertCode.JOURNAL_TORN,
             AlertCode.RECEIVER_FAILING,
             AlertCode.RECORD_NEARLY_FULL,

@@ -29,8 +29,13 @@ public record OwnVms(
      * One VM of the list.
      *
      * @param declared the class that its definition asks for, empty when it asks for none
+     * @param awaitsWrite it has just started, and has yet to complete a write
      */
-    public record OwnVm(VmId vm, String name, long pid, String state, String declared) {
+    public record OwnVm(VmId vm, String name, long pid, String state, String declared, boolean awaitsWrite) {
+        public OwnVm(VmId vm, String name, long pid, String state, String declared) {
+            this(vm, name, pid, state, declared, false);
+        }
+
         public OwnVm(VmId vm, String name, long pid, String state) {
             this(vm, name, pid, state, "");
         }

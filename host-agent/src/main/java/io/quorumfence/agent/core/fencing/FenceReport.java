@@ -13,6 +13,10 @@ import java.util.Optional;
 
 /** Status and alerts of fencing. It changes nothing. */
 final class FenceReport {
+    /** The device is asked without storage, so its answer can be shown long before a claim is possible. */
+    private static final StatusMessage.Work REPORTED_OFF =
+            new StatusMessage.Work("idle", null, null, List.of(), null, "off", "its fence device reports it off");
+
     private final FencingContext s;
     private final FencingState known;
     private final Declarations declarations;
@@ -30,6 +34,8 @@ final class FenceReport {
                 declarations
                         .on(host)
                         .map(declaration -> work(declaration, nowNs))
+                        .or(() -> life.filter(joined -> known.devices.reportsOff(host, joined))
+                                .map(off -> REPORTED_OFF))
                         .orElse(null),
                 known.attempts.refusals().get(host));
     }
