@@ -32,7 +32,10 @@ await inBrowser(async ({ page, panel, open, headline, step, screenshot }) => {
     .first()
     .waitFor();
   await screenshot("incident");
-  assert.match((await page.locator(".timeline .badge").allInnerTexts()).join(), /^incident.*fenced.*permit.*moved/);
+  assert.match(
+    (await page.locator(".timeline .badge").allInnerTexts()).join(),
+    /^incident.*failed.*fenced.*permit.*new host/,
+  );
   await page.locator(".timeline a").first().click();
   await panel("What happened").getByText("was refused").waitFor();
   await page.getByText("All events, with their evidence").click();

@@ -24,6 +24,7 @@ class NotificationsTest {
             As of TIME, id cell1.host-failed.kvm1-N.2
             [cell1] RESOLVED: kvm1 is back
             kvm1 is back. It had been away since TIME.
+            Next step: Run qf host return kvm1 to bring back 1 VM that left it.
             As of TIME, id cell1.host-failed.kvm1-N.3
             """;
 

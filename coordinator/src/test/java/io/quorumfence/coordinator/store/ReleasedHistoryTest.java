@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.coordinator.core.Verdict;
 import io.quorumfence.coordinator.fake.Waits;
+import io.quorumfence.coordinator.live.IncidentSummaries;
+import io.quorumfence.coordinator.render.ApiReader;
+import io.quorumfence.coordinator.view.Event;
 import io.quorumfence.testkit.Released;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +28,17 @@ class ReleasedHistoryTest {
                     .extracting(row -> row.getString("kind"))
                     .contains("host-down", "suspected", "fenced", "allow", "vm-moved");
             assertThat(history.sticky()).hasSize(1);
+            List<Event> events =
+                    Waits.on(history.events(new EventLog.Filter(null, null, null, null, 0, Long.MAX_VALUE), 100))
+                            .stream()
+                            .map(row -> ApiReader.read(row, Event.class))
+                            .toList();
+            assertThat(IncidentSummaries.of(events)).singleElement().satisfies(incident -> {
+                assertThat(events)
+                        .anyMatch(event ->
+                                event.kind().equals("host-down") && event.id().equals(incident.id()));
+                assertThat(incident.outcome()).startsWith("1 VM was running again after");
+            });
         } finally {
             history.close();
         }

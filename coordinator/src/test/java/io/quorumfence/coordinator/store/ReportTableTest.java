@@ -140,4 +140,35 @@ class ReportTableTest {
                     .containsExactly("qf-recovery:storm-guard", "cloud:permit-exists");
         }
     }
+
+    @Test
+    void anIncidentKeepsItsIdWhenACoordinatorOfAnEarlierReleaseReportsFirst() throws SQLException {
+        List<Report> reports = reports("0 old host-down, 9 old fenced h2, 31 old vm-moved v1");
+        reports("1 new host-down, 2 new failed, 10 new fenced h2, 11 new vm-ended v1, 32 new vm-moved v1")
+                .forEach(one -> reports.add(new Report(
+                        one.atMs(),
+                        "new",
+                        "e",
+                        1,
+                        "lab1",
+                        one.kind(),
+                        "h1",
+                        one.vm(),
+                        one.text(),
+                        one.evidence(),
+                        "h1-7",
+                        null)));
+
+        try (Connection db = holding(reports)) {
+            List<Event> shown = ShownEvents.milestones(db, "lab1", 50).stream()
+                    .map(row -> ApiReader.read(row, Event.class))
+                    .toList();
+            assertThat(shown)
+                    .extracting(Event::kind)
+                    .containsExactly("vm-moved", "vm-ended", "fenced", "failed", "host-down");
+            assertThat(IncidentSummaries.of(shown))
+                    .extracting(one -> one.id() + ": " + one.outcome())
+                    .containsExactly("h1-7: 1 VM was running again after 31 s.");
+        }
+    }
 }
