@@ -10,7 +10,12 @@ steps:
   - hang: {host: h2, storage: vm, what: writes}
   - power-off: h1
   - await-recovery: {vm: v1, is: running, on: h2}
-  - qf: {say: status, ends: 1, within: 60s, mentions: [1 VM moved. 1 VM cannot write.]}
+  - qf:
+      say: status
+      ends: 1
+      within: 60s
+      mentions: [1 VM moved. 1 VM cannot write., has had writes pending]
+      lacks: [Storage has stalled]
   - release: {host: h2, storage: vm}
   - await: {writing: {vm: v1, on: h2}}
   - qf:

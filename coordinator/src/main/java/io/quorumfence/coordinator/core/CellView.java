@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class CellView {
     private static final long NS_PER_MS = 1_000_000;
 
+    /** How many rounds of a slow storage can lie between two renewals. */
+    private static final int SLOW_ROUNDS = 6;
+
     private final CellState state;
     private final long nowNs;
     private final Map<HostId, Answered> recent = new LinkedHashMap<>();
@@ -129,6 +132,10 @@ public final class CellView {
 
     /** Whether the agent's heartbeats currently reach a storage majority, where it also reads every other host's. */
     boolean readsStorage(AgentStatus status) {
+        return readsStorage(status, SLOW_ROUNDS);
+    }
+
+    private boolean readsStorage(AgentStatus status, int rounds) {
         Long ageMs = status.lease().storageRenewalAgeMs();
         HostTerms terms = status.terms();
         return StorageRound.majorityMs(status).isPresent()
@@ -136,12 +143,15 @@ public final class CellView {
                 && terms != null
                 && ageMs
                         <= terms.suspectMs()
-                                + 6 * track(status.host()).storage().ms();
+                                + rounds * track(status.host()).storage().ms();
     }
 
     /** Whether agents answer, and none of them reaches a storage majority. */
     public boolean isStorageStalled() {
-        return hasAgents() && recent.values().stream().map(Answered::status).noneMatch(this::readsStorage);
+        List<AgentStatus> all = recent.values().stream().map(Answered::status).toList();
+        // A slow storage is given longer than it takes the first agent to raise its alert.
+        boolean isLost = all.stream().anyMatch(status -> !status.hasStorageMajority());
+        return hasAgents() && all.stream().noneMatch(status -> readsStorage(status, isLost ? 0 : SLOW_ROUNDS));
     }
 
     /** How far the present storage latency extends the deadline of a pending request. */

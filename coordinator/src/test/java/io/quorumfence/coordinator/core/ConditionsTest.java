@@ -249,4 +249,33 @@ class ConditionsTest {
 
         assertThat(picture().status().summary().get(0)).endsWith("is fenced. 1 VM moved.");
     }
+
+    @Test
+    void aDeathOnSlowStorageIsReportedNoLaterThanTheFirstAlertOfItsStall() {
+        List.of(bench.h2, bench.h3)
+                .forEach(host -> host.storages = List.of(new AgentStatus.StorageLane("s1", "busy", 100L, 900L, "")));
+        picture();
+        bench.powerLost(6_000);
+        bench.h2.storageRenewalAgeMs = 6_000;
+        bench.h3.storageRenewalAgeMs = 6_000;
+        assertThat(picture().status().incidents())
+                .as("its heartbeat may be on its way")
+                .isEmpty();
+
+        raise(bench.h2, "storage-majority-lost", "h2 gets no answer", bench.h2);
+        CellPicture picture = picture();
+        assertThat(picture.status().incidents()).extracting(Incident::id).containsExactly("h1-1");
+        assertThat(picture.status().alerts()).isEmpty();
+    }
+
+    @Test
+    void aDeathExplainsTheHangOfASurvivorsVmButNotThatOfARestartedOne() {
+        VmId other = VmId.of("22222222-2222-3333-4444-555555555555");
+        picture();
+        bench.suspectedByAll(1_000);
+        raise(bench.h2, "vm-disk-hangs", "restarted", bench.h2, GateBench.VM);
+        raise(bench.h3, "vm-disk-hangs", "survivor", bench.h3, other);
+
+        assertThat(picture().status().alerts()).extracting(Alert::text).containsExactly("restarted.");
+    }
 }

@@ -31,6 +31,7 @@ final class HostDouble {
     AgentPhase phase = AgentPhase.JOINED;
     boolean shuttingDown;
     boolean awaitsWrite;
+    long storageRenewalAgeMs = 100;
     boolean leaseLive = true;
     long leaseLeftMs = 5_000;
     boolean latched;
@@ -65,7 +66,7 @@ final class HostDouble {
                 counter,
                 bootId,
                 phase,
-                new AgentStatus.Lease(leaseLive, leaseLeftMs, 100L, 100L, hold),
+                new AgentStatus.Lease(leaseLive, leaseLeftMs, storageRenewalAgeMs, 100L, hold),
                 ownTerms,
                 new AgentStatus.Keeper(true, true, 5_000L, latched),
                 storages,

@@ -183,7 +183,7 @@ public final class CellConditions {
         Map<HostId, HostCondition> hosts = hosts(view, recovery, vms.values(), alerts);
         boolean restarts = recovery.filter(VmConditions::restarts).isPresent();
         List<Incident> incidents = tracker.all().stream()
-                .map(one -> Headlines.incident(one, view, vms, restarts, stall.sentence(one.host), nowMs))
+                .map(one -> Headlines.incident(one, view, vms, restarts, nowMs))
                 .toList();
         List<VmCondition> all = List.copyOf(vms.values());
         CellHealth health = CellHealth.of(view, stall.without(raised), needingOperator(all));

@@ -32,12 +32,7 @@ final class Headlines {
 
     /** @param restarts whether the coordinator restarts VMs itself */
     static Incident incident(
-            IncidentTracker.Open failure,
-            CellView view,
-            Map<VmId, VmCondition> all,
-            boolean restarts,
-            String stall,
-            long wallMs) {
+            IncidentTracker.Open failure, CellView view, Map<VmId, VmCondition> all, boolean restarts, long wallMs) {
         HostAssessment host = view.assessment(failure.host);
         List<VmCondition> vms =
                 failure.vms.stream().map(all::get).filter(Objects::nonNull).toList();
@@ -58,7 +53,7 @@ final class Headlines {
         String headline = isHeld(host, view)
                 ? host.host() + " fell silent" + ago + " and may still be running. "
                         + (counts.total() == 0 ? "" : "If it stays silent, ") + ofVms
-                : Phrases.joined(ofHost(host, record, ago), ofVms, stall);
+                : Phrases.joined(ofHost(host, record, ago), ofVms);
         return new Incident(
                 failure.host.value(),
                 agoMs,

@@ -4,6 +4,7 @@ import io.quorumfence.coordinator.core.CellView;
 import io.quorumfence.coordinator.core.condition.IncidentChange.Kind;
 import io.quorumfence.coordinator.view.Alert;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.message.AlertCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,16 +53,20 @@ final class StorageStall {
             List<Object> key = List.of(alert.code(), String.valueOf(alert.host()), alert.vms());
             long firstMs = sinceMs.getOrDefault(key, nowMs);
             next.put(key, firstMs);
-            // The VMs' disks can stall while the quorum storages, which lie elsewhere, work.
-            if (death != null
-                    && firstMs > death.record.lastSeenMs()
-                    && (hasStalled || AlertCode.VM_DISK_HANGS.is(alert.code()))) {
+            // The survivors' disks can stall while the quorum storages, which lie elsewhere, work.
+            if (death != null && firstMs > death.record.lastSeenMs() && (hasStalled || hangsOnlyBeside(death, alert))) {
                 effects.add(alert);
             }
         }
         sinceMs = next;
         folded = effects;
         stalls = view.isStorageStalled() || !effects.isEmpty();
+    }
+
+    /** A restarted VM that hangs by itself shows no stall, and its alert tells why it is not recovered. */
+    private static boolean hangsOnlyBeside(IncidentTracker.Open death, Alert alert) {
+        return AlertCode.VM_DISK_HANGS.is(alert.code())
+                && alert.vms().stream().noneMatch(vm -> death.vms.contains(VmId.of(vm.vm())));
     }
 
     List<Alert> without(List<Alert> alerts) {

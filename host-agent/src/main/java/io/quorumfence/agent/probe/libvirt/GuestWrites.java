@@ -52,7 +52,10 @@ public final class GuestWrites implements AutoCloseable {
         JsonObject device = JsonObject.of("path", "/machine/peripheral/" + disk.virtio() + "/virtio-backend");
         Optional<JsonObject> status =
                 disk.virtio().isEmpty() ? Optional.empty() : ask(disk, "x-query-virtio-status", device);
-        if (status.isEmpty()) {
+        // To report a queue of a vhost device, qemu stops it.
+        if (status.isEmpty()
+                || status.get().containsKey("vhost-dev")
+                || status.get().getBoolean("vhost-started", false)) {
             return Optional.empty();
         }
         Set<String> busy = new HashSet<>();
