@@ -18,7 +18,7 @@ endif
 BUILD = $(CC) $(CPPFLAGS) -std=c11 -D_GNU_SOURCE $(CFLAGS) $(WARNINGS) $(HARDENING)
 
 LANE = lane.c lane_file.c lane_frames.c lane_target.c lane_steps.c lane_lock.c lane_probe.c lane_look.c \
-	lane_mount.c lane_names.c lane_rbd.c lane_rados.c lane_librados.c descriptors.c words.c
+	lane_mount.c lane_names.c lane_rbd.c lane_librbd.c lane_rados.c lane_librados.c descriptors.c words.c
 KEEPER = keeper.c keeper_handover.c keeper_shm.c keeper_watchdog.c keeper_holder.c keeper_loop.c keeper_realtime.c \
 	descriptors.c words.c
 HELPER = helper.c helper_line.c helper_incarnation.c helper_run.c helper_list.c helper_identity.c helper_proc.c \

@@ -28,7 +28,8 @@
 static const char usage[] =
     "usage: qf-lane --storage ID --path FILE_OR_DEVICE [--mount DIR] [--keep-open MS] --lock FILE | --probe | --look"
     "; for Ceph, instead of --path: --ceph-conf FILE --user NAME [--keyring FILE] --pool NAME --object NAME"
-    " --timeout SECONDS [--writer NAME]...; or only --look-all or --look-rbd";
+    " --timeout SECONDS [--writer NAME]...; or only --look-all, --look-rbd, --rbd-address, --rbd-right, --rbd-evict"
+    " or --ceph-command";
 
 struct lane_options {
     const char *storage;
@@ -163,6 +164,14 @@ int main(int argc, char **argv) {
         return lane_look_all();
     if (argc == 2 && strcmp(argv[1], "--look-rbd") == 0)
         return lane_rbd_look();
+    if (argc == 2 && strcmp(argv[1], "--rbd-address") == 0)
+        return lane_rbd_address();
+    if (argc == 2 && strcmp(argv[1], "--ceph-command") == 0)
+        return lane_rbd_command();
+    if (argc == 2 && strcmp(argv[1], "--rbd-right") == 0)
+        return lane_rbd_right();
+    if (argc == 2 && strcmp(argv[1], "--rbd-evict") == 0)
+        return lane_rbd_evict();
     if (!parse(argc, argv, &options)) {
         say("qf-lane", "%s", usage);
         return EXIT_BAD_INPUT;

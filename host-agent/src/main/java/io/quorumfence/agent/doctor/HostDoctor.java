@@ -105,6 +105,7 @@ public final class HostDoctor {
                     KillTimeCheck.CHECK, "not checked: libvirt does not list its VMs: " + why, "try virsh list"));
         }
         findings.addAll(GuestShutdownCheck.ofHost(running.size()));
+        findings.addAll(CephUserCheck.ofHost(config.vms().uri(), running));
         return findings;
     }
 

@@ -3,6 +3,7 @@ package io.quorumfence.agent.vmdisk;
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
 import io.quorumfence.agent.host.LibvirtXml;
+import io.quorumfence.agent.host.disk.LibRbd;
 import io.quorumfence.agent.probe.libvirt.GuestWrites;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
 import io.quorumfence.agent.vmdisk.core.DiskSource.Kind;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.w3c.dom.Element;
 
 /**
  * The disks in a VM's live definition.
@@ -91,19 +91,6 @@ record DomainDisks(RunningVm vm, Map<String, String> targets, Map<String, GuestW
 
     /** The definition travels with the VM, so the same words name the same image on every host. */
     private static DiskSource rbd(DomainDisk.Image image, boolean isWritten) {
-        Element source = image.xml();
-        Optional<Element> auth =
-                LibvirtXml.first(source, "auth").or(() -> LibvirtXml.first((Element) source.getParentNode(), "auth"));
-        DiskSource.Ceph ceph = new DiskSource.Ceph(
-                LibvirtXml.all(source, "host")
-                        .map(host -> new DiskSource.Monitor(host.getAttribute("name"), host.getAttribute("port")))
-                        .toList(),
-                LibvirtXml.attribute(source, "config", "file"),
-                auth.map(known -> known.getAttribute("username")).orElse(""),
-                auth.flatMap(known -> LibvirtXml.first(known, "secret"))
-                        .map(secret -> secret.getAttribute(secret.hasAttribute("uuid") ? "uuid" : "usage"))
-                        .orElse(""),
-                image.snapshot());
-        return new DiskSource(Kind.RBD, image.name(), List.of("rbd " + image.name()), isWritten, ceph);
+        return new DiskSource(Kind.RBD, image.name(), List.of("rbd " + image.name()), isWritten, LibRbd.login(image));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.vmdisk;
 
 import io.quorumfence.agent.host.disk.Identities;
+import io.quorumfence.agent.host.disk.LibRbd;
 import io.quorumfence.agent.probe.libvirt.DiskConnection;
 import io.quorumfence.agent.probe.libvirt.GuestWrites;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
@@ -9,10 +10,7 @@ import io.quorumfence.agent.vmdisk.core.RunningVm;
 import io.quorumfence.cause.Causes;
 import io.quorumfence.model.VmId;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -217,21 +215,6 @@ final class LibvirtGuests implements Runnable, DiskConnection.Events {
 
     /** The Ceph key in a secret; the empty text if there is none. Blocks. Any thread. */
     String cephKey(String secret) {
-        return connection
-                .secret(secret)
-                .map(Base64.getEncoder()::encodeToString)
-                .orElseGet(() -> privateKey(secret));
-    }
-
-    /** libvirt does not hand out a private secret, but keeps it in a file for root. */
-    private static String privateKey(String uuid) {
-        try {
-            return uuid.matches("[-\\p{XDigit}]{36}")
-                    ? Files.readString(Path.of("/etc/libvirt/secrets", uuid + ".base64"))
-                            .strip()
-                    : "";
-        } catch (IOException e) {
-            return "";
-        }
+        return LibRbd.key(secret, connection.secret(secret));
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the planner knows of a VM's definition. It holds no secret.
@@ -44,6 +45,13 @@ public record VmProfile(
 
     public VmProfile startingAtBoot() {
         return new VmProfile(name, memoryMiB, needs, policy, bestEffort, pinned, true, warnings);
+    }
+
+    public VmProfile warnedOf(List<String> more) {
+        List<String> all = Stream.concat(warnings.stream(), more.stream()).toList();
+        return more.isEmpty()
+                ? this
+                : new VmProfile(name, memoryMiB, needs, policy, bestEffort, pinned, startsAtBoot, all);
     }
 
     /** Saved while its host shut down. Every release leaves a VM that starts at boot on its own host. */

@@ -1,22 +1,65 @@
 package io.quorumfence.agent.host.disk;
 
+import io.quorumfence.agent.host.DomainDisk;
+import io.quorumfence.agent.host.LibvirtXml;
 import io.quorumfence.agent.vmdisk.core.DiskSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.w3c.dom.Element;
 
 /** A Ceph image that qemu reaches through librbd. It has no path, and each read costs a new client. */
-final class LibRbd {
+public final class LibRbd {
     private static final String SECONDS = "20";
 
     private LibRbd() {}
 
-    static DiskAnswer check(String image, DiskSource.Ceph ceph, String key, DiskPrograms programs) {
+    /** How qemu connects to an image. */
+    public static DiskSource.Ceph login(DomainDisk.Image image) {
+        Element source = image.xml();
+        Optional<Element> auth =
+                LibvirtXml.first(source, "auth").or(() -> LibvirtXml.first((Element) source.getParentNode(), "auth"));
+        return new DiskSource.Ceph(
+                LibvirtXml.all(source, "host")
+                        .map(host -> new DiskSource.Monitor(host.getAttribute("name"), host.getAttribute("port")))
+                        .toList(),
+                LibvirtXml.attribute(source, "config", "file"),
+                auth.map(known -> known.getAttribute("username")).orElse(""),
+                auth.flatMap(known -> LibvirtXml.first(known, "secret"))
+                        .map(secret -> secret.getAttribute(secret.hasAttribute("uuid") ? "uuid" : "usage"))
+                        .orElse(""),
+                image.snapshot());
+    }
+
+    /**
+     * The key in one of libvirt's secrets; the empty text if there is none.
+     *
+     * @param value what libvirt hands out. It keeps a private secret only in a file for root
+     */
+    public static String key(String secret, Optional<byte[]> value) {
+        try {
+            return value.isPresent() || !secret.matches("[-\\p{XDigit}]{36}")
+                    ? value.map(Base64.getEncoder()::encodeToString).orElse("")
+                    : Files.readString(Path.of("/etc/libvirt/secrets", secret + ".base64"))
+                            .strip();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** What {@code qf-lane} reads on standard input, where no other process sees the key. */
+    static Stream<String> input(String image, DiskSource.Ceph ceph, String key) {
         String monitors = ceph.monitors().stream().map(LibRbd::address).collect(Collectors.joining(","));
+        return Stream.of(image, ceph.snapshot(), ceph.config(), ceph.user(), monitors, key, SECONDS);
+    }
+
+    static DiskAnswer check(String image, DiskSource.Ceph ceph, String key, DiskPrograms programs) {
         StringBuilder line = new StringBuilder();
-        programs.lane(
-                "--look-rbd",
-                Stream.of(image, ceph.snapshot(), ceph.config(), ceph.user(), monitors, key, SECONDS),
-                line::append);
+        programs.lane("--look-rbd", input(image, ceph, key), line::append);
         DiskAnswer state = DiskAnswer.parse(line.toString());
         if (state.equals(DiskAnswer.UNKNOWN) && !line.isEmpty()) {
             programs.complain("librbd: " + line);

@@ -3,6 +3,7 @@ package io.quorumfence.agent.recovery.host;
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.Mounts;
 import io.quorumfence.agent.host.disk.Identities;
+import io.quorumfence.agent.host.disk.RbdLock;
 import io.quorumfence.agent.recovery.host.Hypervisor.Description;
 import io.quorumfence.agent.recovery.host.Hypervisor.Stored;
 import io.quorumfence.model.recovery.Part;
@@ -36,7 +37,8 @@ final class DomainReader {
             List<Part> parts,
             List<Part> firmware,
             VmProfile profile,
-            String job) {}
+            String job,
+            List<RbdLock> locks) {}
 
     private final FirmwareState firmware;
     private @Nullable Parsed parsed;
@@ -125,7 +127,12 @@ final class DomainReader {
                 parts,
                 FirmwareState.places(running),
                 DomainXml.profile(started, persistent, parts, mounts),
-                DiskXml.blockJob(running));
+                DiskXml.blockJob(running),
+                RbdLock.of(running));
+    }
+
+    List<RbdLock> locks() {
+        return parsed == null ? List.of() : parsed.locks;
     }
 
     /** The latest description, with the firmware state as it is now. */

@@ -45,6 +45,7 @@ record DomainStart(LibvirtClient connection, Backups backups, FirmwareHome firmw
                 connection.domainDefineXML(definition.persistent()).free();
             }
             firmware.put(installed, launch.vm(), definition.extrasOrNone().firmware(), launch.keepsFirmware());
+            DeadLockHolders.evict(connection, definition.live(), launch.keepsFirmware());
             return create(DomainXml.without(definition.live(), launch.ejected()), definition.paused());
         } catch (LibvirtException | IOException e) {
             undo(launch.vm(), installed, defines, replaced);

@@ -53,6 +53,7 @@ public final class LibvirtHypervisor implements Hypervisor {
             new LibvirtFiles(name -> Optional.ofNullable(vmOfName.get(name)).ifPresent(this::invalidate));
     private final Runnable changed;
     private final Libvirt libvirt;
+    private final LockRights lockRights;
     private final List<DriverListing> drivers;
     private final Map<VmId, End> ends = new ConcurrentHashMap<>();
     private Map<VmId, DomainStatus> states = Map.of();
@@ -87,6 +88,7 @@ public final class LibvirtHypervisor implements Hypervisor {
     public LibvirtHypervisor(
             String uri, BooleanSupplier hookEnforces, Runnable changed, Path backups, List<byte[]> keys) {
         this.uri = uri;
+        lockRights = LockRights.through(uri);
         this.backups = new Backups(backups);
         seal = new FileSeal(keys);
         firmware = new FirmwareHome(seal, new ConcurrentHashMap<>());
@@ -156,15 +158,14 @@ public final class LibvirtHypervisor implements Hypervisor {
         return domain.reader
                 .describe(isActive, state.isPaused(DomainStatus.BY_USER), identities)
                 .filter(found -> domain.isDescribed)
-                .map(found -> !startsAtBoot
-                        ? found
-                        : new Description(
-                                found.definition(),
-                                found.profile().startingAtBoot(),
-                                found.parts(),
-                                found.stored(),
-                                found.blockJob(),
-                                found.backupFiles()));
+                .map(found -> new Description(
+                        found.definition(),
+                        (startsAtBoot ? found.profile().startingAtBoot() : found.profile())
+                                .warnedOf(lockRights.warnings(domain.reader.locks())),
+                        found.parts(),
+                        found.stored(),
+                        found.blockJob(),
+                        found.backupFiles()));
     }
 
     @Override

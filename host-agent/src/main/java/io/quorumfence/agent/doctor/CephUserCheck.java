@@ -1,0 +1,47 @@
+package io.quorumfence.agent.doctor;
+
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.disk.RbdLock;
+import io.quorumfence.agent.vmdisk.core.DiskSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Tests whether the Ceph user of each running VM's disk may break a dead client's lock. Blocks. */
+final class CephUserCheck {
+    private static final String CHECK = "ceph-user";
+
+    private CephUserCheck() {}
+
+    static List<Finding> ofHost(String uri, List<DomainDefinition> running) {
+        return of(
+                running.stream().flatMap(domain -> RbdLock.of(domain).stream()).toList(), lock -> lock.test(uri));
+    }
+
+    /** One answer serves all images with the same login, unless it was about an image that has no lock. */
+    static List<Finding> of(List<RbdLock> locks, Function<RbdLock, RbdLock.Right> test) {
+        Set<DiskSource.Ceph> judged = new HashSet<>();
+        List<Finding> findings = new ArrayList<>();
+        for (RbdLock lock : locks) {
+            RbdLock.Right right = judged.contains(lock.login()) ? RbdLock.Right.NOT_NEEDED : test.apply(lock);
+            if (right != RbdLock.Right.NOT_NEEDED) {
+                judged.add(lock.login());
+            }
+            if (right == RbdLock.Right.DENIED) {
+                findings.add(Finding.warn(
+                        CHECK, lock.denial() + ", so its VMs may be unable to write after a failover", lock.remedy()));
+            } else if (right == RbdLock.Right.UNKNOWN) {
+                findings.add(Finding.note(
+                        CHECK,
+                        "not checked: Ceph does not say whether " + lock.user() + " may break a lock on "
+                                + lock.image(),
+                        "check that its capabilities include mon 'profile rbd'"));
+            }
+        }
+        return locks.isEmpty()
+                ? List.of()
+                : Finding.orOk(findings, CHECK, "the running VMs can take their Ceph images over from a dead host");
+    }
+}

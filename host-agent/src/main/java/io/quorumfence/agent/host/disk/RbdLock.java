@@ -1,0 +1,108 @@
+package io.quorumfence.agent.host.disk;
+
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.Libvirt;
+import io.quorumfence.agent.host.LibvirtClient;
+import io.quorumfence.agent.vmdisk.core.DiskSource;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The exclusive lock of an image that a VM writes through librbd. A new qemu writes only once it has taken the lock
+ * from the old one, for which its Ceph user must be allowed to blocklist that client. Any thread.
+ *
+ * @param image {@code POOL/IMAGE}, perhaps with a namespace between them
+ */
+public record RbdLock(String image, DiskSource.Ceph login) {
+    private static final Logger LOG = LoggerFactory.getLogger(RbdLock.class);
+    private static final DiskPrograms PROGRAMS = new DiskPrograms(Map.of());
+
+    /** Whether the user may break a dead client's lock. */
+    public enum Right {
+        ALLOWED,
+        DENIED,
+        /** It may not, but this image has no such lock. */
+        NOT_NEEDED,
+        UNKNOWN
+    }
+
+    /** Without shareable disks, whose locks other VMs may hold. */
+    public static List<RbdLock> of(DomainDefinition domain) {
+        return domain.disks().stream()
+                .filter(disk -> !disk.isShareable())
+                .flatMap(disk -> disk.chain().stream().filter(disk::writes))
+                .filter(image -> image.protocol().equals("rbd"))
+                .map(image -> new RbdLock(image.name(), LibRbd.login(image)))
+                .toList();
+    }
+
+    /** Asks libvirt, and blocks. */
+    public String key(LibvirtClient client) {
+        return login.secret().isEmpty() ? "" : LibRbd.key(login.secret(), client.cephSecret(login.secret()));
+    }
+
+    /** Takes the key from the libvirt at this URI, and changes nothing in Ceph. Blocks. */
+    public Right test(String libvirtUri) {
+        try {
+            return testWith(Libvirt.once(libvirtUri, this::key));
+        } catch (IOException e) {
+            return Right.UNKNOWN;
+        }
+    }
+
+    Right testWith(String key) {
+        StringBuilder line = new StringBuilder();
+        PROGRAMS.lane("--rbd-right", LibRbd.input(image, login, key), line::append);
+        return switch (line.toString()) {
+            case "allowed" -> Right.ALLOWED;
+            case "denied" -> Right.DENIED;
+            case "unlocked" -> Right.NOT_NEEDED;
+            default -> Right.UNKNOWN;
+        };
+    }
+
+    /**
+     * Takes the lock from a holder that does not answer. Call it only under the right to start the VM, and before its
+     * qemu begins. Blocks for 20 s at most.
+     *
+     * @param qemuNs by {@link System#nanoTime}: no qemu begins here before this time, unless {@code looked} has run
+     */
+    public void evictDeadHolder(String key, long qemuNs, Runnable looked) {
+        PROGRAMS.lane("--rbd-evict", Stream.concat(LibRbd.input(image, login, key), Stream.of("" + qemuNs)), line -> {
+            looked.run();
+            String[] words = line.split(" ", 2);
+            switch (words[0]) {
+                case "looked", "free" -> {}
+                case "evicted" ->
+                    LOG.info("The agent took the lock of image {} from the dead client {}.", image, words[1]);
+                case "alive" ->
+                    LOG.warn("The client {} holds the lock of image {}, and still answers.", words[1], image);
+                case "denied" -> LOG.warn("The VM cannot write: {}. To repair it, {}.", denial(), remedy());
+                default -> LOG.warn("The agent cannot look at the lock of image {}: {}", image, line);
+            }
+        });
+    }
+
+    public String user() {
+        return "client." + (login.user().isEmpty() ? "admin" : login.user());
+    }
+
+    public String denial() {
+        return "the Ceph user " + user() + " may not break a dead client's lock on " + image;
+    }
+
+    public String remedy() {
+        return "run ceph auth caps " + plain(user(), "USER") + " mon 'profile rbd' osd 'profile rbd pool="
+                + plain(image.split("/", 2)[0], "POOL")
+                + "', adding every other pool and capability that the user needs";
+    }
+
+    /** An operator pastes the command into a shell. */
+    private static String plain(String name, String otherwise) {
+        return name.matches("[\\w.-]+") ? name : otherwise;
+    }
+}
