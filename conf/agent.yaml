@@ -343,7 +343,7 @@ power:
               # The parameter that takes the password. Default: password.
               passwordName: password
 
-# Puts a fenced host on Ceph's blocklist before its VMs start elsewhere (docs/ceph.md). Needs the command `ceph`. Use the
+# Puts a fenced host on Ceph's blocklist before its VMs start elsewhere (docs/ceph.md). Needs librbd. Use the
 # same section on every host. Default: off.
 # cephBlocklist: # on if this section is present
 #   # Every member, with every address from which it reaches Ceph.
@@ -356,6 +356,13 @@ power:
 #   # For one read of the cell record and one Ceph command together, 2s to 2m. Too low: slow monitors or storages block
 #   # failovers. Too high: a fenced host that has rejoined waits that long before it starts VMs. Default: 10s.
 #   timeout: 10s
+#   # Where a host's VMs write only through librbd, its entry proves them gone as soon as its lease has ended. The old
+#   # guests may keep their network until the watchdog deadline, so turn it off if guests mount shared storage
+#   # themselves. Default: true.
+#   earlyProof: true
+#   # Marks a host's OSDs down once its fence device reports off, which shortens the stall of all guests. The Ceph user
+#   # needs `allow command "osd down"`. Default: false.
+#   markOsdsDown: false
 
 # When SSH fencing and power fencing begin, counted from the moment at which the fence claim blocks the suspect's lease
 # renewals. They run in parallel. The other methods (host-says, reborn, poison-pill, time) only wait, and have no settings.

@@ -10,9 +10,11 @@ vms: [{name: v1, on: h1}, {name: v2, on: h2}]
 steps:
   - wait: 3s
   - power-off: h1
-  - await: {claim: {suspect: h1, stage: PROVEN}, within: 70s}
-  - await-recovery: {vm: v1, is: running, on: [h2, h3]}
-  - await: {event: h3 started writing v1, within: 60s}
+  - await: {not-writing: {vm: v2, on: h2}}
+  - await: {suspects: {host: h2, of: h1}, within: 70s}
+  - await: {process: {vm: v1, on: h3}, within: 4s}
+  - await: {writing: {vm: v1, on: h3}, within: 20s}
+  - shell: {on: h3, run: "grep -q 'took the lock of image rbd/v1' /var/log/qf/agent.log"}
   - await: {writing: {vm: v2, on: h2}}
 expect:
   fenced: h1

@@ -95,7 +95,11 @@ class CoreStateLawTest {
             if (result != getter.invoke(part)) {
                 return false;
             }
-            Collection<?> elements = result instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) result;
+            if (result instanceof Map<?, ?> map) {
+                map.putAll(Map.of()); // the keys of an immutable map refuse only a removal that finds something
+                return !map.isEmpty();
+            }
+            Collection<?> elements = (Collection<?>) result;
             elements.removeIf(element -> false);
             return !elements.isEmpty();
         } catch (UnsupportedOperationException e) {

@@ -38,6 +38,11 @@ public final class TakeoverTime {
         }
     }
 
+    /** The longest that a span on one host's clock can last on another's. */
+    public static long withDrift(long spanNs, int rhoPpm) {
+        return spanNs + (spanNs / (MILLION - rhoPpm) + 1) * 2 * rhoPpm;
+    }
+
     /** The span for a host with this configuration, a current keeper and the configured watchdog timeout. */
     public static long ns(CellConfig config) {
         Deadlines d = config.deadlines();

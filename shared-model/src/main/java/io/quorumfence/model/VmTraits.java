@@ -1,6 +1,7 @@
 package io.quorumfence.model;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What the definition of a running VM says that matters here.
@@ -9,8 +10,13 @@ import java.util.List;
  * @param declared the class it asks for
  * @param isCached whether the host's page cache takes writes of one of these disks, and may hold some when the VM has
  *     ended
+ * @param ceph present if it writes shared storage only through librbd
  */
-public record VmTraits(List<String> disks, DeclaredClass declared, boolean isCached) {
+public record VmTraits(List<String> disks, DeclaredClass declared, boolean isCached, Optional<CephRoutes> ceph) {
+    public VmTraits(List<String> disks, DeclaredClass declared, boolean isCached) {
+        this(disks, declared, isCached, Optional.empty());
+    }
+
     public VmTraits {
         disks = List.copyOf(disks);
     }

@@ -3,6 +3,7 @@ package io.quorumfence.coordinator.core;
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.SelfFencing;
+import io.quorumfence.model.BlocklistProof;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
@@ -43,8 +44,8 @@ public final class HostSentences {
             case FENCED ->
                 id + " is fenced"
                         + host.proof()
-                                .map(ClaimView::rung)
-                                .map(code -> ": " + fencingMethod(code))
+                                .filter(claim -> claim.rung() != null)
+                                .map(claim -> ": " + fencingMethod(claim))
                                 .orElse("")
                         + ".";
             case SHUT_DOWN -> id + " was shut down in order.";
@@ -91,6 +92,13 @@ public final class HostSentences {
                 ? "Wait, and do not start its VMs by hand."
                 : host.host() + " cannot fence itself. Unless SSH or power fencing succeeds, make sure that it is"
                         + " powered off, then run qf host confirm-dead " + host.host() + " --why TEXT.";
+    }
+
+    /** How a proven claim was proven, in words. */
+    public static String fencingMethod(ClaimView claim) {
+        return BlocklistProof.isIn(claim.evidence())
+                ? "its lease has ended, and Ceph's blocklist rejects its writes"
+                : fencingMethod(String.valueOf(claim.rung()));
     }
 
     /** A fencing method's code in words. */

@@ -185,7 +185,7 @@ public final class CellChanges {
         HostId host = claim.suspect();
         String claimer = Objects.toString(claim.claimer(), "a peer");
         if (claim.stage() == ClaimStage.PROVEN) {
-            String text = host + " is fenced: " + HostSentences.fencingMethod(String.valueOf(claim.rung())) + ".";
+            String text = host + " is fenced: " + HostSentences.fencingMethod(claim) + ".";
             return ofHost(Kind.FENCED, host, text, List.of(Evidence.of(claimer, host, claim.evidence())));
         }
         String news = switch (claim.stage()) {

@@ -223,7 +223,18 @@ public record AgentConfig(
             String user,
             Optional<Path> keyring,
             Duration timeout,
-            Map<HostId, List<InetAddress>> hosts) {
+            Map<HostId, List<InetAddress>> hosts,
+            boolean earlyProof,
+            boolean markOsdsDown) {
+        public Blocklisting(
+                Path cephConf,
+                String user,
+                Optional<Path> keyring,
+                Duration timeout,
+                Map<HostId, List<InetAddress>> hosts) {
+            this(cephConf, user, keyring, timeout, hosts, true, false);
+        }
+
         public Blocklisting {
             hosts = Map.copyOf(hosts);
         }

@@ -8,12 +8,14 @@ import io.quorumfence.agent.host.Threads;
 import io.quorumfence.model.command.LocalCommand.DeliverAlert;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -25,20 +27,27 @@ final class BlocklistLoop {
 
     private final BlocklistCore core;
     private final BlocklistCalls calls;
+    private final Function<BlocklistCommand.Query, BlocklistInput> queries;
     private final Supplier<AgentSight> agent;
     private final LongSupplier nowNs;
     private final Outlets outlets;
-    /** One thread for the call under way, the other for ticks. */
+    /** One thread for ticks, one for the call under way, and one for each kind of query. */
     private final ScheduledExecutorService threads =
-            Executors.newScheduledThreadPool(2, task -> Threads.daemon("blocklist", task));
+            Executors.newScheduledThreadPool(4, task -> Threads.daemon("blocklist", task));
 
     /** None of them may block. */
     record Outlets(Consumer<Observation> inbox, Consumer<ReplyCommand> callers, Consumer<DeliverAlert> alerts) {}
 
     BlocklistLoop(
-            BlocklistCore core, BlocklistCalls calls, Supplier<AgentSight> agent, LongSupplier nowNs, Outlets outlets) {
+            BlocklistCore core,
+            BlocklistCalls calls,
+            Function<BlocklistCommand.Query, BlocklistInput> queries,
+            Supplier<AgentSight> agent,
+            LongSupplier nowNs,
+            Outlets outlets) {
         this.core = core;
         this.calls = calls;
+        this.queries = queries;
         this.agent = agent;
         this.nowNs = nowNs;
         this.outlets = outlets;
@@ -48,6 +57,12 @@ final class BlocklistLoop {
     void start() {
         threads.scheduleWithFixedDelay(
                 () -> take(new BlocklistInput.Ticked()), 0, BlocklistCore.TICK.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs a task that does not block, again and again. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it only logs
+    void repeat(Runnable task, Duration pause) {
+        threads.scheduleWithFixedDelay(task, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** A fault here withholds starts, and must not reach the agent's loop, which renews the lease. */
@@ -80,6 +95,8 @@ final class BlocklistLoop {
             outlets.alerts().accept(alert.alert());
         } else if (command instanceof BlocklistCommand.Call call) {
             threads.execute(() -> take(calls.run(call)));
+        } else if (command instanceof BlocklistCommand.Query query) {
+            threads.execute(() -> take(queries.apply(query)));
         }
     }
 }

@@ -29,7 +29,9 @@ final class BlocklistSection {
                 StorageKinds.cephUser(s),
                 s.absolute("keyring"),
                 s.duration("timeout", Duration.ofSeconds(10), Duration.ofSeconds(2), Duration.ofMinutes(2)),
-                hosts(s, members));
+                hosts(s, members),
+                s.flag("earlyProof", true),
+                s.flag("markOsdsDown", false));
     }
 
     private static Map<HostId, List<InetAddress>> hosts(YamlSection s, List<Member> members) {

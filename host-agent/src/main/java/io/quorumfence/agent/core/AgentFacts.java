@@ -4,11 +4,13 @@ import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.lease.LeaseStatus;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.model.Claim;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.record.CellRecord;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -155,6 +157,21 @@ public final class AgentFacts {
     /** Whether the host has rebooted or verified its VMs gone, and has not joined since. */
     public static boolean isBetweenIncarnations(AgentState state) {
         return state.local.phase() == HostPhase.JOINING || state.latch.isCleared();
+    }
+
+    /** The open claims whose suspects shall be put on Ceph's blocklist now (rule 28). */
+    public static Set<FenceToken> toBlocklist(AgentState state) {
+        return state.fencing.toBlocklist();
+    }
+
+    /** Why Ceph's blocklist cannot prove this host's VMs gone. */
+    public static Optional<String> blocklistObstacle(AgentState state) {
+        return state.lease.blocklistObstacle();
+    }
+
+    /** Since when a trusted fence device reports each of these silent hosts as off. */
+    public static Map<HostId, Long> reportedOff(AgentState state) {
+        return state.fencing.reportedOff();
     }
 
     public static long recordVersion(AgentState state) {

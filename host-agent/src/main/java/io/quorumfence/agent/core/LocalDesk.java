@@ -27,6 +27,10 @@ final class LocalDesk {
             s.permits.startForced(broken, nowNs, out);
         } else if (observation instanceof LocalObservation.HookChecked checked) {
             s.context.hookChecked(checked.trouble());
+        } else if (observation instanceof LocalObservation.BlocklistChecked checked) {
+            s.context.blocklistChecked(checked);
+        } else if (observation instanceof LocalObservation.BlocklistConfirmed confirmed) {
+            s.fencing.blocklisted(confirmed.token());
         } else if (observation instanceof LocalObservation.KeeperSeen seen) {
             s.watchdog.keeperSeen(seen);
             s.latch.keeperSeen(seen, nowNs, out);

@@ -258,7 +258,7 @@ public final class AgentProcess {
                 cell.hook(),
                 inbox,
                 recovery::refusal,
-                recovery.disks(),
+                guard.watching(recovery.disks()),
                 () -> AgentFacts.hookExtraNs(requireLoop().state()),
                 replies,
                 clock::nowNs);

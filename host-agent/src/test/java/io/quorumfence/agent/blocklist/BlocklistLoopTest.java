@@ -65,6 +65,7 @@ class BlocklistLoopTest {
         BlocklistLoop loop = new BlocklistLoop(
                 new BlocklistCore(H1, calls.hosts(), Duration.ofSeconds(10), 0),
                 calls,
+                query -> new BlocklistInput.Surveyed(Optional.empty()),
                 () -> new AgentSight(Optional.empty(), 1, false, 0),
                 () -> 0,
                 new BlocklistLoop.Outlets(core::complete, reply -> {}, alert -> {}));

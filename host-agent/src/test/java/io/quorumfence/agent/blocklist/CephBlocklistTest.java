@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumfence.agent.app.AgentConfig;
 import io.quorumfence.agent.blocklist.Blocklist.Entry;
+import io.quorumfence.agent.blocklist.core.BlocklistCommand;
+import io.quorumfence.agent.blocklist.core.BlocklistInput;
 import io.quorumfence.agent.effect.local.ProgramRun;
+import io.quorumfence.model.HostId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -44,6 +47,8 @@ class CephBlocklistTest {
     @Timeout(300)
     void startCeph(@TempDir Path directory) throws Exception {
         home = directory;
+        System.setProperty(
+                "qf.native", Path.of("target/native").toAbsolutePath().toString());
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/ceph-osd")), "skipped: ceph-osd is not installed");
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
@@ -64,6 +69,7 @@ class CephBlocklistTest {
 
     @AfterAll
     void stopCeph() throws InterruptedException {
+        System.clearProperty("qf.native");
         if (cluster != null) {
             cluster.descendants().forEach(ProcessHandle::destroyForcibly);
             cluster.waitFor();
@@ -108,6 +114,30 @@ class CephBlocklistTest {
         } finally {
             admin("osd", "blocklist", "rm", "127.0.0.1:0/0");
         }
+    }
+
+    @Test
+    void theSurveyComparesTheAddressThatCephKnows() {
+        HostId self = new HostId("h1");
+        for (InetAddress listed : List.of(LOOPBACK, PEER)) {
+            AgentConfig.Blocklisting config = new AgentConfig.Blocklisting(
+                    home.resolve("client.conf"),
+                    "quorumfence",
+                    Optional.of(home.resolve("client.keyring")),
+                    LIMIT,
+                    Map.of(self, List.of(listed)));
+            BlocklistInput found =
+                    new CephQueries(config, self, () -> 0).run(new BlocklistCommand.Survey(LIMIT.toNanos()));
+            BlocklistInput.Cluster cluster =
+                    ((BlocklistInput.Surveyed) found).cluster().orElseThrow();
+            assertThat(cluster.knowsListedAddress()).isEqualTo(listed.equals(LOOPBACK));
+            assertThat(cluster.routes().routes()).anyMatch(route -> route.startsWith("monitor 127.0.0.1 "));
+        }
+    }
+
+    @Test
+    void namesAUserWithoutAKey() {
+        assertThatThrownBy(() -> blocklist("nobody", LOOPBACK).list(LIMIT)).hasMessageContaining("cannot log in");
     }
 
     @Test

@@ -4,8 +4,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
-/** The lab's Ceph cluster, on the storage plane: on a machine of its own, or on the hosts. Methods block; any thread. */
+/** The lab's Ceph cluster, on a machine of its own or on the hosts. Methods block; any thread. */
 public final class Ceph {
     /** libvirt's secret with the key of the Ceph user libvirt. */
     static final String SECRET = "5ec00000-0000-4000-8000-0000000000ce";
@@ -61,6 +62,17 @@ public final class Ceph {
                 defineSecret(box);
             }
         }
+    }
+
+    /** The section {@code cephBlocklist} for these hosts. */
+    public static Map<String, Object> guard(List<String> hosts) {
+        return Map.of(
+                "cephConf", "/etc/quorumfence/client.conf",
+                "keyring", "/etc/quorumfence/client.keyring",
+                "hosts",
+                        hosts.stream()
+                                .map(host -> Map.of("host", host, "addresses", List.of(AgentFiles.address(host, 2))))
+                                .toList());
     }
 
     /** After the hosts are powered on. */

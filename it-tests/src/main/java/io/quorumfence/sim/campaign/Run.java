@@ -119,6 +119,7 @@ public final class Run {
         checks.put("healthMoves", recovery == null ? 0 : recovery.hardware.moves);
         checks.put("seedsWithBlocklist", cell.ceph.isOn() ? 1 : 0);
         checks.put("blocklistEntries", cell.ceph.added);
+        checks.put("blocklistProofs", cell.ceph.proofs);
         checks.put("seedsWithDiskFaults", cell.disks.isOn() ? 1 : 0);
         checks.put("diskStops", cell.disks.stops());
         checks.put(

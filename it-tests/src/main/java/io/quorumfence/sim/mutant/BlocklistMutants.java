@@ -13,8 +13,8 @@ final class BlocklistMutants {
                 inGuard(
                                 "blocklist-holds-no-grant",
                                 "BlocklistGate.java",
-                                "agent -> watch.ofPermit(agent).or(",
-                                "agent -> Optional.<Refusal>empty().or(")
+                                "now -> ofPermit(now).or(",
+                                "now -> Optional.<Refusal>empty().or(")
                         .shownBy("blocklist-denied"),
                 inGuard("blocklist-passes-an-unread-proof", "BlocklistRules.java", "return unread ?", "return false ?")
                         .shownBy("blocklist-denied"),
@@ -62,7 +62,7 @@ final class BlocklistMutants {
                         .shownBy("blocklist-old-record"));
     }
 
-    private static Mutant inGuard(String name, String file, String find, String replace) {
+    static Mutant inGuard(String name, String file, String find, String replace) {
         return new Mutant(
                 name, "BLOCKLIST", "", 0, List.of(new Mutant.Edit(GUARD, file, find, replace)), "", List.of());
     }

@@ -9,7 +9,7 @@ final class LateBeatMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("beat-dated-by-last-request", "2")
-                        .core("network/Peers.java", "peer.requestNs + apartNs + driftNs", "peer.requestNs")
+                        .core("network/Peers.java", "TakeoverTime.withDrift(apartNs, rhoPpm)", "0")
                         .shownBy("late-beat-lives"),
                 Mutant.of("sequence-only-counts", "2")
                         .core("lease/LeaseState.java", "Math.max(sequence + 1, nowNs)", "sequence + 1")

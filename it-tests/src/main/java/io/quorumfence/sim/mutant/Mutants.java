@@ -51,6 +51,7 @@ public final class Mutants {
                         FewHostsMutants.all(),
                         FreezeMutants.all(),
                         BlocklistMutants.all(),
+                        BlocklistProofMutants.all(),
                         LateBeatMutants.all(),
                         FeatureMutants.all(),
                         FailoverMutants.ofIdleHosts())

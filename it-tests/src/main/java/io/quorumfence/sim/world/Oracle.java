@@ -109,6 +109,9 @@ public final class Oracle {
         lifeOf.put(new Place(vm, on), life == null ? 0 : life.counter());
         long flight = on.config.flight().toNanos();
         for (SimHost other : cell.hosts()) {
+            if (cell.ceph.disks.separates(other, on, vm)) {
+                continue;
+            }
             if (other == on || on.vms.comesFrom(vm, other)) {
                 continue; // it runs no guest before that one's has stopped
             }
@@ -158,7 +161,7 @@ public final class Oracle {
     /** Of a migration's two processes one runs the guest, and nobody else has one. */
     void guestMoved(SimHost from, SimHost to, VmId vm) {
         for (SimHost other : cell.hosts()) {
-            if (other != from && other != to && other.mayWrite(vm)) {
+            if (other != from && other != to && other.mayWrite(vm) && !cell.ceph.disks.separates(other, to, vm)) {
                 broken("I1", vm + " goes from " + from.id + " to " + to.id + " and runs on " + other.id);
             }
         }

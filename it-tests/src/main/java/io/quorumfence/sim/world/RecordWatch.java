@@ -1,5 +1,6 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.model.BlocklistProof;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostEntry;
@@ -194,6 +195,10 @@ final class RecordWatch {
             storms.fenced(claim, host);
         }
         oracle.proven(proof.rung());
+        if (BlocklistProof.isIn(proof.evidence())) {
+            cell.ceph.judgeProof(claim);
+            return;
+        }
         long counter = claim.incarnation().counter();
         boolean sameBoot =
                 host.powered && host.bootId.equals(claim.incarnation().bootId());
@@ -218,7 +223,8 @@ final class RecordWatch {
     private void redeemed(Permit permit) {
         for (SimHost host : cell.hosts()) {
             boolean source = permit.isClaim() && host.id.equals(permit.lastHost());
-            if (!source && !host.id.equals(permit.destination()) && host.mayWrite(permit.vm())) {
+            boolean writes = host.mayWrite(permit.vm()) && !cell.ceph.disks.rejects(host);
+            if (!source && !host.id.equals(permit.destination()) && writes) {
                 oracle.broken(
                         "I2",
                         "permit " + permit.id() + " (" + permit.rung() + ") is redeemed on " + permit.destination()

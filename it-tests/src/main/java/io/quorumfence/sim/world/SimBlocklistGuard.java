@@ -17,10 +17,10 @@ final class SimBlocklistGuard {
     private final int process;
     private final BlocklistCore core;
 
-    SimBlocklistGuard(SimHost host, Map<HostId, List<String>> addresses) {
+    SimBlocklistGuard(SimHost host, Map<HostId, List<String>> addresses, BlocklistCore.Options options) {
         this.host = host;
         process = host.agent.process();
-        core = new BlocklistCore(host.id, addresses, SimCeph.TIMEOUT, host.nowNs());
+        core = new BlocklistCore(host.id, addresses, SimCeph.TIMEOUT, options, host.nowNs());
         later(0, this::tick);
     }
 
@@ -41,7 +41,7 @@ final class SimBlocklistGuard {
         later(Math.max(BlocklistCore.TICK.toNanos(), host.cell.tickNs), this::tick);
     }
 
-    private void take(BlocklistInput input) {
+    void take(BlocklistInput input) {
         later(0, () -> step(input));
     }
 
@@ -69,6 +69,8 @@ final class SimBlocklistGuard {
             host.note(alert.alert().toString());
         } else if (command instanceof BlocklistCommand.Call call) {
             host.cell.ceph.call(host, call, this::take);
+        } else if (command instanceof BlocklistCommand.Query query) {
+            later(50 * SimCell.MILLI, () -> step(host.cell.ceph.answer(host, query)));
         }
     }
 }

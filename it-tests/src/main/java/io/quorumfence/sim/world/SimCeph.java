@@ -1,9 +1,12 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.blocklist.core.BlocklistCommand;
+import io.quorumfence.agent.blocklist.core.BlocklistCore;
 import io.quorumfence.agent.blocklist.core.BlocklistInput;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
 import io.quorumfence.record.CellRecord;
@@ -11,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -45,6 +49,19 @@ public final class SimCeph {
     /** How many entries the agents have made. */
     public int added;
 
+    /** How many proofs rest on an entry. */
+    public int proofs;
+
+    /** Hosts whose guards only follow proofs, as up to release 0.4. */
+    public final Set<HostId> older = new TreeSet<>();
+
+    /** The agents' {@code cephBlocklist.markOsdsDown}. */
+    public boolean marksOsds;
+
+    /** Hosts whose OSDs an agent has marked down. */
+    public final Set<HostId> osdsDown = new TreeSet<>();
+
+    public final SimCephDisks disks;
     private final SimCell cell;
     private final SplittableRandom aside;
     private final Map<HostId, SimBlocklistGuard> guards = new HashMap<>();
@@ -55,6 +72,7 @@ public final class SimCeph {
 
     SimCeph(SimCell cell, long seed) {
         this.cell = cell;
+        disks = new SimCephDisks(cell);
         aside = new SplittableRandom(seed * 31 + 17);
     }
 
@@ -62,6 +80,13 @@ public final class SimCeph {
     public void turnOn() {
         isOn = true;
         cell.hosts().stream().filter(host -> host.agent.isUp()).forEach(this::agentStarted);
+    }
+
+    /** The same, with all VM disks on Ceph. */
+    public void turnOnWithDisks() {
+        disks.isOn = true;
+        turnOn();
+        cell.hosts().stream().filter(host -> host.agent.isUp()).forEach(host -> host.disks.describe());
     }
 
     public boolean isOn() {
@@ -100,7 +125,12 @@ public final class SimCeph {
         if (isOn && !host.config.reaction().shadow()) {
             Map<HostId, List<String>> addresses = new HashMap<>();
             cell.hosts().forEach(one -> addresses.put(one.id, List.of(one.id.value())));
-            guards.put(host.id, new SimBlocklistGuard(host, addresses));
+            guards.put(
+                    host.id,
+                    new SimBlocklistGuard(
+                            host,
+                            addresses,
+                            new BlocklistCore.Options(disks.isOn && !older.contains(host.id), marksOsds)));
         }
     }
 
@@ -111,6 +141,15 @@ public final class SimCeph {
             host.agent.offer(request);
         } else {
             guard.ask(request);
+        }
+    }
+
+    /** The hook shows the agent the VM that it is about to ask for. */
+    void describe(SimHost host, VmId vm) {
+        disks.prepares(host, vm);
+        SimBlocklistGuard guard = guards.get(host.id);
+        if (guard != null && disks.isOn && !host.vms.hasOlderHook) {
+            guard.take(new BlocklistInput.Described(vm, disks.routes(host, vm)));
         }
     }
 
@@ -149,11 +188,24 @@ public final class SimCeph {
         }
     }
 
+    BlocklistInput answer(SimHost host, BlocklistCommand.Query query) {
+        if (query instanceof BlocklistCommand.MarkOsdsDown mark) {
+            if (monitors == Monitors.ANSWER) {
+                osdsDown.add(mark.host());
+            }
+            return new BlocklistInput.OsdsMarked(mark.host(), monitors == Monitors.ANSWER);
+        }
+        BlocklistInput.Cluster cluster =
+                new BlocklistInput.Cluster("fsid", SimCephDisks.CLUSTER, !disks.unlisted.contains(host.id));
+        return new BlocklistInput.Surveyed(Optional.of(cluster).filter(any -> monitors != Monitors.HANG));
+    }
+
     private BlocklistInput.Result apply(SimHost host, BlocklistCommand.Call call) {
         if (call instanceof BlocklistCommand.Add add) {
             if (!expiring.contains(add.address()) && lasting.add(add.address())) {
                 host.note("blocklists " + add.address());
                 added++;
+                judgeEntry(cell.host(add.host()));
             }
             return new BlocklistInput.Added();
         } else if (call instanceof BlocklistCommand.Remove remove) {
@@ -161,6 +213,7 @@ public final class SimCeph {
             lasting.remove(remove.address());
             expiring.remove(remove.address());
             liftedAfter.put(remove.host(), counterOf(remove.host()));
+            judgeRemoval(host);
             return new BlocklistInput.Removed();
         }
         return new BlocklistInput.Listed(lasting, expiring);
@@ -182,6 +235,35 @@ public final class SimCeph {
                             "BLOCKLIST",
                             host.id + " gives permit " + given.permit().id() + " while Ceph serves "
                                     + claim.suspect()));
+        }
+    }
+
+    /** Before the proof, an entry is only for an incarnation that has lost its lease for good. */
+    private void judgeEntry(SimHost host) {
+        CellRecord record = cell.oracle.latest();
+        Incarnation life = host.tmpfs.life;
+        boolean isUnproven = record != null
+                && life != null
+                && record.openClaimOn(host.id, life)
+                        .filter(claim -> claim.incarnation().equals(life))
+                        .isPresent();
+        if (isUnproven && disks.isOn && !host.vms.isEmpty() && (host.holdsLease() || host.freezer.isClosed())) {
+            cell.oracle.broken("BLOCKLIST", host.id + " is blocklisted although it may keep its VMs");
+        }
+    }
+
+    private void judgeRemoval(SimHost host) {
+        for (VmId vm : disks.isOn ? host.vms.all() : Set.<VmId>of()) {
+            if (!host.spares(vm) && cell.hosts().stream().anyMatch(other -> other != host && other.mayWrite(vm))) {
+                cell.oracle.broken("I1", host.id + " removes its entry while " + vm + " runs there and elsewhere");
+            }
+        }
+    }
+
+    void judgeProof(Claim claim) {
+        proofs++;
+        if (!isShutOut(claim) || disks.unlisted.contains(claim.suspect())) {
+            cell.oracle.broken("PROOF", "the blocklist proves " + claim.suspect() + " absent, and Ceph serves it");
         }
     }
 

@@ -50,11 +50,13 @@ public final class SimDisks {
         describe();
     }
 
-    /** Nothing where no script speaks of definitions. */
+    /** Nothing where no script speaks of definitions, unless the disks are on Ceph. */
     void describe() {
-        if (!disks.isEmpty() || !declared.isEmpty()) {
-            host.agent.offer(() ->
-                    new LocalObservation.VmsDescribed(Stream.concat(disks.keySet().stream(), declared.keySet().stream())
+        boolean onCeph = host.cell.ceph.disks.isOn;
+        if (!disks.isEmpty() || !declared.isEmpty() || onCeph) {
+            host.agent.offer(() -> new LocalObservation.VmsDescribed(
+                    Stream.of(disks.keySet(), declared.keySet(), onCeph ? host.vms.all() : Set.<VmId>of())
+                            .flatMap(Set::stream)
                             .distinct()
                             .collect(Collectors.toMap(vm -> vm, this::traits))));
         }
@@ -66,7 +68,11 @@ public final class SimDisks {
     }
 
     private VmTraits traits(VmId vm) {
-        return new VmTraits(pathOf(vm).stream().toList(), declared.getOrDefault(vm, DeclaredClass.NONE), false);
+        return new VmTraits(
+                pathOf(vm).stream().toList(),
+                declared.getOrDefault(vm, DeclaredClass.NONE),
+                false,
+                host.cell.ceph.disks.routes(host, vm));
     }
 
     void end(LocalCommand.EndVms command) {

@@ -39,6 +39,7 @@ final class SimHook {
      */
     void askStart(VmId vm, Optional<SimHost> source, Consumer<Optional<Long>> result) {
         long askedNs = host.nowNs();
+        host.cell.ceph.describe(host, vm);
         Runnable admit = () -> {
             listener.accept(source.isPresent() ? "reserve" : "start");
             ask(

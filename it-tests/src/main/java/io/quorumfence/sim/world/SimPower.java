@@ -60,6 +60,8 @@ public final class SimPower {
     final Set<HostId> dependent = new HashSet<>();
     /** Devices that nobody reaches. */
     public final Set<HostId> silent = new HashSet<>();
+    /** Every call of these hosts' devices fails at once. */
+    public final Set<HostId> unroutable = new HashSet<>();
     /** Whose device is really asked under a host's name: a wrong line in the configuration. */
     public final Map<HostId, HostId> wired = new HashMap<>();
     /** Shares of the calls: the answer is lost; an error though it works; accepted and nothing done; late. */
@@ -162,10 +164,13 @@ public final class SimPower {
 
     private boolean isSilent(SimHost target) {
         boolean dark = !target.powered && !switchedOff.contains(target) && dependent.contains(target.id);
-        return dark || silent.contains(target.id);
+        return dark || silent.contains(target.id) || unroutable.contains(target.id);
     }
 
     private void send(Child child, SimHost target) {
+        if (unroutable.contains(target.id)) {
+            end(child, PowerAnswer.UNKNOWN);
+        }
         if (isSilent(target)) {
             return;
         }

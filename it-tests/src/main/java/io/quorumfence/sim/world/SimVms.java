@@ -286,6 +286,9 @@ public final class SimVms {
         running.put(vm, host.cell.time.nowNs());
         host.note("VM " + vm + " runs");
         host.cell.oracle.vmBegan(host, vm);
+        if (host.cell.ceph.disks.isOn) {
+            host.disks.describe();
+        }
         if (!isArriving(vm)) {
             host.cell.oracle.fates.runs(host, vm, host.cell.oracle.latest());
             events.began(vm);

@@ -1,6 +1,8 @@
 package io.quorumfence.model.observation;
 
 import io.quorumfence.model.AgedClaim;
+import io.quorumfence.model.CephRoutes;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.VmSeen;
@@ -74,6 +76,19 @@ public sealed interface LocalObservation extends Observation {
      * @param trouble why it does not, in one line; empty when it does
      */
     record HookChecked(String trouble) implements LocalObservation {}
+
+    /**
+     * What the blocklist guard has found of its Ceph cluster; told when it changes.
+     *
+     * @param digest of that cluster and of all hosts' addresses; 0 unless the guard takes part in proofs (rule 28)
+     * @param isReady Ceph knows this host by a listed address, which has no entry
+     */
+    record BlocklistChecked(int digest, CephRoutes cluster, boolean isReady) implements LocalObservation {
+        public static final BlocklistChecked NOTHING = new BlocklistChecked(0, CephRoutes.NONE, false);
+    }
+
+    /** Ceph has a lasting entry for every address of this claim's suspect. */
+    record BlocklistConfirmed(FenceToken token) implements LocalObservation {}
 
     /**
      * Whether a stand-in is ready; told when it changes.

@@ -90,7 +90,8 @@ final class BlocklistCheck {
 
     List<Claim> fenced(AgentSight agent) {
         return agent.record()
-                .map(record -> BlocklistRules.fenced(record, self, addresses.keySet()))
+                .map(record -> BlocklistRules.fenced(
+                        record, self, addresses.keySet(), agent.suspects().toBlocklist()))
                 .orElse(List.of());
     }
 
@@ -107,7 +108,7 @@ final class BlocklistCheck {
 
     void begin(Turn turn) {
         noteJoin(turn);
-        // Taken before the listing: an entry counts only for a claim that was proven when the listing began.
+        // Taken before the listing: an entry counts only for a claim that wanted one when the listing began.
         Pass pass = new Pass(turn.nowNs() >= lateEntriesUntilNs, joined == 0 ? List.of() : fenced(turn.agent()));
         call(pass, new BlocklistCommand.ListEntries(turn.nowNs() + timeoutNs), turn);
     }

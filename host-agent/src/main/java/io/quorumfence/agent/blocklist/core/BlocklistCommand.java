@@ -31,4 +31,13 @@ public sealed interface BlocklistCommand {
     record Remove(HostId host, String address, long deadlineNs) implements Call {}
 
     record ReadSockets(long deadlineNs) implements Call {}
+
+    /** Blocks, and ends with exactly one input of its own. One of each kind may be under way beside a {@link Call}. */
+    sealed interface Query extends BlocklistCommand {}
+
+    /** Ends with {@link BlocklistInput.Surveyed}. */
+    record Survey(long deadlineNs) implements Query {}
+
+    /** Marks the OSDs at the host's addresses down, unless they answer. Ends with {@link BlocklistInput.OsdsMarked}. */
+    record MarkOsdsDown(HostId host, long deadlineNs) implements Query {}
 }

@@ -19,15 +19,29 @@ public final class BlocklistCore {
     private final BlocklistCheck check;
     private final BlocklistWatch watch;
     private final BlocklistGate gate;
+    private final EarlyProof early;
+    private final DeadOsds osds = new DeadOsds();
+    private final Options options;
+
+    /** The settings of these names. */
+    public record Options(boolean earlyProof, boolean markOsdsDown) {}
+
+    /** A guard that only follows proofs. */
+    public BlocklistCore(HostId self, Map<HostId, List<String>> addresses, Duration timeout, long nowNs) {
+        this(self, addresses, timeout, new Options(false, false), nowNs);
+    }
 
     /**
      * @param addresses from which each host reaches Ceph
      * @param timeout for one call to Ceph
      */
-    public BlocklistCore(HostId self, Map<HostId, List<String>> addresses, Duration timeout, long nowNs) {
+    public BlocklistCore(
+            HostId self, Map<HostId, List<String>> addresses, Duration timeout, Options options, long nowNs) {
+        this.options = options;
         check = new BlocklistCheck(self, Map.copyOf(addresses), timeout.toNanos());
         watch = new BlocklistWatch(self, check, nowNs);
-        gate = new BlocklistGate(watch);
+        early = new EarlyProof(options.earlyProof(), addresses, timeout.toNanos(), watch);
+        gate = new BlocklistGate(watch, early);
     }
 
     /** Whether a request may have to wait. Others, such as those of fencing, need no step. */
@@ -47,9 +61,19 @@ public final class BlocklistCore {
             gate.request(asked.request(), turn);
         } else if (input instanceof BlocklistInput.Replied replied && !BlocklistCheck.isOwn(replied.reply())) {
             gate.reply(replied.reply(), turn);
+        } else if (input instanceof BlocklistInput.Described described) {
+            early.described(described, turn);
+        } else if (input instanceof BlocklistInput.Surveyed surveyed) {
+            early.surveyed(surveyed, turn);
+        } else if (input instanceof BlocklistInput.OsdsMarked marked) {
+            osds.marked(marked, turn);
         } else {
             check.take(input, turn);
             watch.advance(turn);
+            early.advance(turn);
+            if (options.markOsdsDown()) {
+                osds.advance(turn);
+            }
             gate.review(turn);
         }
         return turn.commands();

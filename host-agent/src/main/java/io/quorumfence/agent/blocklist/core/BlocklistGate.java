@@ -9,8 +9,10 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.PermitBasis;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Holds a request for a permit or a start until the blocklist is confirmed, and refuses it if that takes too long. */
@@ -19,12 +21,17 @@ final class BlocklistGate {
     private static final Duration HOLD = Duration.ofSeconds(3);
 
     private final BlocklistWatch watch;
+    private final EarlyProof early;
+
+    /** The starts in the agent's core whose VMs write outside Ceph. */
+    private final Set<ReplyId> exposed = new HashSet<>();
+
     private final List<Held> held = new ArrayList<>();
 
-    private record Held(
-            ReplyId id, Function<AgentSight, Optional<Refusal>> rule, BlocklistCommand pass, long untilNs) {}
+    private record Held(ReplyId id, Function<Turn, Optional<Refusal>> rule, BlocklistCommand pass, long untilNs) {}
 
-    BlocklistGate(BlocklistWatch watch) {
+    BlocklistGate(BlocklistWatch watch, EarlyProof early) {
+        this.early = early;
         this.watch = watch;
     }
 
@@ -38,9 +45,13 @@ final class BlocklistGate {
     void request(Observation asked, Turn turn) {
         BlocklistCommand pass = new BlocklistCommand.AskCore(asked);
         if (asked instanceof RequestObservation.GrantAsked grant) {
-            hold(grant.reply(), agent -> watch.ofPermit(agent).or(() -> ofBasis(grant.basis(), agent)), pass, turn);
+            hold(grant.reply(), now -> ofPermit(now).or(() -> ofBasis(grant.basis(), now.agent())), pass, turn);
         } else if (concerns(asked)) {
-            hold(((RequestObservation) asked).reply(), watch::ofStart, pass, turn);
+            ReplyId id = ((RequestObservation) asked).reply();
+            if (asked instanceof RequestObservation.StartAsked start && !early.isHarmless(start)) {
+                exposed.add(id);
+            }
+            hold(id, ofStart(exposed.contains(id)), pass, turn);
         } else {
             turn.issue(pass);
         }
@@ -49,12 +60,13 @@ final class BlocklistGate {
     /** The core may have decided on a proof that it read after the request had passed, so its yes is checked too. */
     void reply(ReplyCommand reply, Turn turn) {
         BlocklistCommand pass = new BlocklistCommand.PassReply(reply);
+        boolean isExposed = exposed.remove(reply.reply());
         if (reply instanceof ReplyCommand.ReplyAdmitted) {
-            hold(reply.reply(), watch::ofStart, pass, turn);
+            hold(reply.reply(), ofStart(isExposed), pass, turn);
         } else if (reply instanceof ReplyCommand.ReplyPermit given
                 && given.permit().isOpen()) {
             boolean redeemed = given.permit().stage() == PermitStage.REDEEMED;
-            hold(reply.reply(), redeemed ? watch::ofStart : watch::ofPermit, pass, turn);
+            hold(reply.reply(), redeemed ? ofStart(false) : this::ofPermit, pass, turn);
         } else {
             turn.issue(pass);
         }
@@ -65,13 +77,21 @@ final class BlocklistGate {
         held.removeIf(one -> settle(one, turn));
     }
 
+    private Optional<Refusal> ofPermit(Turn turn) {
+        return watch.ofPermit(turn.agent());
+    }
+
+    private Function<Turn, Optional<Refusal>> ofStart(boolean isExposed) {
+        return turn -> watch.ofStart(turn.agent()).or(() -> isExposed ? early.ofOtherDisks(turn) : Optional.empty());
+    }
+
     private Optional<Refusal> ofBasis(PermitBasis basis, AgentSight agent) {
         return basis instanceof PermitBasis.ProvenClaim proven
                 ? agent.record().flatMap(it -> BlocklistRules.ofBasis(it, proven.token(), watch.findings()))
                 : Optional.empty();
     }
 
-    private void hold(ReplyId id, Function<AgentSight, Optional<Refusal>> rule, BlocklistCommand pass, Turn turn) {
+    private void hold(ReplyId id, Function<Turn, Optional<Refusal>> rule, BlocklistCommand pass, Turn turn) {
         Held one = new Held(id, rule, pass, turn.nowNs() + HOLD.toNanos());
         if (!settle(one, turn)) {
             held.add(one);
@@ -79,14 +99,15 @@ final class BlocklistGate {
     }
 
     /** False while it has to wait. */
-    private static boolean settle(Held one, Turn turn) {
-        Optional<Refusal> refusal = one.rule().apply(turn.agent());
+    private boolean settle(Held one, Turn turn) {
+        Optional<Refusal> refusal = one.rule().apply(turn);
         if (refusal.isEmpty()) {
             turn.issue(one.pass());
         } else if (turn.nowNs() < one.untilNs()) {
             return false;
         } else {
             Refusal no = refusal.get();
+            exposed.remove(one.id());
             turn.issue(
                     new BlocklistCommand.Refuse(new ReplyCommand.ReplyRefused(one.id(), no.code(), no.detail(), true)));
         }

@@ -1,7 +1,11 @@
 package io.quorumfence.agent.blocklist.core;
 
+import io.quorumfence.model.CephRoutes;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.ReplyCommand;
 import io.quorumfence.model.observation.Observation;
+import java.util.Optional;
 import java.util.Set;
 
 /** What the guard takes in. */
@@ -14,6 +18,21 @@ public sealed interface BlocklistInput {
 
     /** A reply of the agent's core on its way to the caller. */
     record Replied(ReplyCommand reply) implements BlocklistInput {}
+
+    /**
+     * The hook has shown the definition of a VM that it is about to ask for.
+     *
+     * @param ceph present if the VM writes shared storage only through librbd
+     */
+    record Described(VmId vm, Optional<CephRoutes> ceph) implements BlocklistInput {}
+
+    /** @param cluster empty if Ceph did not answer */
+    record Surveyed(Optional<Cluster> cluster) implements BlocklistInput {}
+
+    /** @param knowsListedAddress Ceph knows this host's clients only by addresses that are listed for it */
+    record Cluster(String fsid, CephRoutes routes, boolean knowsListedAddress) {}
+
+    record OsdsMarked(HostId host, boolean ok) implements BlocklistInput {}
 
     /** The end of a {@link BlocklistCommand.Call}. */
     sealed interface Result extends BlocklistInput {}

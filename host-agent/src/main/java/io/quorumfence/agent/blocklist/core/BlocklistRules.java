@@ -48,10 +48,12 @@ final class BlocklistRules {
      * The proven claims on the newest incarnations of other hosts. A host that shut down or left was not fenced.
      *
      * @param addressed hosts whose addresses are configured; a removed host counts only while it is among them
+     * @param early open claims that count too, because the entry shall be their proof
      */
-    static List<Claim> fenced(CellRecord record, HostId self, Set<HostId> addressed) {
+    static List<Claim> fenced(CellRecord record, HostId self, Set<HostId> addressed, Set<FenceToken> early) {
         return record.claims().stream()
-                .filter(claim -> claim.isProven() && !claim.isOwnWord())
+                .filter(claim -> claim.isProven() || (claim.isOpen() && early.contains(claim.token())))
+                .filter(claim -> !claim.isOwnWord())
                 .filter(claim -> !claim.suspect().equals(self))
                 .filter(claim -> record.host(claim.suspect())
                         .filter(host -> claim.binds(host.host(), host.incarnation()))
@@ -69,6 +71,7 @@ final class BlocklistRules {
     /** Every fenced host counts for every VM: without the hook, the record does not say where a VM ran. */
     static Optional<Refusal> ofPermit(List<Claim> fenced, Findings findings) {
         return fenced.stream()
+                .filter(Claim::isProven)
                 .filter(claim -> !findings.blocked().contains(claim.token()))
                 .findFirst()
                 .map(claim -> unconfirmed("fenced host " + claim.suspect() + " is on", findings));

@@ -50,7 +50,9 @@ final class BlocklistWatch {
             untroubledNs = turn.nowNs();
         }
         List<Claim> fenced = check.fenced(turn.agent());
-        boolean atRest = turn.agent().joined() != 0 && ofStart(turn.agent()).isEmpty();
+        boolean isListed = fenced.stream().map(Claim::token).allMatch(findings.blocked()::contains);
+        boolean atRest =
+                turn.agent().joined() != 0 && isListed && ofStart(turn.agent()).isEmpty();
         if (!fenced.equals(checkedFor) || turn.nowNs() - checkedNs >= (atRest ? AT_REST : RETRY).toNanos()) {
             checkedFor = fenced;
             check.begin(turn);
@@ -84,6 +86,11 @@ final class BlocklistWatch {
     /** Why this agent may not give a permit now. */
     Optional<Refusal> ofPermit(AgentSight agent) {
         return BlocklistRules.ofPermit(check.fenced(agent), findings);
+    }
+
+    /** Whether this host has no entry, and none is still to come. */
+    boolean isUnlisted(AgentSight agent) {
+        return agent.joined() != 0 && findings.unlistedIn() == agent.joined();
     }
 
     /** Why no VM may start here now. */

@@ -3,9 +3,10 @@ package io.quorumfence.agent.core.base;
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.HookMode;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.observation.LocalObservation.BlocklistChecked;
 import java.util.List;
 
-/** The settings of the process, whether its hook is in force, and the source of operation ids. */
+/** The settings of the process, the state of its hook and its blocklist guard, and the source of operation ids. */
 public final class AgentContext {
     private final CellConfig config;
     private final Timing timing;
@@ -13,6 +14,7 @@ public final class AgentContext {
     private final List<HostId> hosts;
     private long ids;
     private String hookTrouble = "";
+    private BlocklistChecked blocklist = BlocklistChecked.NOTHING;
 
     public AgentContext(CellConfig config, StartupFacts facts) {
         this.config = config;
@@ -28,6 +30,7 @@ public final class AgentContext {
         hosts = from.hosts;
         ids = from.ids;
         hookTrouble = from.hookTrouble;
+        blocklist = from.blocklist;
     }
 
     public AgentContext copy() {
@@ -72,6 +75,19 @@ public final class AgentContext {
 
     public void hookChecked(String trouble) {
         hookTrouble = trouble;
+    }
+
+    public BlocklistChecked blocklist() {
+        return blocklist;
+    }
+
+    public void blocklistChecked(BlocklistChecked checked) {
+        blocklist = checked;
+    }
+
+    /** The guard's digest, or 0 unless the guard sees the disks of every start (rule 28). */
+    public int guardDigest() {
+        return asksForEachStart() ? blocklist.digest() : 0;
     }
 
     /** A number that this process has not used before, to match a result with its command. */

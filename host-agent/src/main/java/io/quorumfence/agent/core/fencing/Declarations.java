@@ -21,8 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The declarations of this host, at most one for each suspect. It begins them, finds them and drops them. */
@@ -170,6 +172,15 @@ final class Declarations {
             }
         }
         return Optional.empty();
+    }
+
+    /** The claims whose suspects shall be put on Ceph's blocklist before the proof. */
+    Set<FenceToken> toBlocklist() {
+        return bySuspect.values().stream()
+                .filter(declaration -> declaration.ladder.blocklist.isWanted())
+                .filter(declaration -> declaration.work.stage != FenceWork.Stage.WITHDRAWING)
+                .map(declaration -> declaration.work.requireToken())
+                .collect(Collectors.toSet());
     }
 
     boolean isEmpty() {

@@ -205,6 +205,16 @@ final class FenceDevices {
         return isBelieved(host) && offSince(host, life).isPresent();
     }
 
+    Map<HostId, Long> reportedOff() {
+        Map<HostId, Long> since = new HashMap<>();
+        silent.forEach((host, look) -> {
+            if (life(host).filter(life -> reportsOff(host, life)).isPresent()) {
+                since.put(host, look.offNs());
+            }
+        });
+        return since;
+    }
+
     /** Only a recent report waives anything. Otherwise each peer in turn would wait for a device that has died. */
     boolean reportedOffLately(HostId host, Incarnation life, long nowNs) {
         long limitNs = 2 * s.detector.suspectNs(host);

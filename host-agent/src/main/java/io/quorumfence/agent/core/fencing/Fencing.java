@@ -15,6 +15,7 @@ import io.quorumfence.agent.core.storage.Sighting;
 import io.quorumfence.agent.core.storage.StorageLanes;
 import io.quorumfence.agent.core.witness.Witness;
 import io.quorumfence.model.Beat;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Slot;
@@ -25,7 +26,9 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.RegisterOutcome;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -158,6 +161,10 @@ public final class Fencing implements FencingView {
         }
     }
 
+    public void blocklisted(FenceToken token) {
+        declarations.withToken(token).ifPresent(d -> d.ladder.blocklist.confirmed());
+    }
+
     public void answered(FenceRequest why, RegisterOutcome outcome, long nowNs, Out out) {
         outcomes.answered(why, outcome, nowNs, out);
     }
@@ -197,6 +204,16 @@ public final class Fencing implements FencingView {
     @Override
     public boolean allowsJoin(CellRecord record, long nowNs) {
         return intents.letJoin(record, nowNs);
+    }
+
+    /** The open claims whose suspects have lost their leases, and shall be put on Ceph's blocklist now. */
+    public Set<FenceToken> toBlocklist() {
+        return declarations.toBlocklist();
+    }
+
+    /** The hosts that a trusted fence device reports as off and that gave no sign since, with the report's time. */
+    public Map<HostId, Long> reportedOff() {
+        return known.devices.reportedOff();
     }
 
     public boolean isConfirmedDead(HostId host) {

@@ -24,6 +24,7 @@ final class Ladder {
     final SshMethod ssh;
     final OwnIntent intent;
     final PowerMethod power;
+    final BlocklistMethod blocklist;
     private final PillMethod pill;
     private final OperatorMethod operator;
 
@@ -46,6 +47,7 @@ final class Ladder {
         ssh = new SshMethod(s, work, time, known.sshForPeers, new SiblingRound(s, work, promises, known.vetted));
         intent = new OwnIntent(s, work);
         power = new PowerMethod(s, work, known.devices, intent);
+        blocklist = new BlocklistMethod(s, work, time);
         pill = new PillMethod(s, work);
         operator = new OperatorMethod(s, work, promises, known.confirmations);
     }
@@ -54,6 +56,7 @@ final class Ladder {
         time.copyFrom(from.time);
         ssh.copyFrom(from.ssh);
         power.copyFrom(from.power);
+        blocklist.copyFrom(from.blocklist);
         deferred = from.deferred;
         provenAt = from.provenAt;
     }
@@ -95,9 +98,13 @@ final class Ladder {
         }
         if (power.isConfigured() && (!isProof(confirmed) || power.isCalling())) {
             boolean mayCut = isLeaseOver(nowNs) && known.storm.mayHurt(work, nowNs);
-            accept(power.progress(mayCut, rivalsOfPower(), nowNs, out), nowNs, out);
+            boolean yields = !power.reachesDevice() && blocklist.isImminent(nowNs);
+            accept(power.progress(mayCut && !yields, rivalsOfPower(), nowNs, out), nowNs, out);
         }
-        accept(time.check(ssh.evidence(), nowNs), nowNs, out);
+        // A device that answers gives the stronger proof, and also ends the old guests' network traffic.
+        if (!accept(time.check(ssh.evidence(), nowNs), nowNs, out) && work.isClimbing() && !power.reachesDevice()) {
+            accept(blocklist.check(ssh.evidence(), nowNs), nowNs, out);
+        }
     }
 
     private PowerMethod.Rivals rivalsOfPower() {

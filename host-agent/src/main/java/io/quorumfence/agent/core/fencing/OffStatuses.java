@@ -20,6 +20,9 @@ final class OffStatuses {
     /** The last clear answer was off. */
     private boolean lastSaidOff;
 
+    /** The device has said on, and has not failed to answer since. */
+    private boolean sawPower;
+
     private boolean wasAnswered;
 
     OffStatuses(long flightNs) {
@@ -33,6 +36,7 @@ final class OffStatuses {
         second = from.second;
         lastSaidOff = from.lastSaidOff;
         wasAnswered = from.wasAnswered;
+        sawPower = from.sawPower;
     }
 
     void asked(long nowNs) {
@@ -46,6 +50,7 @@ final class OffStatuses {
     /** The answer to the newest question. It may be of any moment since that was asked. */
     void answered(PowerAnswer answer, String evidence, long nowNs) {
         wasAnswered = true;
+        sawPower = answer == PowerAnswer.ON || (sawPower && answer == PowerAnswer.OFF);
         if (answer != PowerAnswer.OFF) {
             lastSaidOff &= answer != PowerAnswer.ON;
             breakRow();
@@ -90,6 +95,10 @@ final class OffStatuses {
     /** Whether any status was asked or has said off. */
     boolean hasBegun() {
         return askedNs > Timing.NEVER || lastSaidOff;
+    }
+
+    boolean sawPower() {
+        return sawPower;
     }
 
     boolean wasAnswered() {

@@ -373,6 +373,11 @@ final class PowerMethod {
         return statuses.isOff() && isFoundOff() && !intent.isHeld();
     }
 
+    /** Whether the device has reported on under this claim, and still answers. */
+    boolean reachesDevice() {
+        return statuses.sawPower();
+    }
+
     boolean isCalling() {
         return calls.isRunning();
     }

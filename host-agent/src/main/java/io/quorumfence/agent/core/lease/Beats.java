@@ -4,7 +4,6 @@ import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.agent.core.base.Timing;
 import io.quorumfence.agent.core.storage.Lane;
 import io.quorumfence.model.Beat;
-import io.quorumfence.model.BeatNotes;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.record.CellRecord;
@@ -27,7 +26,7 @@ final class Beats {
                 version,
                 membership,
                 s.replica.storedEpoch(),
-                new BeatNotes(s.isTimed, 0, false).addTo(PublishedTerms.at(s, nowNs)),
+                CephOnly.notes(s).addTo(PublishedTerms.at(s, nowNs)),
                 s.inventory.published(),
                 obeyed);
         s.standIn.beforeBeat(s, beat.terms(), nowNs, out);

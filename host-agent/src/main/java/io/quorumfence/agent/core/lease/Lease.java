@@ -302,6 +302,11 @@ public final class Lease implements LeaseView {
         return PublishedTerms.of(s);
     }
 
+    /** Why Ceph's blocklist cannot prove this host's VMs gone. */
+    public Optional<String> blocklistObstacle() {
+        return CephOnly.obstacle(s);
+    }
+
     /** Of the latest beat or round. */
     public long sequence() {
         return s.sequence;

@@ -2,6 +2,7 @@ package io.quorumfence.agent.core.network;
 
 import io.quorumfence.agent.core.base.AgentContext;
 import io.quorumfence.agent.core.base.Timing;
+import io.quorumfence.config.TakeoverTime;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Beat;
@@ -110,8 +111,8 @@ public final class Peers implements NetworkView {
             return readNs;
         }
         long apartNs = Math.max(0, beat.sequence() - peer.request.sequence());
-        long driftNs = (apartNs / (1_000_000 - rhoPpm) + 1) * 2 * rhoPpm;
-        return Math.min(readNs, peer.requestNs + apartNs + driftNs + Timing.MILLI);
+
+        return Math.min(readNs, peer.requestNs + TakeoverTime.withDrift(apartNs, rhoPpm) + Timing.MILLI);
     }
 
     /** Notes an acknowledgement; false when it is not from a peer. */

@@ -2,6 +2,7 @@ package io.quorumfence.agent.probe.libvirt;
 
 import io.quorumfence.agent.host.DomainDefinition;
 import io.quorumfence.agent.host.DomainDisk;
+import io.quorumfence.agent.host.disk.CephUse;
 import io.quorumfence.model.VmTraits;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +21,7 @@ final class DomainTraits {
                     .flatMap(image -> image.hostPath(volumes).stream())
                     .toList();
             boolean isCached = domain.fixedDisks().stream().anyMatch(disk -> disk.isCached(volumes));
-            return Optional.of(new VmTraits(paths, domain.declared(), isCached));
+            return Optional.of(new VmTraits(paths, domain.declared(), isCached, CephUse.of(domain)));
         } catch (IOException e) {
             return Optional.empty();
         }

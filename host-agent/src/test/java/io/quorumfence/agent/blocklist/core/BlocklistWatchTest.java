@@ -122,20 +122,20 @@ class BlocklistWatchTest {
     @Test
     void onlyAProofByAPeerCountsAsFenced() {
         Set<HostId> both = Set.of(H1, H2);
-        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H2)), H1, both))
+        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H2)), H1, both, Set.of()))
                 .isEmpty();
-        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H1).at(ClaimStage.CLAIMED)), H1, both))
+        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H1).at(ClaimStage.CLAIMED)), H1, both, Set.of()))
                 .isEmpty();
-        assertThat(BlocklistRules.fenced(record(1, proven(1, H1, H2)), H1, both))
+        assertThat(BlocklistRules.fenced(record(1, proven(1, H1, H2)), H1, both, Set.of()))
                 .isEmpty();
     }
 
     @Test
     void aRemovedHostCountsWhileItsAddressesAreConfigured() {
         CellRecord removed = record(1, Set.of(H2), proven(1, H2, H1));
-        assertThat(BlocklistRules.fenced(removed, H1, Set.of(H1, H2))).hasSize(1);
-        assertThat(BlocklistRules.fenced(removed, H1, Set.of(H1))).isEmpty();
-        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H1)), H1, Set.of(H1)))
+        assertThat(BlocklistRules.fenced(removed, H1, Set.of(H1, H2), Set.of())).hasSize(1);
+        assertThat(BlocklistRules.fenced(removed, H1, Set.of(H1), Set.of())).isEmpty();
+        assertThat(BlocklistRules.fenced(record(1, proven(1, H2, H1)), H1, Set.of(H1), Set.of()))
                 .hasSize(1);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorumfence.agent.effect.local.Await;
 import io.quorumfence.agent.host.DiskViews;
+import io.quorumfence.model.CephRoutes;
 import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.VmTraits;
 import java.util.List;
@@ -148,8 +149,9 @@ class DomainTraitsTest {
             })
     void readsEveryOtherTypeOfDisk(String type, String source, @Nullable String path, boolean cached) {
         String xml = "<domain><devices><disk type='" + type + "'>" + source + "</disk></devices></domain>";
+        Optional<CephRoutes> ceph = Optional.of(CephRoutes.NONE).filter(any -> source.contains("<readonly/>"));
         assertThat(DomainTraits.of(xml, (pool, volume) -> Optional.of(pool + "/" + volume)))
-                .contains(new VmTraits(Stream.ofNullable(path).toList(), DeclaredClass.NONE, cached));
+                .contains(new VmTraits(Stream.ofNullable(path).toList(), DeclaredClass.NONE, cached, ceph));
     }
 
     @Test

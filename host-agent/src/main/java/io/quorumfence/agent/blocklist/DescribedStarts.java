@@ -1,0 +1,48 @@
+package io.quorumfence.agent.blocklist;
+
+import io.quorumfence.agent.blocklist.core.BlocklistInput;
+import io.quorumfence.agent.effect.local.HookDisks;
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.disk.CephUse;
+import io.quorumfence.model.CephRoutes;
+import io.quorumfence.model.VmId;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Tells the guard where each VM writes that libvirt is about to start. The hook's threads call it. */
+record DescribedStarts(HookDisks next, Consumer<BlocklistInput> guard) implements HookDisks {
+    @Override
+    public Optional<String> refusal(VmId vm, boolean incoming, Start start) throws IOException, InterruptedException {
+        if (incoming) {
+            return next.refusal(vm, true, start);
+        }
+        String xml = start.xml();
+        guard.accept(new BlocklistInput.Described(vm, routes(xml)));
+        return next.refusal(vm, false, new Start() {
+            @Override
+            public String xml() {
+                return xml;
+            }
+
+            @Override
+            public String resolve(String path) throws IOException {
+                return start.resolve(path);
+            }
+        });
+    }
+
+    /** A definition that cannot be read may write anywhere. */
+    private static Optional<CephRoutes> routes(String xml) {
+        try {
+            return CephUse.of(DomainDefinition.parse(xml));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void released(VmId vm) {
+        next.released(vm);
+    }
+}

@@ -1,0 +1,81 @@
+package io.quorumfence.agent.host.disk;
+
+import io.quorumfence.agent.host.DomainDefinition;
+import io.quorumfence.agent.host.DomainDisk;
+import io.quorumfence.agent.host.LibvirtXml;
+import io.quorumfence.agent.vmdisk.core.DiskSource;
+import io.quorumfence.model.CephRoutes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.w3c.dom.Element;
+
+/** Finds out from a domain's definition whether Ceph's blocklist stops all its writes to shared storage. Any thread. */
+public final class CephUse {
+    private static final String DEFAULT_CONFIG = "/etc/ceph/ceph.conf";
+    private static final String QEMU = "http://libvirt.org/schemas/domain/qemu/1.0";
+    private static final String LIBVIRTS = "/var/lib/libvirt/";
+
+    private CephUse() {}
+
+    /** The routes of its written images; empty if it may write anything else. Reads the mount table at most. */
+    public static Optional<CephRoutes> of(DomainDefinition domain) throws IOException {
+        return of(domain, firmwareState(domain).isEmpty() ? path -> false : Identities.read()::isShared);
+    }
+
+    static Optional<CephRoutes> of(DomainDefinition domain, Predicate<String> isShared) {
+        List<DomainDisk.Image> written = domain.disks().stream()
+                .flatMap(disk -> disk.chain().stream().filter(disk::writes))
+                .toList();
+        boolean escapes = written.stream().anyMatch(image -> !image.protocol().equals("rbd"))
+                || domain.disks().stream().anyMatch(disk -> disk.job().isPresent())
+                || hasOtherWriter(domain.xml())
+                || firmwareState(domain).stream().anyMatch(path -> !path.startsWith(LIBVIRTS) || isShared.test(path));
+        return escapes
+                ? Optional.empty()
+                : Optional.of(new CephRoutes(written.stream()
+                        .flatMap(image -> routes(LibRbd.login(image)))
+                        .collect(Collectors.toSet())));
+    }
+
+    private static Stream<String> routes(DiskSource.Ceph login) {
+        String config = login.config().isEmpty() && login.monitors().isEmpty() ? DEFAULT_CONFIG : login.config();
+        return Stream.concat(
+                login.monitors().stream().map(monitor -> CephRoutes.monitor(monitor.host(), monitor.port())),
+                Stream.of(config).filter(path -> !path.isEmpty()).map(CephRoutes::config));
+    }
+
+    private static boolean hasOtherWriter(Element domain) {
+        return domain.getElementsByTagNameNS(QEMU, "*").getLength() > 0
+                || LibvirtXml.attribute(LibvirtXml.first(domain, "os").orElse(domain), "loader", "readonly")
+                        .equals("no")
+                || LibvirtXml.all(domain, "devices")
+                        .flatMap(LibvirtXml::children)
+                        .anyMatch(CephUse::writesStorage);
+    }
+
+    private static boolean writesStorage(Element device) {
+        return switch (device.getTagName()) {
+            case "hostdev", "pstore" -> true;
+            case "filesystem" -> LibvirtXml.first(device, "readonly").isEmpty();
+            case "memory" -> LibvirtXml.first(device, "source", "path").isPresent();
+            case "tpm" -> LibvirtXml.attribute(device, "backend", "type").equals("external");
+            case "disk" -> LibvirtXml.first(device, "transient").isPresent();
+            default -> false;
+        };
+    }
+
+    /** Where it keeps UEFI variables and TPM state; the empty text for a place that is no path. */
+    private static List<String> firmwareState(DomainDefinition domain) {
+        Stream<String> variables = LibvirtXml.all(domain.xml(), "os", "nvram")
+                .map(nvram -> nvram.getTextContent().strip() + LibvirtXml.attribute(nvram, "source", "file"));
+        Stream<String> tpms = LibvirtXml.all(domain.xml(), "devices", "tpm", "backend")
+                .filter(backend -> backend.getAttribute("type").equals("emulator"))
+                .map(backend -> LibvirtXml.attribute(backend, "source", "path"))
+                .map(path -> path.isEmpty() ? LIBVIRTS + "swtpm/" + domain.uuid() : path);
+        return Stream.concat(variables, tpms).toList();
+    }
+}
