@@ -36,7 +36,8 @@ final class PeersBench implements Callable<Integer> {
             split = ",",
             paramLabel = "FAULT",
             description = "power-loss, power-loss-no-bmc, power-loss-slow-storage, "
-                    + "power-loss-slow-storage-no-bmc, management-cut, packet-loss, storage-stall "
+                    + "power-loss-slow-storage-no-bmc, power-loss-ceph, power-loss-ceph-on-hosts, "
+                    + "management-cut, packet-loss, storage-stall "
                     + "or total-outage; default: all.")
     private List<String> faultNames = List.of();
 

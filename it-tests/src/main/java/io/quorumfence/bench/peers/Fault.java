@@ -18,7 +18,9 @@ public enum Fault {
     PACKET_LOSS("30 % loss, 30 s"),
     STORAGE_STALL("storage stall, 60 s"),
     TOTAL_OUTAGE("total outage, 5 s"),
-    POWER_LOSS_SLOW_STORAGE_NO_BMC("power loss, 250 ms storage, no BMC");
+    POWER_LOSS_SLOW_STORAGE_NO_BMC("power loss, 250 ms storage, no BMC"),
+    POWER_LOSS_CEPH("power loss, no BMC, Ceph outside"),
+    POWER_LOSS_CEPH_ON_HOSTS("power loss, no BMC, Ceph on the hosts");
 
     private static final List<String> STORAGES = List.of("s1", "s2", "s3", "vm");
 
@@ -37,7 +39,11 @@ public enum Fault {
     }
 
     boolean lacksBmc() {
-        return this == POWER_LOSS_NO_BMC || this == POWER_LOSS_SLOW_STORAGE_NO_BMC;
+        return this == POWER_LOSS_NO_BMC || this == POWER_LOSS_SLOW_STORAGE_NO_BMC || isOnCeph();
+    }
+
+    boolean isOnCeph() {
+        return this == POWER_LOSS_CEPH || this == POWER_LOSS_CEPH_ON_HOSTS;
     }
 
     /** Applies the fault and, unless it is a power loss, heals it after its time. Returns when it began. */

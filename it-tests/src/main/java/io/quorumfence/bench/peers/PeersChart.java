@@ -20,7 +20,10 @@ public final class PeersChart {
     public static String of(Trials trials) {
         PeersChart chart = new PeersChart();
         chart.text(10, "", "Seconds until the VM writes again: median (bar) and worst (line)");
-        Arrays.stream(Fault.values()).filter(Fault::isPowerLoss).forEach(fault -> chart.panel(trials, fault));
+        Arrays.stream(Fault.values())
+                .filter(Fault::isPowerLoss)
+                .filter(trials::shows)
+                .forEach(fault -> chart.panel(trials, fault));
         return """
                 <svg xmlns="http://www.w3.org/2000/svg" width="%1$d" height="%2$d" font-family="sans-serif" \
                 font-size="13">

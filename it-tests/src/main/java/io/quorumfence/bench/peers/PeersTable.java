@@ -16,19 +16,24 @@ public final class PeersTable {
                 .append("--:|".repeat(setups.size()))
                 .append('\n');
         for (Fault fault : Fault.values()) {
-            if (fault.isPowerLoss()
-                    || setups.stream()
-                            .anyMatch(setup -> !trials.of(setup, fault).isEmpty())) {
-                table.append(row(
-                        fault.title(),
-                        setups,
-                        setup -> times(trials, setup, fault, Trial::writeSeconds) + harm(trials.of(setup, fault))));
+            if (!trials.shows(fault)) {
+                continue;
             }
+            table.append(row(
+                    fault.title(),
+                    setups,
+                    setup -> times(trials, setup, fault, Trial::writeSeconds) + harm(trials.of(setup, fault))));
             if (fault.isPowerLoss()) {
                 table.append(row(
                         "the same, until qemu starts",
                         setups,
                         setup -> times(trials, setup, fault, Trial::startSeconds)));
+            }
+            if (fault == Fault.POWER_LOSS_CEPH_ON_HOSTS) {
+                table.append(row(
+                        "the same, until the other guests write",
+                        setups,
+                        setup -> times(trials, setup, fault, Trial::stallSeconds)));
             }
         }
         return table.toString();

@@ -31,11 +31,20 @@ public enum Setup {
             case QUORUMFENCE, QUORUMFENCE_TUNED -> true;
             case PACEMAKER, PACEMAKER_TUNED -> !fault.lacksBmc();
             case SBD, SBD_TUNED, SANLOCK, SANLOCK_TUNED ->
-                fault != Fault.POWER_LOSS && fault != Fault.POWER_LOSS_SLOW_STORAGE_NO_BMC;
+                fault != Fault.POWER_LOSS && fault != Fault.POWER_LOSS_SLOW_STORAGE_NO_BMC && takesPartOnCeph(fault);
         };
     }
 
+    /** sanlock's leases need file disks here, and the lab's SBD devices would not stall with a Ceph on the hosts. */
+    private boolean takesPartOnCeph(Fault fault) {
+        return !fault.isOnCeph() || (fault == Fault.POWER_LOSS_CEPH && (this == SBD || this == SBD_TUNED));
+    }
+
     HaSystem system(Fault fault) {
+        return fault.isOnCeph() ? new OnCeph(onFiles(fault), fault == Fault.POWER_LOSS_CEPH_ON_HOSTS) : onFiles(fault);
+    }
+
+    private HaSystem onFiles(Fault fault) {
         boolean bmc = !fault.lacksBmc();
         return switch (this) {
             case QUORUMFENCE -> new Quorumfence(false, bmc);

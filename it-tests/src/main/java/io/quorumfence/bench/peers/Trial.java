@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param writeSeconds until all VMs wrote again; 0 if none paused for more than 3 s, null if one stayed down
  * @param healthyKilled VMs that were stopped although their host had not lost power
  * @param secondWriter whether a VM ran on two hosts at once
+ * @param stallSeconds until the other hosts' VMs wrote again after a power loss; null if none paused for more than 3 s
  */
 public record Trial(
         Setup setup,
@@ -22,7 +23,18 @@ public record Trial(
         @Nullable Double startSeconds,
         @Nullable Double writeSeconds,
         int healthyKilled,
-        boolean secondWriter) {
+        boolean secondWriter,
+        @Nullable Double stallSeconds) {
+    public Trial(
+            Setup setup,
+            Fault fault,
+            int run,
+            @Nullable Double startSeconds,
+            @Nullable Double writeSeconds,
+            int healthyKilled,
+            boolean secondWriter) {
+        this(setup, fault, run, startSeconds, writeSeconds, healthyKilled, secondWriter, null);
+    }
 
     public Trial {
         Objects.requireNonNull(setup, "setup is missing");
@@ -38,6 +50,7 @@ public record Trial(
     static Trial of(Setup setup, Fault fault, int run, Evidence seen, long faultNs, long endNs) {
         String victim = victimOf(run);
         long backNs = faultNs;
+        long stallNs = faultNs;
         boolean stillDown = false;
         int killed = 0;
         for (Downtime vm : Downtime.of(seen.writes(), endNs)) {
@@ -47,6 +60,9 @@ public record Trial(
             boolean stopped = outages.stream().anyMatch(outage -> outage.end() != Downtime.End.RESUMED);
             boolean lostPower = fault.isPowerLoss() && victim.equals(HaSystem.HOME_OF_VM.get(vm.vm()));
             killed += stopped && !lostPower ? 1 : 0;
+            if (fault.isPowerLoss() && !lostPower) {
+                stallNs = outages.stream().mapToLong(Downtime.Outage::untilNs).reduce(stallNs, Math::max);
+            }
             stillDown |= vm.isStillDown();
             backNs = outages.stream().mapToLong(Downtime.Outage::untilNs).reduce(backNs, Math::max);
         }
@@ -57,7 +73,15 @@ public record Trial(
                 .min(Double::compare)
                 .orElse(null);
         boolean twice = Objects.requireNonNull(Judge.judge(seen, -1).get("I1")).isViolated();
-        return new Trial(setup, fault, run, start, stillDown ? null : seconds(backNs - faultNs), killed, twice);
+        return new Trial(
+                setup,
+                fault,
+                run,
+                start,
+                stillDown ? null : seconds(backNs - faultNs),
+                killed,
+                twice,
+                stallNs == faultNs ? null : seconds(stallNs - faultNs));
     }
 
     private static Double seconds(long ns) {

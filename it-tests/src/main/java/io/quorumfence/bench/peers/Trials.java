@@ -2,7 +2,9 @@ package io.quorumfence.bench.peers;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,7 +37,11 @@ public final class Trials {
 
     private static Trial parse(String line, String problem) {
         try {
-            return Optional.ofNullable(JSON.readValue(line, Trial.class))
+            JsonNode fields = JSON.readTree(line);
+            if (fields instanceof ObjectNode object) {
+                object.putIfAbsent("stallSeconds", object.nullNode()); // older files lack it
+            }
+            return Optional.ofNullable(JSON.treeToValue(fields, Trial.class))
                     .orElseThrow(() -> new IllegalArgumentException(problem));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(problem + ": " + e.getOriginalMessage(), e);
@@ -60,6 +66,11 @@ public final class Trials {
         return all.stream()
                 .filter(trial -> trial.setup() == setup && trial.fault() == fault)
                 .toList();
+    }
+
+    /** A report lists each fault that was tried, and each power loss with disks on files. */
+    boolean shows(Fault fault) {
+        return (fault.isPowerLoss() && !fault.isOnCeph()) || all.stream().anyMatch(trial -> trial.fault() == fault);
     }
 
     /** The highest number of a run. */
