@@ -51,9 +51,11 @@ cells:
     #     user: quorumfence      # optional, also for alertmanager
     #     passwordFile: /etc/quorumfence/receivers/lab1/ops.password
     #     ca: /etc/quorumfence/receivers/lab1/ops.ca   # optional for each type; default: Java's authorities
+    #     proxy: http://proxy.example.org:3128   # optional for each type, with proxyUser and proxyPasswordFile
+    #     ehlo: kvm.example.org  # optional; default: this machine's name
     #     from: quorumfence@example.org
     #     to: [ops@example.org]
-    #   - {name: chat, type: chat, urlFile: /etc/quorumfence/receivers/lab1/chat.url}
+    #   - {name: chat, type: chat, urlFile: /etc/quorumfence/receivers/lab1/chat.url, format: text}  # or card
     #   - {name: pager, type: alertmanager, url: "http://monitor.example.org:9093"}
 
 # Mutual TLS towards the agents. Required. The certificate's common name must begin with "coordinator". PEM files, the key

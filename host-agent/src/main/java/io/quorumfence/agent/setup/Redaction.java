@@ -36,13 +36,14 @@ final class Redaction {
             port ports power prefix profile profiles program reaction receivers recovery rejoin removed
             requestsPerSecond reserveMemoryMiB rest retryFor returnVms rho role run scope security self selfFence
             severity siblingSsh siblings slowStorage ssh stableFor standIn status storages storm suspect sysrq throttle
-            server timeout timeouts tls trigger ttl type vmDisks wait warnAfter watchdog webhook window""");
+            server timeout timeouts tls trigger ttl type vmDisks wait warnAfter watchdog webhook window
+            earlyProof format markOsdsDown network""");
 
     private static final Set<String> FENCE_PARAMETERS = words("ip ipaddr ipport lanplus method plug port");
-    private static final Set<String> URLS = words("endpoints uri url urls");
+    private static final Set<String> URLS = words("endpoints proxy uri url urls");
 
     /** Not shown, but no secrets either: the logs keep them. */
-    private static final Set<String> NAMES = words("from hostKey login passwordName to user username");
+    private static final Set<String> NAMES = words("ehlo from hostKey login passwordName proxyUser to user username");
 
     private static final Pattern SECRET_FILE = Pattern.compile("\\w+Files?|key|keyring");
     private static final Set<String> PUBLIC_FILES = words("ca certificate clientCa tokens");
