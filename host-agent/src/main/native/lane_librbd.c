@@ -95,7 +95,7 @@ int rbd_client_run(unsigned fields, int (*work)(struct rbd_client *)) {
     if (!read_fields(client.field, fields) || !word_number(client.field[SECONDS], &seconds) || seconds == 0 ||
         seconds > 3600) {
         say("qf-lane", "this option needs %s texts on standard input, each ended by a zero byte",
-            fields == FIELDS ? "eight" : "seven");
+            fields == FIELDS ? "nine" : "seven");
         return EXIT_BAD_INPUT;
     }
     (void)signal(SIGALRM, give_up); /* a valid signal: cannot fail */

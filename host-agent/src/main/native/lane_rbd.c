@@ -194,7 +194,7 @@ static bool may_be_new(const struct rbd_client *client, const struct holder *hol
     uint64_t not_after = 0;
     bool early = word_number(client->field[NOT_AFTER], &not_after) && clock_gettime(CLOCK_MONOTONIC, &now) == 0 &&
                  (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec < not_after;
-    return !early && (!own_ip(client, ip) || strcmp(ip, holder->ip) == 0);
+    return !early || (client->field[RAN_HERE][0] == '\0' && (!own_ip(client, ip) || strcmp(ip, holder->ip) == 0));
 }
 
 static int evict_dead(struct rbd_client *client) {

@@ -17,9 +17,9 @@ int lane_rbd_command(void);
 int lane_rbd_right(void);
 
 /* Takes the exclusive lock from a holder that does not answer, as librbd would once that client's watch has expired.
- * A holder at this host's address counts only if it was found before NOT_AFTER, in nanoseconds of CLOCK_MONOTONIC,
- * because it may otherwise be the new qemu. Prints "looked" once it knows the holder, and then "free", or "alive",
- * "evicted" or "denied" with the holder's address. */
+ * Any later holder may be a new qemu. So it must be found before NOT_AFTER, in nanoseconds of CLOCK_MONOTONIC, and
+ * have another address than this host, unless RAN_HERE is not empty. Prints "looked" once it knows the holder, and
+ * then "free", or "alive", "evicted" or "denied" with the holder's address. */
 int lane_rbd_evict(void);
 
 #endif

@@ -2,6 +2,7 @@ package io.quorumfence.sim.script;
 
 import io.quorumfence.model.DeclaredClass;
 import io.quorumfence.model.VmId;
+import io.quorumfence.model.recovery.VmFailure;
 import io.quorumfence.sim.script.InstalledCell.With;
 import io.quorumfence.sim.world.SimCeph;
 import java.util.List;
@@ -138,8 +139,17 @@ final class BlocklistProofAttacks {
         cutOffUnkillable(cell);
         cell.run(2_000);
         ceph(cell).disks.attachOther(cell.h(1), VM);
-        cell.mustMove(1, 45_000);
+        cell.run(19_000);
+        cell.stage.must(failures(cell, VmFailure.Kind.REFUSED) > 0, "SCRIPT", "no hook has refused the VM");
+        cell.stage.must(failures(cell, VmFailure.Kind.START) == 0, "I7", "a refusal has used up a try");
+        cell.mustMove(1, 15_000);
         cell.stage.must(ceph(cell).proofs == 1, "SCRIPT", "the blocklist was not the proof");
+    }
+
+    private static int failures(InstalledCell cell, VmFailure.Kind kind) {
+        return IntStream.of(2, 3)
+                .map(host -> cell.recovery.recovery.failures(cell.h(host), VM, kind))
+                .sum();
     }
 
     private static void started(InstalledCell cell) {

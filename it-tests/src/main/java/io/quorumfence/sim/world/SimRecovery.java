@@ -5,6 +5,7 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.recovery.Catalog;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmFailure;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -160,5 +161,14 @@ public final class SimRecovery {
         history.look(host -> !host.vms.libvirtHangs
                 && agent(host).awake().filter(SimRecoveryProcess::isWatching).isPresent());
         cell.time.after(TICK_NS, this::tick);
+    }
+
+    /** How many failed starts of this kind a host has counted for itself. */
+    public int failures(SimHost host, VmId vm, VmFailure.Kind kind) {
+        return agent(host)
+                .awake()
+                .flatMap(running -> running.core.catalog().entries().vm(vm))
+                .map(entry -> entry.failuresOn(host.id, kind))
+                .orElse(0);
     }
 }

@@ -69,22 +69,27 @@ public record RbdLock(String image, DiskSource.Ceph login) {
      * Takes the lock from a holder that does not answer. Call it only under the right to start the VM, and before its
      * qemu begins. Blocks for 20 s at most.
      *
-     * @param qemuNs by {@link System#nanoTime}: no qemu begins here before this time, unless {@code looked} has run
+     * @param notAfterNs by {@link System#nanoTime}. Until then, or until {@code looked} has run, the caller keeps the VM
+     *     from starting on another host
+     * @param ranHere it also keeps the VM from starting here, so a holder with this host's address is the old qemu
      */
-    public void evictDeadHolder(String key, long qemuNs, Runnable looked) {
-        PROGRAMS.lane("--rbd-evict", Stream.concat(LibRbd.input(image, login, key), Stream.of("" + qemuNs)), line -> {
-            looked.run();
-            String[] words = line.split(" ", 2);
-            switch (words[0]) {
-                case "looked", "free" -> {}
-                case "evicted" ->
-                    LOG.info("The agent took the lock of image {} from the dead client {}.", image, words[1]);
-                case "alive" ->
-                    LOG.warn("The client {} holds the lock of image {}, and still answers.", words[1], image);
-                case "denied" -> LOG.warn("The VM cannot write: {}. To repair it, {}.", denial(), remedy());
-                default -> LOG.warn("The agent cannot look at the lock of image {}: {}", image, line);
-            }
-        });
+    public void evictDeadHolder(String key, long notAfterNs, boolean ranHere, Runnable looked) {
+        PROGRAMS.lane(
+                "--rbd-evict",
+                Stream.concat(LibRbd.input(image, login, key), Stream.of("" + notAfterNs, ranHere ? "yes" : "")),
+                line -> {
+                    looked.run();
+                    String[] words = line.split(" ", 2);
+                    switch (words[0]) {
+                        case "looked", "free" -> {}
+                        case "evicted" ->
+                            LOG.info("The agent took the lock of image {} from the dead client {}.", image, words[1]);
+                        case "alive" ->
+                            LOG.warn("The client {} holds the lock of image {}, and still answers.", words[1], image);
+                        case "denied" -> LOG.warn("The VM cannot write: {}. To repair it, {}.", denial(), remedy());
+                        default -> LOG.warn("The agent cannot look at the lock of image {}: {}", image, line);
+                    }
+                });
     }
 
     public String user() {

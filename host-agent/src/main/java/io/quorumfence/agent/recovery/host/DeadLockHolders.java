@@ -10,31 +10,37 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Spares a restarted guest the wait of up to 30 s until Ceph has expired the watch of its old qemu. */
-final class DeadLockHolders {
-    private static final long LOOK_NS = TimeUnit.SECONDS.toNanos(1);
+/**
+ * Spares a restarted guest the wait of up to 30 s until Ceph has expired the watch of its old qemu. The evictions go on
+ * beside the start. They must not mistake a new qemu for the old one, so the start does not end, and the VM cannot go
+ * to another host, until the holders are known or it is too late to look for them.
+ */
+record DeadLockHolders(List<CompletableFuture<Boolean>> looks, long notAfterNs) {
+    private static final long LOOK_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long LOOK_FIRST_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private DeadLockHolders() {}
-
-    /**
-     * Begins the evictions, which go on beside the start.
-     *
-     * @param ranHere the old qemu had the address that the new one will have, so the start waits a second at most
-     *     until the holders are known
-     */
-    static void evict(LibvirtClient connection, String xml, boolean ranHere) throws IOException {
+    /** @param ranHere the old qemu had the address that the new one will have, so the looks must also precede qemu */
+    static DeadLockHolders evict(LibvirtClient connection, String xml, boolean ranHere) throws IOException {
         List<RbdLock> locks = xml.contains("rbd") ? RbdLock.of(DomainDefinition.parse(xml)) : List.of();
-        long qemuNs = ranHere ? System.nanoTime() + LOOK_NS : 0;
+        long notAfterNs = System.nanoTime() + (ranHere ? LOOK_FIRST_NS : LOOK_NS);
         List<CompletableFuture<Boolean>> looks = new ArrayList<>();
         for (RbdLock lock : locks) {
             String key = lock.key(connection);
             CompletableFuture<Boolean> looked = new CompletableFuture<>();
             looks.add(looked);
-            Threads.start("rbd-lock", () -> lock.evictDeadHolder(key, qemuNs, () -> looked.complete(true)));
+            Threads.start(
+                    "rbd-lock", () -> lock.evictDeadHolder(key, notAfterNs, ranHere, () -> looked.complete(true)));
         }
+        DeadLockHolders holders = new DeadLockHolders(looks, notAfterNs);
         if (ranHere) {
-            looks.forEach(looked -> looked.completeOnTimeout(false, qemuNs - System.nanoTime(), TimeUnit.NANOSECONDS)
-                    .join());
+            holders.awaitLooks();
         }
+        return holders;
+    }
+
+    /** Waits for the looks, and not for the evictions. */
+    void awaitLooks() {
+        looks.forEach(looked -> looked.completeOnTimeout(false, notAfterNs - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .join());
     }
 }

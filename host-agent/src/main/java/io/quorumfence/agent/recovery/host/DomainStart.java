@@ -45,8 +45,12 @@ record DomainStart(LibvirtClient connection, Backups backups, FirmwareHome firmw
                 connection.domainDefineXML(definition.persistent()).free();
             }
             firmware.put(installed, launch.vm(), definition.extrasOrNone().firmware(), launch.keepsFirmware());
-            DeadLockHolders.evict(connection, definition.live(), launch.keepsFirmware());
-            return create(DomainXml.without(definition.live(), launch.ejected()), definition.paused());
+            DeadLockHolders holders = DeadLockHolders.evict(connection, definition.live(), launch.keepsFirmware());
+            try {
+                return create(DomainXml.without(definition.live(), launch.ejected()), definition.paused());
+            } finally {
+                holders.awaitLooks();
+            }
         } catch (LibvirtException | IOException e) {
             undo(launch.vm(), installed, defines, replaced);
             throw e;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class RbdLockTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final long ALWAYS_BEFORE_QEMU = Long.MAX_VALUE / 2;
+    private static final long IN_TIME = Long.MAX_VALUE / 2;
 
     @TempDir
     private Path home;
@@ -64,25 +64,29 @@ class RbdLockTest {
         while (!isLocked()) {
             assertThat(holder.waitFor(100, TimeUnit.MILLISECONDS)).isFalse();
         }
-        lock.evictDeadHolder(key, ALWAYS_BEFORE_QEMU, () -> {});
+        lock.evictDeadHolder(key, IN_TIME, true, () -> {});
         assertThat(isLocked() && holder.isAlive()).as("a holder that answers").isTrue();
 
         holder.destroyForcibly().waitFor();
-        lock.evictDeadHolder(key, 0, () -> {});
-        assertThat(isLocked()).as("a holder that may be the new qemu").isTrue();
+        lock.evictDeadHolder(key, IN_TIME, false, () -> {});
+        assertThat(isLocked())
+                .as("a holder that may be the new qemu of this host")
+                .isTrue();
+        lock.evictDeadHolder(key, System.nanoTime(), true, () -> {});
+        assertThat(isLocked()).as("a holder that was found too late").isTrue();
 
         admin("ceph", "auth", "caps", "client.libvirt", "mon", "allow r", "osd", "allow rwx pool=rbd");
         assertThat(lock.testWith(key)).isEqualTo(RbdLock.Right.DENIED);
         admin("rbd", "create", "--image-feature", "layering", "--size", "1M", "plain");
         assertThat(image("plain").testWith(key)).isEqualTo(RbdLock.Right.NOT_NEEDED);
-        lock.evictDeadHolder(key, ALWAYS_BEFORE_QEMU, () -> {});
+        lock.evictDeadHolder(key, IN_TIME, true, () -> {});
         assertThat(isLocked()).as("a holder that is not blocklisted").isTrue();
 
         String advice = lock.remedy().replaceAll("^run |, adding.*", "");
         assertThat(ProgramRun.of(List.of("sh", "-c", advice + " --conf \"$0\"", home + "/ceph.conf"), "", LIMIT)
                         .code())
                 .isZero();
-        lock.evictDeadHolder(key, ALWAYS_BEFORE_QEMU, () -> {});
+        lock.evictDeadHolder(key, IN_TIME, true, () -> {});
         assertThat(isLocked()).isFalse();
         assertThat(admin("ceph", "osd", "blocklist", "ls"))
                 .contains("127.0.0.1:0/")
