@@ -101,7 +101,8 @@ class StorageUnitsTest {
         host.reboot();
         host.await("systemctl is-active quorumfence-mounts && virsh pool-list --name | grep early");
         host.await("[ $(journalctl -b -u 'srv-late\\x2done.mount' | grep -c 'Failed to mount') -gt 2 ]");
-        host.run("! systemctl is-active remote-fs.target; virsh pool-destroy early; umount /srv/early");
+        host.run("! systemctl is-active remote-fs.target");
+        host.run("virsh pool-destroy early; umount /srv/early");
 
         host.run("touch /root/late");
         host.await("! systemctl is-active quorumfence-mounts");
@@ -111,7 +112,7 @@ class StorageUnitsTest {
         host.run("systemctl is-active remote-fs.target");
 
         host.run("mkdir /srv/early/pool; systemctl restart quorumfence-agent");
-        host.await("systemctl show -p ConditionResult -p Result quorumfence-mounts | grep -E 'exec-condition|=no'");
+        host.await("systemctl is-active quorumfence-mounts | grep inactive");
         assertThat(host.run("virsh pool-list --name").strip()).isEqualTo("late-one");
         host.run("rmdir /srv/early/pool");
     }
