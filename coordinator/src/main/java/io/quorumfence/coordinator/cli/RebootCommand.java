@@ -126,8 +126,10 @@ final class RebootCommand implements Callable<Integer> {
                 Stream.concat(heading(survey, round).stream(), plan.lines().stream())
                         .toList());
         List<String> obstacles = obstacles(survey, round, order, cell, hosts);
-        // While a host is out, the plan for the later ones is too gloomy. Each is checked again in its turn.
-        if (!plan.stuck().isEmpty() && survey.open().isEmpty()) {
+        // While a host is out or a resync runs, the plan is too gloomy. Each host is checked again in its turn.
+        if (!plan.stuck().isEmpty()
+                && survey.open().isEmpty()
+                && cell.resyncing().isEmpty()) {
             obstacles.add("Shut down what cannot move, leave its host out, or add --stop "
                     + String.join(",", plan.stuck()) + ".");
         }

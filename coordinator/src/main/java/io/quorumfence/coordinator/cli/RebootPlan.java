@@ -76,6 +76,9 @@ record RebootPlan(List<String> lines, List<String> stuck) {
             lines.add("The migrations, out and back, take about " + MigrationLines.duration(migratingMs)
                     + " in all. Busy guests take longer.");
         }
+        cell.resyncing()
+                .forEach(storage -> lines.add("A resync of " + storage + " is running. The reboot waits for it"
+                        + (stuck.isEmpty() ? "." : ", and then checks again which VMs can move.")));
         return new RebootPlan(lines, stuck);
     }
 

@@ -297,7 +297,7 @@ public record CellFile(
             entry.put("kind", "etcd");
         } else if (!(value.plain() instanceof String path) || !path.startsWith("/")) {
             throw new ConfigException("storages, line " + value.line()
-                    + ": must be the absolute path of a mount point or a device, the word etcd, or a mapping");
+                    + ": must be the absolute path of a mount point or a device, etcd, or a mapping");
         } else if (path.startsWith("/dev/")) {
             entry.put("path", path);
         } else {

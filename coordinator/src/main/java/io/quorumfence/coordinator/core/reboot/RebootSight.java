@@ -6,6 +6,7 @@ import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.MigrationProgress;
 import io.quorumfence.coordinator.view.PlannedVm;
 import io.quorumfence.coordinator.view.Recovery;
+import io.quorumfence.coordinator.view.StorageAnswer;
 import io.quorumfence.coordinator.view.VmCondition;
 import io.quorumfence.coordinator.view.VmState;
 import io.quorumfence.model.message.AlertCode;
@@ -54,6 +55,16 @@ public record RebootSight(CellStatus status, List<VmCondition> vms, Recovery.Cel
     public boolean isDrainedForReboot(String host) {
         return recovery.drained().stream()
                 .anyMatch(drain -> drain.host().equals(host) && drain.why().equals(RebootRound.WHY));
+    }
+
+    /** The storages on the hosts that are restoring copies. */
+    public List<String> resyncing() {
+        return Stream.ofNullable(recovery.storages())
+                .flatMap(List::stream)
+                .filter(answer -> answer.resync() != null)
+                .map(StorageAnswer::storage)
+                .distinct()
+                .toList();
     }
 
     /** The VMs that a reboot of the host would hit, those on their way to it included. */
