@@ -171,6 +171,12 @@ final class KernelCell {
         host(1).await(get(route) + " | " + mentions(text));
     }
 
+    /** Waits until all hosts are up, and the only alert is that of the single coordinator. */
+    void awaitQuiet() {
+        String others = "[.alerts[].code, .hosts[].state] - [\"too-few-coordinators\", \"up\"]";
+        host(1).await(get("/v1/status") + " | jq -c '.cells[] | " + others + "' | " + mentions("[]"));
+    }
+
     /** Ends all faults of power and network, deletes all VMs, and waits until all hosts are up. */
     void repair() {
         cell.onEach(host -> {

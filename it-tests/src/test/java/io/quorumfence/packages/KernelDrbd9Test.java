@@ -64,8 +64,8 @@ class KernelDrbd9Test {
         cell.failOver(from, to, VM);
 
         assertThat(cell.counts(to, DISK)).matches(now -> now.writes() > before.writes() && now.errors() == 0);
-        cell.awaitPage("/v1/status", "would stop without");
-        first.attempt("qf status");
+        cell.awaitPage("/v1/recovery", "DRBD cannot do without " + to.name());
+        cell.awaitPage("/v1/recovery", "etcd cannot do without " + to.name());
         from.powerOn();
         awaitHealthy();
     }
@@ -92,7 +92,10 @@ class KernelDrbd9Test {
         SystemdHost home = home();
         Map<String, Long> before = cell.qemuPids();
 
-        other(home).run("while [ $SECONDS -lt 45 ]; do drbdadm invalidate r0; drbdsetup wait-sync 0; done");
+        other(home).run("""
+                while [ $SECONDS -lt 45 ]; do
+                    drbdadm invalidate r0; sleep 1; drbdsetup wait-sync-resource r0
+                done""");
 
         assertThat(cell.qemuPids()).isEqualTo(before);
         assertThat(cell.counts(home, DISK).errors()).isZero();
@@ -114,14 +117,14 @@ class KernelDrbd9Test {
         SystemdHost home = home();
         SystemdHost target = other(home);
         long boots = cell.counts(home, DISK).boots();
-        String rate = "drbdadm peer-device-options --c-plan-ahead=0 --resync-rate=20M r0";
+        String rate = "drbdadm peer-device-options --c-plan-ahead=0 --resync-rate=25M r0";
         cell.onEach(rate);
         target.run("drbdadm invalidate r0");
         cell.awaitPage("/v1/status", "storage-needs-host");
 
         assertThat(first.attempt("qf plan --drain " + home.name()).out())
                 .contains("DRBD cannot do without " + home.name(), "etcd can do without");
-        assertThat(first.run("qf cell reboot --yes " + home.name() + " " + target.name()))
+        assertThat(first.run("qf cell reboot --ignore too-few-coordinators " + home.name() + " " + target.name()))
                 .contains("waiting for DRBD to resync", "REBOOTED");
 
         assertThat(cell.counts(home(), DISK)).matches(now -> now.boots() == boots && now.errors() == 0);
@@ -130,7 +133,7 @@ class KernelDrbd9Test {
     /** Also until no VM is on its way back. */
     private void awaitHealthy() {
         cell.onEach("drbdsetup wait-sync-resource r0");
-        cell.awaitPage("/v1/status", "\"verdict\":\"HEALTHY\"");
+        cell.awaitQuiet();
         cell.awaitProtected(VM);
         cell.awaitPage("/v1/recovery", "\"migrations\":[]");
     }

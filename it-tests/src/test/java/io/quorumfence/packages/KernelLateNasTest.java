@@ -17,7 +17,8 @@ class KernelLateNasTest {
         cell.start(cell.host(2), "patient", disk);
         cell.host(2).run("virsh autostart patient; sync");
         cell.awaitProtected("patient");
-        cell.onEach("sync");
+        // systemd would wait 90 s before it fails the mounts.
+        cell.onEach("sed -i 's/ 0 0$/,x-systemd.mount-timeout=10&/' /etc/fstab; sync");
 
         cell.nas().powerOff();
         cell.powerCycleHosts();

@@ -62,7 +62,8 @@ public final class EtcdRedundancy {
         long newest = working.values().stream()
                 .mapToLong(status -> status.path("raftIndex").asLong())
                 .max()
-                .orElseThrow(() -> new IOException("no member has a leader; start its members"));
+                .orElseThrow(() -> new IOException(
+                        "the host reaches no member that has a leader; check the members and their network"));
         working.values()
                 .removeIf(status -> newest - status.path("raftAppliedIndex").asLong(newest) > BEHIND_MAX);
         List<String> own = working.keySet().stream().filter(isOwn).toList();
