@@ -24,6 +24,8 @@ settings:
     markOsdsDown: true
 vms: [{name: v1, on: h1}, {name: v2, on: h2}]
 steps:
+  - vm-metadata: {vm: v1, on: h1, policy: "hosts='h1 h3'"}
+  - await-recovery: {vm: v1, mentions: [h3]}
   - ceph:
       - auth
       - caps

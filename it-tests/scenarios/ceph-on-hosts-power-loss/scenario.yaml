@@ -8,6 +8,8 @@ settings:
   hook: {mode: enforce}
 vms: [{name: v1, on: h1}, {name: v2, on: h2}]
 steps:
+  - vm-metadata: {vm: v1, on: h1, policy: "hosts='h1 h3'"}
+  - await-recovery: {vm: v1, mentions: [h3]}
   - wait: 3s
   - power-off: h1
   - await: {not-writing: {vm: v2, on: h2}}
