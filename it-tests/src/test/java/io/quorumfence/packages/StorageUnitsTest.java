@@ -97,7 +97,7 @@ class StorageUnitsTest {
                     virsh pool-define-as $pool dir --target /srv/$pool/pool
                     virsh pool-autostart $pool
                 done
-                virsh pool-define-as by-hand dir --target /srv/early/pool/..""");
+                virsh pool-define-as by-hand dir --target /srv/late/two/pool""");
         host.reboot();
         host.await("systemctl is-active quorumfence-mounts && virsh pool-list --name | grep early");
         host.await("[ $(journalctl -b -u 'srv-late\\x2done.mount' | grep -c 'Failed to mount') -gt 2 ]");
