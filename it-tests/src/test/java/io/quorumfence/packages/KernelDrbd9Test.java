@@ -92,10 +92,9 @@ class KernelDrbd9Test {
         SystemdHost home = home();
         Map<String, Long> before = cell.qemuPids();
 
-        other(home).run("""
-                while [ $SECONDS -lt 45 ]; do
-                    drbdadm invalidate r0; sleep 1; drbdsetup wait-sync-resource r0
-                done""");
+        String resync = invalidating(other(home)) + "; sleep 1; drbdsetup wait-sync-resource r0";
+        home.run("while [ $SECONDS -lt 45 ]; do " + resync + "; done");
+        home.run("dmesg | tail | grep 'Resync done'");
 
         assertThat(cell.qemuPids()).isEqualTo(before);
         assertThat(cell.counts(home, DISK).errors()).isZero();
@@ -117,9 +116,8 @@ class KernelDrbd9Test {
         SystemdHost home = home();
         SystemdHost target = other(home);
         long boots = cell.counts(home, DISK).boots();
-        String rate = "drbdadm peer-device-options --c-plan-ahead=0 --resync-rate=25M r0";
-        cell.onEach(rate);
-        target.run("drbdadm invalidate r0");
+        target.run("drbdadm peer-device-options --c-plan-ahead=0 --resync-rate=25M r0");
+        home.run(invalidating(target));
         cell.awaitPage("/v1/status", "storage-needs-host");
 
         assertThat(first.attempt("qf plan --drain " + home.name()).out())
@@ -128,6 +126,11 @@ class KernelDrbd9Test {
                 .contains("waiting for DRBD to resync", "REBOOTED");
 
         assertThat(cell.counts(home(), DISK)).matches(now -> now.boots() == boots && now.errors() == 0);
+    }
+
+    /** A plain {@code drbdadm invalidate} may choose the diskless peer as its source, and then does nothing. */
+    private static String invalidating(SystemdHost target) {
+        return "drbdadm invalidate-remote r0:" + target.name();
     }
 
     /** Also until no VM is on its way back. */
