@@ -69,8 +69,8 @@ public record RbdLock(String image, DiskSource.Ceph login) {
      * Takes the lock from a holder that does not answer. Call it only under the right to start the VM, and before its
      * qemu begins. Blocks for 20 s at most.
      *
-     * @param notAfterNs by {@link System#nanoTime}. Until then, or until {@code looked} has run, the caller keeps the VM
-     *     from starting on another host
+     * @param notAfterNs by {@link System#nanoTime}. Until then, or until {@code looked} has run, the caller keeps the
+     *     VM from starting on another host
      * @param ranHere it also keeps the VM from starting here, so a holder with this host's address is the old qemu
      */
     public void evictDeadHolder(String key, long notAfterNs, boolean ranHere, Runnable looked) {
