@@ -112,7 +112,7 @@ class NoBlindHostTest {
         survivors.forEach(host -> host.cut("management"));
         cell.host(3).powerOff();
         for (SystemdHost host : survivors) {
-            host.await("qf status | grep -q '3 VMs are running' && qf status | grep -q 'kvm3 is fenced'");
+            host.await("qf status | grep 'kvm3 failed .* and is fenced.* moved'");
             assertThat(host.run("! qf status")).doesNotContain("not be restarted", "confirm-dead", "unknown");
         }
         survivors.forEach(host -> host.mend("management"));
