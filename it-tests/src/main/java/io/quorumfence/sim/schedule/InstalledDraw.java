@@ -1,20 +1,10 @@
 package io.quorumfence.sim.schedule;
 
 import io.quorumfence.config.CellConfig;
-import io.quorumfence.config.FenceLadder;
-import io.quorumfence.config.Hook;
-import io.quorumfence.config.HookMode;
-import io.quorumfence.config.Profile;
-import io.quorumfence.model.HostId;
-import io.quorumfence.model.SelfFenceAction;
-import io.quorumfence.sim.world.ConfigChange;
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimGate;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Draws a cell with the settings of the install guide, and up to three events that overlap. */
@@ -46,23 +36,8 @@ final class InstalledDraw {
         this.seed = seed;
         random = new SplittableRandom(seed ^ SALT);
         hosts = pinnedHosts > 0 ? pinnedHosts : HOSTS[random.nextInt(HOSTS.length)];
-        configs = configs(oneIn(3), oneIn(3));
+        configs = GuideSettings.configs(hosts, oneIn(3), oneIn(3));
         changesStorages = oneIn(6);
-    }
-
-    private List<CellConfig> configs(boolean freezes, boolean hasBmcs) {
-        return Schedule.configs(hosts, 3, 2, Profile.NORMAL.deadlines(), SelfFenceAction.STOP_VMS, 0, true).stream()
-                .map(one -> freezes ? ConfigChange.freezing(one) : one)
-                .map(one -> one.climbing((hasBmcs ? bmcs(one.hosts()) : one.ladder()).waitingForLease(true)))
-                .map(one -> one.hooked(new Hook(HookMode.ENFORCE, Hook.OFF.deadline())))
-                .toList();
-    }
-
-    private static FenceLadder bmcs(List<HostId> hosts) {
-        Map<HostId, FenceLadder.Rungs> rungs = new HashMap<>();
-        hosts.forEach(host ->
-                rungs.put(host, new FenceLadder.Rungs(true, FenceLadder.Span.ALWAYS, FenceLadder.Span.ALWAYS, true)));
-        return new FenceLadder(rungs, Duration.ofSeconds(5), Duration.ofSeconds(20));
     }
 
     Schedule draw() {

@@ -48,6 +48,7 @@ public final class SimCoordinator {
     private static final long STATUS_MS = 1_000;
 
     private final SimCell cell;
+    final int place;
     private final CellId id;
     private final SimClock clock;
     private final GatePolicy policy;
@@ -68,7 +69,13 @@ public final class SimCoordinator {
     Function<SimHost, List<Redundancy>> redundancy = host -> List.of();
 
     public SimCoordinator(SimCell cell, long permitTtlMs, int ratePpm) {
+        this(cell, cell.faults.gates(), permitTtlMs, ratePpm);
+    }
+
+    /** @param place the index of the host whose networks it uses, or that of the gates' side */
+    SimCoordinator(SimCell cell, int place, long permitTtlMs, int ratePpm) {
         this.cell = cell;
+        this.place = place;
         id = cell.host(0).config.cell();
         clock = new SimClock(ratePpm);
         clock.boot(0, 1_000_000 * SimCell.MILLI);
@@ -207,7 +214,7 @@ public final class SimCoordinator {
             java.util.function.Function<@Nullable ReplyCommand, GateObservation> answered) {
         int mine = process;
         long timeoutNs = patient ? timeoutMs * SimCell.MILLI : SimCalls.TIMEOUT_NS;
-        cell.calls.call(cell.faults.gates(), cell.host(agent), timeoutNs, question, answer -> {
+        cell.calls.call(place, cell.host(agent), timeoutNs, question, answer -> {
             if (mine == process) {
                 take(answered.apply(answer));
             }
@@ -277,12 +284,12 @@ public final class SimCoordinator {
                 }
             });
         };
-        cell.network.call(cell.faults.gates(), host.index, () -> {
+        cell.network.call(place, host.index, () -> {
             AgentState agent = host.agent.state();
             if (agent != null && host.agent.isResponsive()) {
                 StatusMessage status = StatusReport.message(agent, null, cell.disks.of(host)::withAlerts, host.nowNs())
                         .withRedundancy(redundancy.apply(host));
-                cell.network.answer(host.index, cell.faults.gates(), () -> end.accept(read(host, status, startedNs)));
+                cell.network.answer(host.index, place, () -> end.accept(read(host, status, startedNs)));
             }
         });
         cell.time.after(

@@ -34,10 +34,10 @@ public final class SimPlanner {
     private boolean isAlive = true;
     private boolean isStepDue;
 
-    SimPlanner(SimCell cell, SimRecovery recovery, String process) {
+    SimPlanner(SimCell cell, SimRecovery recovery, int place, String process) {
         this.cell = cell;
         this.recovery = recovery;
-        gate = new SimCoordinator(cell, 120_000, 0);
+        gate = new SimCoordinator(cell, place, 120_000, 0);
         gate.serve(this::stepSoon);
         RecoverySettings settings =
                 RecoverySettings.standard(RecoverySettings.Mode.RESTART).with(recovery.moves);
@@ -59,12 +59,12 @@ public final class SimPlanner {
                 .findFirst();
     }
 
-    /** For reading only. */
     /** Gives the hosts storages of their own, with these answers. */
     public void hostStorages(Function<SimHost, List<Redundancy>> answers) {
         gate.redundancy = answers;
     }
 
+    /** For reading only. */
     public Planner planner() {
         return planner;
     }
@@ -182,13 +182,10 @@ public final class SimPlanner {
 
     private void end(HostId agent, long permit, boolean idle) {
         cell.calls.call(
-                cell.faults.gates(),
-                cell.host(agent),
-                id -> new RequestObservation.EndAsked(id, permit, idle),
-                reply -> {});
+                gate.place, cell.host(agent), id -> new RequestObservation.EndAsked(id, permit, idle), reply -> {});
     }
 
     private <T> void call(HostId id, Function<SimRecoveryProcess, T> question, Consumer<T> answered) {
-        recovery.agent(cell.host(id)).call(cell.faults.gates(), question, answered);
+        recovery.agent(cell.host(id)).call(gate.place, question, answered);
     }
 }

@@ -76,7 +76,12 @@ public final class SimRecovery {
     }
 
     public SimPlanner startCoordinator() {
-        SimPlanner planner = new SimPlanner(cell, this, "c" + planners.size());
+        return startCoordinator(cell.faults.gates());
+    }
+
+    /** One that uses the networks of the host with this index. The caller kills it when that host dies. */
+    public SimPlanner startCoordinator(int place) {
+        SimPlanner planner = new SimPlanner(cell, this, place, "c" + planners.size());
         planners.add(planner);
         return planner;
     }
