@@ -83,6 +83,11 @@ selfFence:
   # With scope lost-storage: how long that must last, deadlines.self to 24h. Too low: VMs move for a passing fault.
   # Too high: they are without their disk that long. Default: 3m.
   # lostAfter: 3m
+  # What happens when requests to the disks of all VMs of this host hang, instead of failing.
+  # alert  the VMs stay until you run `qf host fence` (default)
+  # reset  with scope lost-storage: if other hosts could take all the VMs for lostAfter, this host resets itself, so
+  #        that they can start there. See docs/vm-health.md.
+  hangingDisks: alert
   # on or off. With off, this host never fences itself, so it is never proven stopped by time; peers still fence it by
   # other methods. `qf cell disarm` has the same effect. An armed host stays armed until most hosts and most storages
   # have the change. Default: on.

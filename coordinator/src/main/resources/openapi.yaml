@@ -508,10 +508,11 @@ paths:
     post:
       operationId: fenceHost
       x-role: operate
-      summary: Have a host without an agent fenced, which stops its VMs
+      summary: Have a host fenced whose agent is away, or whose disks or libvirt hang, which stops its VMs
       description: |
-        Every agent that accepts the order ignores the host's stand-in. Once all do, the host loses its lease and is
-        fenced by the usual methods. The host's claims show the proof.
+        Without an agent, every other agent that accepts the order ignores the host's stand-in. Once all do, the host
+        loses its lease. A host with the alert vm-disk-hangs or vm-list-incomplete gives up its lease itself, and its
+        watchdog resets it. In both cases it is fenced by the usual methods, and its claims show the proof.
       parameters:
         - name: cell
           in: query

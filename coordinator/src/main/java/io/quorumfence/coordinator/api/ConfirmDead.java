@@ -3,6 +3,8 @@ package io.quorumfence.coordinator.api;
 import io.quorumfence.coordinator.agents.ConfirmAnswer;
 import io.quorumfence.coordinator.agents.OperatorSays;
 import io.quorumfence.coordinator.core.DeadHostCheck;
+import io.quorumfence.coordinator.core.HangingHostCheck;
+import io.quorumfence.coordinator.core.status.AgentStatus;
 import io.quorumfence.coordinator.core.status.RecordView;
 import io.quorumfence.coordinator.render.ApiJson;
 import io.quorumfence.coordinator.shell.GateLoop;
@@ -14,7 +16,6 @@ import io.quorumfence.coordinator.view.Requests;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.ApiRefusal;
-import io.quorumfence.model.message.CellRefusal;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Clock;
 import java.util.List;
@@ -72,16 +73,18 @@ final class ConfirmDead {
                 body.by(),
                 Bodies.line("why", body.why()),
                 false);
-        if (one.view().answering(one.host()).isPresent()) {
+        Optional<AgentStatus> own = one.view().answering(one.host());
+        Optional<HangingHostCheck.Objection> no = own.flatMap(status -> HangingHostCheck.objection(status, one.view()));
+        if (no.isPresent()) {
             answer(
                     request,
                     FENCE,
                     cell,
                     order,
-                    Reply.refusal(409, CellRefusal.AGENT_NOT_AWAY, "the agent of " + one.host() + " answers"));
+                    Reply.refusal(409, no.get().code(), no.get().detail()));
             return;
         }
-        gate.fence(cell, peers(one), order)
+        gate.fence(cell, own.isPresent() ? List.of(one.host()) : peers(one), order)
                 .onSuccess(answers -> answer(request, FENCE, cell, order, form(order, answers)))
                 .onFailure(request::fail);
     }

@@ -17,8 +17,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code qf host fence HOST}: names the VMs that it will stop, asks for the host's name, and waits for the proof. */
 @Command(
         name = "fence",
-        description = "Has a host without an agent fenced. That stops its VMs, so that they may start elsewhere."
-                + " Exit code 0 fenced, 3 refused, 4 not fenced yet.")
+        description = "Has a host fenced whose agent is away, or whose disks or libvirt hang. That stops its VMs, so"
+                + " that they may start elsewhere." + " Exit code 0 fenced, 3 refused, 4 not fenced yet.")
 final class FenceHostCommand implements Callable<Integer> {
     private static final String REFUSED = "NOT fenced: ";
 
@@ -59,6 +59,7 @@ final class FenceHostCommand implements Callable<Integer> {
                 "",
                 "Fencing resets " + host.name() + " or powers it off. All its VMs stop without a shutdown."));
         Text.orNone(shown.vmConditions()).forEach(vm -> statement.add("  " + Text.vm(vm.vm(), vm.name())));
+        statement.add("qf plan --lose " + host.name() + " shows whether other hosts can take them.");
         dialog.confirm(statement, confirmed, REFUSED);
         CoordinatorClient.Answer answer =
                 qf.client().post(host.path("/fence"), ApiJson.object(new Requests.HostFence(by, why)), Duration.ZERO);

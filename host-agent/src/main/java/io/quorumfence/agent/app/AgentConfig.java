@@ -144,6 +144,7 @@ public record AgentConfig(
      *
      * @param sysrq where trigger sysrq writes its letter
      * @param lostAfter how long a disk may fail before its VM is stopped; empty for never
+     * @param resetsForHangs whether the host resets itself when the disks of all its VMs hang for that long
      */
     public record SelfFence(
             Trigger trigger,
@@ -151,7 +152,18 @@ public record AgentConfig(
             List<String> rebootCommand,
             List<String> gracefulCommand,
             List<String> restartCommand,
-            Optional<Duration> lostAfter) {
+            Optional<Duration> lostAfter,
+            boolean resetsForHangs) {
+        public SelfFence(
+                Trigger trigger,
+                Path sysrq,
+                List<String> rebootCommand,
+                List<String> gracefulCommand,
+                List<String> restartCommand,
+                Optional<Duration> lostAfter) {
+            this(trigger, sysrq, rebootCommand, gracefulCommand, restartCommand, lostAfter, false);
+        }
+
         public SelfFence(
                 Trigger trigger,
                 Path sysrq,

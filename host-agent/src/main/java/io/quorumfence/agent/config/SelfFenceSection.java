@@ -51,6 +51,7 @@ record SelfFenceSection(
     }
 
     private static final Map<String, Boolean> SCOPES = Map.of("all", false, "lost-storage", true);
+    private static final Map<String, Boolean> HANGS = Map.of("alert", false, "reset", true);
 
     static SelfFenceSection read(YamlSection s, AgentProperties properties) {
         boolean lostStorage = s.choice("scope", false, SCOPES);
@@ -123,6 +124,10 @@ record SelfFenceSection(
         if (trigger == AgentConfig.Trigger.COMMAND && reboot.isEmpty()) {
             throw s.wrong("rebootCommand", "is missing; trigger command needs it");
         }
+        boolean resets = s.choice("hangingDisks", false, HANGS);
+        if (resets && lostAfter.isEmpty()) {
+            throw s.wrong("hangingDisks", "reset needs selfFence.scope: lost-storage");
+        }
         return new AgentConfig.SelfFence(
                 trigger,
                 s.absolute("sysrq", Path.of("/proc/sysrq-trigger")),
@@ -138,7 +143,8 @@ record SelfFenceSection(
                                 "libvirtd*.service",
                                 "virtqemud*.service",
                                 "quorumfence-agent.service")),
-                lostAfter);
+                lostAfter,
+                resets);
     }
 
     Reaction reaction(boolean shadow) {

@@ -7,6 +7,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.PeerObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,8 +31,8 @@ public interface DiskFacts {
     Optional<PeerObservation.VmsReported> report();
 
     /**
-     * The record, if the reporting host holds a redeemed permit there that its report does not account for. It may have
-     * lost its storages between writing the redemption and reading that it was decided.
+     * The record, which the reporting host cannot read. That may show it a permit whose redemption it wrote just before
+     * it lost its storages, or that a peer has been fenced.
      */
     default Optional<CellRecord> recordFor(PeerObservation.VmsReported report) {
         return Optional.empty();
@@ -42,8 +43,18 @@ public interface DiskFacts {
         return false;
     }
 
+    /** Why the core would not reset this host for the hanging disks of these VMs; empty if it would. */
+    default Optional<String> whyNoReset(List<VmId> hanging) {
+        return Optional.of("this agent cannot reset its host");
+    }
+
     static DiskFacts of(AgentState s, long nowNs) {
         return new DiskFacts() {
+            @Override
+            public Optional<String> whyNoReset(List<VmId> hanging) {
+                return ResetDesk.whyNot(s, hanging, nowNs);
+            }
+
             @Override
             public Optional<String> whyNoStop(VmId vm) {
                 return s.disks.whyNoStop(vm, nowNs);
@@ -95,7 +106,7 @@ public interface DiskFacts {
 
             @Override
             public Optional<CellRecord> recordFor(PeerObservation.VmsReported report) {
-                return s.replica.known().filter(record -> hasUnreportedPermit(record, report));
+                return s.replica.known();
             }
         };
     }
@@ -109,12 +120,5 @@ public interface DiskFacts {
         return s.replica.permits().stream()
                 .filter(permit -> permit.vm().equals(vm) && permit.stage() == PermitStage.REDEEMED)
                 .map(Permit::destination);
-    }
-
-    private static boolean hasUnreportedPermit(CellRecord record, PeerObservation.VmsReported report) {
-        return record.permits().stream()
-                .anyMatch(permit -> permit.isHeldBy(report.host(), report.life())
-                        && !report.vms().mayHold(permit.vm())
-                        && !report.endedPermits().contains(permit.id()));
     }
 }

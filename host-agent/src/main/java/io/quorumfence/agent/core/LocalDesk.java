@@ -21,6 +21,8 @@ final class LocalDesk {
             s.permits.vmReleased(released, out);
         } else if (observation instanceof LocalObservation.DiskLost lost) {
             s.disks.diskLost(lost, nowNs, out);
+        } else if (observation instanceof LocalObservation.DisksHang hang) {
+            ResetDesk.disksHang(s, hang, nowNs, out);
         } else if (observation instanceof LocalObservation.DiskBack back) {
             s.disks.diskBack(back.vm(), nowNs);
         } else if (observation instanceof LocalObservation.GlassBroken broken) {

@@ -34,6 +34,9 @@ final class RequestDesk {
             s.policy.asked(asked, s.lease.isEndPromised(), nowNs, out);
         } else if (observation instanceof RequestObservation.HoldAsked asked) {
             s.lease.holdAsked(asked, nowNs, out);
+        } else if (observation instanceof RequestObservation.FenceAsked asked
+                && asked.host().equals(s.context.self())) {
+            ResetDesk.ordered(s, asked, nowNs, out);
         } else if (observation instanceof RequestObservation.FenceAsked asked) {
             s.standIns.asked(asked, nowNs, out);
         } else {

@@ -31,7 +31,10 @@ final class DiskWiring {
         hasLibvirt = config.vms().driver() == AgentConfig.Driver.LIBVIRT;
         agent = new DiskAgent(
                 new DiskWatch.Spec(
-                        new DiskSettings(config.cell(), config.selfFence().lostAfter()),
+                        new DiskSettings(
+                                config.cell(),
+                                config.selfFence().lostAfter(),
+                                config.selfFence().resetsForHangs()),
                         config.vms().uri(),
                         Natives.directory().resolve("qf-lane"),
                         clock::nowNs,

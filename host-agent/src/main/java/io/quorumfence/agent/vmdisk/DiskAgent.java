@@ -10,6 +10,7 @@ import io.quorumfence.agent.vmdisk.core.DiskAlert;
 import io.quorumfence.agent.vmdisk.core.DiskCalls;
 import io.quorumfence.agent.vmdisk.core.DiskCommand;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.observation.Observation;
@@ -38,7 +39,7 @@ public final class DiskAgent {
 
     private static final UUID NO_BOOT = new UUID(0, 0);
 
-    /** The answer to a report, with the image of the cell record if the reporting host needs it. */
+    /** The answer to a report, with the image of the cell record. */
     public record Heard(
             boolean heard,
             @Size(max = PeerMessages.RECORD_MAX) @Nullable String record) {
@@ -57,6 +58,11 @@ public final class DiskAgent {
                     .map(PeerObservation.RecordHeard::new);
         }
     }
+
+    /** This host wants to reset itself for its hanging disks. */
+    record TurnWanted(HostId host) {}
+
+    record Turn(boolean given) {}
 
     private final DiskWatch.Spec spec;
     private final DiskWatch watch;
@@ -92,6 +98,12 @@ public final class DiskAgent {
     public ApiSources extend(ApiSources api) {
         List<ApiCall<?>> all = new ArrayList<>(api.calls());
         all.add(new ApiCall<>(DiskPeers.QUESTION, true, DiskCalls.Question.class, calls, this::answer));
+        all.add(new ApiCall<>(
+                DiskPeers.TURN,
+                true,
+                TurnWanted.class,
+                calls,
+                wanted -> CompletableFuture.completedFuture(new Turn(watch.givesTurn(wanted.host())))));
         all.add(new ApiCall<>(DiskPeers.REPORT, true, VmsReported.class, calls, report -> {
             inbox.accept(report);
             return CompletableFuture.completedFuture(
@@ -132,6 +144,17 @@ public final class DiskAgent {
                     report.report(),
                     Heard.class,
                     heard -> heard.news().ifPresent(inbox));
+        } else if (command instanceof DiskCommand.AskTurn ask) {
+            peers.call(
+                    ask.peer(),
+                    DiskPeers.TURN,
+                    new TurnWanted(spec.settings().cell().host()),
+                    Turn.class,
+                    turn -> {
+                        if (turn.given()) {
+                            watch.take(new DiskInput.TurnGiven(ask.peer(), ask.askedNs()));
+                        }
+                    });
         } else if (command instanceof DiskCommand.AskPeer ask) {
             peers.call(
                     ask.peer(),

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Calls other agents about disks. One thread calls it. */
 final class DiskPeers {
     static final String QUESTION = "/v1/peer/disks";
+    static final String TURN = "/v1/peer/turn";
     static final String REPORT = "/v1/peer/vms";
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskPeers.class);

@@ -9,6 +9,7 @@ import io.quorumfence.agent.vmdisk.core.DiskCore;
 import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.VmId;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,6 +108,10 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
                 question, spec.sight().get().agent(), availableMiB, spec.nowNs().getAsLong());
     }
 
+    synchronized boolean givesTurn(HostId peer) {
+        return core.givesTurn(peer, spec.nowNs().getAsLong());
+    }
+
     private void run() {
         try {
             while (true) {
@@ -122,6 +127,7 @@ public final class DiskWatch implements DiskTrouble, AutoCloseable {
     private void tick() {
         try {
             guests.passErrors();
+            take(writes.summary());
             List<DiskCommand> commands;
             List<DiskAlert> alerts;
             synchronized (this) {

@@ -57,6 +57,10 @@ final class WriteWatch implements AutoCloseable {
         return core.awaitingWrite(nowNs.getAsLong());
     }
 
+    synchronized DiskInput.Writes summary() {
+        return core.summary();
+    }
+
     /** Begins the looks that are due, and returns the alerts that stand. */
     synchronized List<DiskAlert> tick(Function<Disk, Optional<GuestWrites.Device>> devices) {
         core.due(nowNs.getAsLong()).stream()

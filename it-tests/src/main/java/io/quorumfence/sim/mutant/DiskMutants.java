@@ -185,7 +185,7 @@ final class DiskMutants {
                 name, "0130", script, 0, List.of(new Mutant.Edit(PLANNER, file, condition, "false")), "", List.of());
     }
 
-    private static Mutant watch(String name, String file, String find, String replace, String script) {
+    static Mutant watch(String name, String file, String find, String replace, String script) {
         return new Mutant(name, "0130", script, 0, List.of(new Mutant.Edit(WATCH, file, find, replace)), "", List.of());
     }
 }

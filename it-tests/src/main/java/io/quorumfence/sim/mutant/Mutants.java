@@ -35,6 +35,7 @@ public final class Mutants {
                         DiskMutants.ofKnowledge(),
                         DiskMutants.ofPeers(),
                         DiskMutants.ofRestarts(),
+                        HangingHostMutants.all(),
                         StorageMutants.ofLastWrites(),
                         CloudStackMutants.all(),
                         MemberMutants.all(),

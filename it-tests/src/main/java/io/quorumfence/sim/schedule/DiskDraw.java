@@ -15,6 +15,9 @@ public final class DiskDraw {
     private static final long SALT = 0xD15C;
     private static final Duration LOST_AFTER = Duration.ofSeconds(8);
     private static final long LONGEST_NS = 45_000 * SimCell.MILLI;
+    /** No host resets itself for its disks in the first minute of its peers' agents. */
+    private static final long WITH_RESETS_NS = 90_000 * SimCell.MILLI;
+
     private static final Path[] FAULTS = {Path.FAILS, Path.FAILS, Path.FAILS, Path.HANGS, Path.FULL, Path.FROZEN};
 
     private final SimCell cell;
@@ -33,18 +36,21 @@ public final class DiskDraw {
         if (schedule.story() != Story.ANY || aside.nextInt(schedule.installed() ? ONE_IN / 2 : ONE_IN) != 0) {
             return schedule.faultsUntilNs();
         }
-        long untilNs = Math.max(schedule.faultsUntilNs(), LONGEST_NS);
+        cell.disks.resetsHosts =
+                schedule.installed() && new SplittableRandom(schedule.seed() * 37 + SALT).nextInt(4) == 0;
+        long untilNs = Math.max(schedule.faultsUntilNs(), cell.disks.resetsHosts ? WITH_RESETS_NS : LONGEST_NS);
         new DiskDraw(cell, aside, untilNs).draw(schedule.vms());
         return untilNs;
     }
 
     private void draw(int hostsWithVms) {
-        cell.disks.turnOn(random.nextInt(8) == 0 ? Optional.empty() : Optional.of(LOST_AFTER));
+        cell.disks.turnOn(
+                random.nextInt(8) == 0 && !cell.disks.resetsHosts ? Optional.empty() : Optional.of(LOST_AFTER));
         if (random.nextBoolean()) {
             cell.hosts().forEach(host -> cell.disks.of(host).quirks.add(SimGuestDisks.Quirk.PAUSES_ON_ERROR));
         }
         long fromNs = random.nextLong(Schedule.WARM_UP_NS, untilNs / 2);
-        Path fault = FAULTS[random.nextInt(FAULTS.length)];
+        Path fault = cell.disks.resetsHosts ? Path.HANGS : FAULTS[random.nextInt(FAULTS.length)];
         int reach = random.nextInt(4);
         SimHost victim = cell.host(random.nextInt(hostsWithVms));
         for (SimHost host : reach == 0 ? cell.hosts() : List.of(victim)) {

@@ -98,6 +98,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 RebootAttacks.all(),
                 DirectPermitAttacks.all(),
                 DegradedHostAttacks.all(),
+                HangingHostAttacks.all(),
                 GuestAttacks.all(),
                 CatalogAttacks.all(),
                 ImageAttacks.all(),

@@ -22,6 +22,8 @@ final class DiskStopWatch {
     private static final long SLACK_NS = 1_000 * SimCell.MILLI;
     private static final long RESUME_NS = 15_000 * SimCell.MILLI;
 
+    private static final long RESETS_APART_NS = 50_000 * SimCell.MILLI;
+
     private record Place(SimHost host, VmId vm) {}
 
     /** When each state was last true of one host's path to one disk. */
@@ -36,6 +38,11 @@ final class DiskStopWatch {
     private final SimCell cell;
     private final Map<Place, History> paths = new HashMap<>();
     private final Set<Place> justified = new HashSet<>();
+    /** The boot in which each host has last asked for its reset. */
+    private final Map<SimHost, Integer> resetBoots = new HashMap<>();
+    /** When each host has last done so. */
+    private final Map<SimHost, Long> resetNs = new HashMap<>();
+
     int stops;
 
     DiskStopWatch(SimCell cell) {
@@ -110,6 +117,28 @@ final class DiskStopWatch {
         } else {
             justified.remove(new Place(host, vm));
         }
+    }
+
+    /** The disk watch asks for a reset. That needs every VM to hang, and no other such reset just before. */
+    void resetAsked(SimHost host) {
+        long nowNs = cell.time.nowNs();
+        long lostNs = cell.disks.lostAfter.orElseThrow().toNanos();
+        if (host.vms.all().stream().anyMatch(vm -> nowNs - of(host, vm).notWorseNs < lostNs - SLACK_NS)) {
+            cell.oracle.broken("STOP", host.id + " resets itself for its disks, and no rule required it");
+        }
+        resetNs.put(host, nowNs);
+        if (resetNs.values().stream()
+                        .filter(atNs -> nowNs - atNs < RESETS_APART_NS)
+                        .count()
+                > 1) {
+            cell.oracle.broken("STOP", host.id + " resets itself for its disks just after another host");
+        }
+        resetBoots.put(host, host.boots);
+    }
+
+    /** Whether the host is being reset because none of its VMs has worked for {@code lostAfter}. */
+    boolean isBeingReset(SimHost host) {
+        return resetBoots.getOrDefault(host, 0) == host.boots;
     }
 
     /** That breaks the VMs as a stop does. */

@@ -28,6 +28,8 @@ public final class SimDiskPaths {
     final DiskStopWatch oracle;
     private boolean isOn;
     Optional<Duration> lostAfter = Optional.empty();
+    /** {@code selfFence.hangingDisks: reset}; set it before {@link #turnOn}. */
+    public boolean resetsHosts;
 
     /** Stands for recovery's policy. */
     public BiPredicate<VmId, HostId> mayRestartOn = (vm, host) -> true;

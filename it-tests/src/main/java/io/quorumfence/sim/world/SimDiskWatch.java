@@ -9,11 +9,14 @@ import io.quorumfence.agent.vmdisk.core.DiskInput;
 import io.quorumfence.agent.vmdisk.core.DiskSettings;
 import io.quorumfence.agent.vmdisk.core.DiskSight;
 import io.quorumfence.agent.vmdisk.core.RunningVm;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.observation.LocalObservation;
 import io.quorumfence.model.observation.PeerObservation;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The production disk core in one agent process. It pauses and dies with that process. */
 final class SimDiskWatch {
@@ -31,7 +34,7 @@ final class SimDiskWatch {
         cell = host.cell;
         disks = cell.disks.of(host);
         process = host.agent.process();
-        core = new DiskCore(new DiskSettings(host.config, cell.disks.lostAfter));
+        core = new DiskCore(new DiskSettings(host.config, cell.disks.lostAfter, cell.disks.resetsHosts));
         later(0, this::tick);
     }
 
@@ -54,6 +57,7 @@ final class SimDiskWatch {
     private void tick() {
         if (!host.vms.libvirtHangs) {
             core.take(new DiskInput.Listed(disks.listed(), host.nowNs()), host.nowNs());
+            core.take(disks.writes(), host.nowNs());
         }
         for (DiskCommand command : core.tick(new DiskSight(facts(), cell.disks.mayRestartOn), host.nowNs())) {
             host.agent.run(process, () -> carryOut(command));
@@ -75,6 +79,8 @@ final class SimDiskWatch {
             disks.failRequests();
         } else if (command instanceof DiskCommand.AskPeer ask) {
             ask(ask);
+        } else if (command instanceof DiskCommand.AskTurn ask) {
+            askTurn(ask);
         } else if (command instanceof DiskCommand.Report report) {
             SimHost peer = cell.host(report.peer());
             long delayNs = cell.disks.reportDelayNs;
@@ -83,6 +89,8 @@ final class SimDiskWatch {
         } else if (command instanceof DiskCommand.TellAgent tell) {
             if (tell.observation() instanceof LocalObservation.DiskLost lost) {
                 cell.disks.oracle.asked(host, lost.vm());
+            } else if (tell.observation() instanceof LocalObservation.DisksHang) {
+                cell.disks.oracle.resetAsked(host);
             }
             host.agent.offer(tell.observation());
         }
@@ -116,16 +124,31 @@ final class SimDiskWatch {
     }
 
     private void ask(DiskCommand.AskPeer ask) {
-        SimHost peer = cell.host(ask.peer());
+        call(
+                ask.peer(),
+                its -> its.answer(ask.question()),
+                answer -> take(new DiskInput.PeerAnswered(ask.peer(), ask.question(), answer)));
+    }
+
+    private void askTurn(DiskCommand.AskTurn ask) {
+        call(ask.peer(), its -> its.core.givesTurn(host.id, its.host.nowNs()), isGiven -> {
+            if (isGiven) {
+                take(new DiskInput.TurnGiven(ask.peer(), ask.askedNs()));
+            }
+        });
+    }
+
+    private <T> void call(HostId id, Function<SimDiskWatch, T> question, Consumer<T> answered) {
+        SimHost peer = cell.host(id);
         long endNs = cell.time.nowNs() + CALL_NS;
         cell.network.call(host.index, peer.index, () -> {
             SimDiskWatch its = cell.disks.of(peer).watch;
             if (its != null) {
                 its.later(0, () -> {
-                    DiskCalls.Answer answer = its.answer(ask.question());
+                    T answer = question.apply(its);
                     cell.network.answer(peer.index, host.index, () -> {
                         if (cell.time.nowNs() <= endNs) {
-                            take(new DiskInput.PeerAnswered(peer.id, ask.question(), answer));
+                            answered.accept(answer);
                         }
                     });
                 });

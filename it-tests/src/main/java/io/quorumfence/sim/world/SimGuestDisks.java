@@ -12,6 +12,7 @@ import io.quorumfence.wire.api.StatusMessage;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,8 @@ public final class SimGuestDisks {
         COPYING,
         /** Opening the disk by its name fails, and qemu's own handle works. */
         NAME_FAILS,
+        /** Opening the disk by its name hangs, and qemu's own handle works. */
+        NAME_HANGS,
         /** The disks' names lead to files of this host's own. */
         OTHER_FILES,
         NO_MEMORY,
@@ -54,7 +57,11 @@ public final class SimGuestDisks {
 
     private Path path = Path.WELL;
     private boolean holdsProcess;
+    private long completedNs;
     public final Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
+    /** Guests that write nothing. */
+    public final Set<VmId> idle = new HashSet<>();
+
     public int resumes;
 
     @Nullable
@@ -123,7 +130,7 @@ public final class SimGuestDisks {
 
     /** Answers when the path does, if ever. */
     void read(String disk, Consumer<ReadResult> answer) {
-        if (disk.endsWith(SECOND) && quirks.contains(Quirk.SECOND_DISK_HANGS)) {
+        if (quirks.contains(Quirk.NAME_HANGS) || (disk.endsWith(SECOND) && quirks.contains(Quirk.SECOND_DISK_HANGS))) {
             return;
         }
         Path now = pathOf(disk);
@@ -163,6 +170,14 @@ public final class SimGuestDisks {
                         .ifPresent(known -> known.take(new DiskInput.GuestError(vm, "vda", now == Path.FULL)));
             }
         }
+    }
+
+    /** What the guests' counters show. */
+    DiskInput.Writes writes() {
+        if (host.vms.all().stream().anyMatch(vm -> pathOf(vm) == Path.WELL && !idle.contains(vm))) {
+            completedNs = host.nowNs();
+        }
+        return new DiskInput.Writes(host.vms.all().stream().anyMatch(vm -> holds(pathOf(vm))), completedNs);
     }
 
     public RunningVm.Pause pauseOf(VmId vm) {

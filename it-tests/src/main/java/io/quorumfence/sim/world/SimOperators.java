@@ -1,5 +1,7 @@
 package io.quorumfence.sim.world;
 
+import io.quorumfence.coordinator.core.CellView;
+import io.quorumfence.coordinator.core.HangingHostCheck;
 import io.quorumfence.model.HostEntry;
 import io.quorumfence.model.Permit;
 import io.quorumfence.model.ReplyId;
@@ -10,6 +12,7 @@ import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.record.CellRecord;
 import java.util.Comparator;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -51,6 +54,22 @@ public final class SimOperators {
                     cell.oracle.stops.holdAsked(host, forMs * SimCell.MILLI);
                     return new RequestObservation.HoldAsked(id, forMs, NAME);
                 }));
+    }
+
+    /** {@code qf host fence} on a host whose agent runs. Tells the refusal's code, or "accepted". */
+    public void fence(SimPlanner coordinator, SimHost host, Consumer<String> told) {
+        CellView view = coordinator.view();
+        HangingHostCheck.objection(view.answering(host.id).orElseThrow(), view)
+                .ifPresentOrElse(
+                        no -> told.accept(no.code().code()),
+                        () -> cell.calls.call(
+                                cell.faults.gates(),
+                                host,
+                                id -> new RequestObservation.FenceAsked(id, host.id, NAME, "it hangs"),
+                                reply -> told.accept(
+                                        reply instanceof ReplyCommand.ReplyRefused no
+                                                ? no.code()
+                                                : reply == null ? "no answer" : "accepted")));
     }
 
     public void release(SimHost host) {

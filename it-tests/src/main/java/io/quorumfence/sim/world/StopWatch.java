@@ -274,7 +274,7 @@ public final class StopWatch {
             cell.disks.oracle.stopping(host, vms);
             return;
         }
-        if (!isOn || lost.isEmpty()) {
+        if (!isOn || lost.isEmpty() || cell.disks.oracle.isBeingReset(host)) {
             return;
         }
         update();

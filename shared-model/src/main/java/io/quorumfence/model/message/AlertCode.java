@@ -259,11 +259,13 @@ public enum AlertCode implements Message {
     VM_DISK_HANGS(
             "vm-disk-hangs",
             "A VM's disk does not answer.",
-            "Check the storage and the host's path to it. Do not start the VM elsewhere by hand."),
+            "Check the storage and the host's path to it. If only this host is affected, qf host fence HOST --why TEXT"
+                    + " resets it, and all its VMs restart elsewhere. Do not start them by hand."),
     VM_LIST_INCOMPLETE(
             "vm-list-incomplete",
             "The agent cannot list all VMs of its host.",
-            "Restart libvirtd or virtqemud on the host. Its VMs keep running."),
+            "Restart libvirtd or virtqemud on the host. Its VMs keep running."
+                    + " If that fails, qf host fence HOST --why TEXT resets the host, and they restart elsewhere."),
     VM_UNCLAIMED(
             "vm-unclaimed",
             "The agent cannot record that its host owns a running VM.",

@@ -8,7 +8,7 @@ public enum CellRefusal implements RefusalCode {
             "Power it off, or wait until its peers no longer see it."),
     AGENT_NOT_AWAY(
             "agent-not-away",
-            "Only a host whose agent is away can be fenced on request.",
+            "A host can be fenced on request only if its agent is away, or its disks or its libvirt hang.",
             "Move the VMs of a working host with qf host drain HOST."),
     HOST_NEEDED(
             "host-needed",

@@ -67,6 +67,13 @@ public sealed interface LocalObservation extends Observation {
      */
     record DiskLost(VmId vm, String path, HostId better, long judgedNs) implements LocalObservation {}
 
+    /** The disk watch asks to reset this host, because the disks of these VMs have hung here for long enough. */
+    record DisksHang(List<VmId> vms, long judgedNs) implements LocalObservation {
+        public DisksHang {
+            vms = List.copyOf(vms);
+        }
+    }
+
     /** The disk for which the VM was stopped works here again. Repeated until the VM may start here. */
     record DiskBack(VmId vm) implements LocalObservation {}
 

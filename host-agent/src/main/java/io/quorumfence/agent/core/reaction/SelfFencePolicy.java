@@ -61,6 +61,8 @@ public final class SelfFencePolicy implements PolicyView {
     private boolean owed;
     /** Whether the packet filter may hold writes back, which only a reset discards. */
     private boolean filterClosed;
+    /** Whether this host is to be reset although its action would only stop its VMs. */
+    private boolean resetWanted;
     /** Whether a deed on the host is due, and whether it was begun. */
     private boolean deedDue;
 
@@ -101,6 +103,7 @@ public final class SelfFencePolicy implements PolicyView {
         twin.cooling = cooling;
         twin.owed = owed;
         twin.filterClosed = filterClosed;
+        twin.resetWanted = resetWanted;
         twin.deedDue = deedDue;
         twin.deedBegun = deedBegun;
         twin.deedNs = deedNs;
@@ -253,7 +256,12 @@ public final class SelfFencePolicy implements PolicyView {
 
     /** A life whose reset the watchdog owes does not come back before it. */
     public boolean isResetOwed() {
-        return filterClosed || (config.action().isReset() && owed);
+        return filterClosed || resetWanted || (config.action().isReset() && owed);
+    }
+
+    /** Call it before the latch, and only while the watchdog is armed. */
+    public void oweReset() {
+        resetWanted = true;
     }
 
     public void filterClosed(boolean closed) {

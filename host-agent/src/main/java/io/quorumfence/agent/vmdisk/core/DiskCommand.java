@@ -22,6 +22,9 @@ public sealed interface DiskCommand {
 
     record AskPeer(HostId peer, DiskCalls.Question question) implements DiskCommand {}
 
+    /** Ask the peer whether this host may reset itself now. */
+    record AskTurn(HostId peer, long askedNs) implements DiskCommand {}
+
     /** Pass the report to the peer's agent core. It is repeated, so a lost one needs no answer. */
     record Report(HostId peer, PeerObservation.VmsReported report) implements DiskCommand {}
 

@@ -39,6 +39,8 @@ public final class DiskCore {
     private final Offers offers = new Offers(reads);
     private final Restarts restarts = new Restarts();
     private final StopRule rule;
+    private final Turns turns;
+    private final ResetRule reset;
     private final PeerRounds rounds;
     private final Map<VmId, Guest> guests = new LinkedHashMap<>();
     private final Map<VmId, Stopped> stopped = new LinkedHashMap<>();
@@ -49,6 +51,8 @@ public final class DiskCore {
     public DiskCore(DiskSettings settings) {
         this.settings = settings;
         rule = new StopRule(settings, reads);
+        turns = new Turns(settings);
+        reset = new ResetRule(settings, reads, turns);
         rounds = new PeerRounds(settings.peers());
     }
 
@@ -66,6 +70,10 @@ public final class DiskCore {
             guest(error.vm()).forEach(guest -> guest.failed(error.target(), error.full(), nowNs));
         } else if (input instanceof DiskInput.ResumeEnded resumed) {
             guest(resumed.vm()).forEach(guest -> guest.resumeEnded(nowNs));
+        } else if (input instanceof DiskInput.Writes writes) {
+            reset.seen(writes);
+        } else if (input instanceof DiskInput.TurnGiven given) {
+            turns.received(given.peer(), given.askedNs());
         } else if (input instanceof DiskInput.PeerAnswered said) {
             for (DiskCalls.Need need : said.question().vms()) {
                 boolean isUsable = said.answer().usable().contains(need.vm());
@@ -83,6 +91,11 @@ public final class DiskCore {
     /** Answers a peer at once. */
     public DiskCalls.Answer answer(DiskCalls.Question question, DiskFacts agent, long availableMiB, long nowNs) {
         return offers.answer(question, agent.takesVms(), availableMiB, nowNs);
+    }
+
+    /** Answers a peer that wants to reset itself. */
+    public boolean givesTurn(HostId peer, long nowNs) {
+        return turns.give(peer, nowNs);
     }
 
     private List<Guest> guest(VmId vm) {
@@ -110,12 +123,15 @@ public final class DiskCore {
     public List<DiskCommand> tick(DiskSight sight, long nowNs) {
         if (nowNs - tickedNs > GAP_NS) {
             reads.forgetLosses();
+            reset.forget();
         }
+        turns.begin(nowNs);
         tickedNs = nowNs;
         offers.memory.limit(sight.commitLimitMiB());
         List<DiskCommand> out = new ArrayList<>();
         List<DiskAlert> standing = new ArrayList<>();
         List<Guest> troubled = troubled(nowNs);
+        reset.tick(guests.values(), sight, nowNs, out);
         restarts.follow(vm -> works(vm, sight), nowNs);
         for (Guest guest : troubled) {
             attend(guest, sight, standing, out, nowNs);
@@ -170,20 +186,23 @@ public final class DiskCore {
                 needs.add(new DiskCalls.Need(vm, known.guest().wantedMiB(peer, nowNs), List.of()));
             }
         });
-        troubled.stream().filter(this::wantsOffers).forEach(guest -> {
-            VmId vm = guest.vm.vm();
-            boolean mayGo = rule.mayMove(guest, sight) && sight.mayRestartOn().test(vm, peer);
-            List<DiskSource> sources = guest.vm.sources().stream()
-                    .map(source -> Replicas.named(source, reads.of(source)))
-                    .toList();
-            needs.add(new DiskCalls.Need(vm, mayGo ? guest.wantedMiB(peer, nowNs) : 0, sources));
-        });
+        troubled.stream()
+                .filter(guest -> reset.wantsOffers() || wantsOffers(guest))
+                .forEach(guest -> {
+                    VmId vm = guest.vm.vm();
+                    boolean mayGo = (reset.wantsOffers() || rule.mayMove(guest, sight))
+                            && sight.mayRestartOn().test(vm, peer);
+                    List<DiskSource> sources = guest.vm.sources().stream()
+                            .map(source -> Replicas.named(source, reads.of(source)))
+                            .toList();
+                    needs.add(new DiskCalls.Need(vm, mayGo ? guest.wantedMiB(peer, nowNs) : 0, sources));
+                });
         return needs;
     }
 
     private boolean wantsOffers(Guest guest) {
         return settings.lostAfter().isPresent()
-                && StopRule.obstacle(guest.vm).isEmpty()
+                && StopRule.obstacle(guest.vm, false).isEmpty()
                 && guest.vm.sources().stream().anyMatch(source -> reads.of(source).lostSinceNs != Timing.NEVER);
     }
 
@@ -204,7 +223,7 @@ public final class DiskCore {
         }
         StopRule.Verdict verdict = rule.judge(guest, sight, nowNs);
         if (verdict instanceof StopRule.Keep keep) {
-            kept(guest, keep.why(), standing, nowNs);
+            kept(guest, reset.whyKept(guest, nowNs).orElse(keep.why()), standing, nowNs);
         } else if (settings.cell().reaction().shadow()) {
             kept(guest, "this host is in shadow mode", standing, nowNs);
         } else if (guest.forcedNs != Timing.NEVER && nowNs - guest.forcedNs > Reads.HANG_NS) {

@@ -20,4 +20,14 @@ public sealed interface DiskInput {
 
     /** Answers {@link DiskCommand.AskPeer}. A call that fails has no answer. */
     record PeerAnswered(HostId peer, DiskCalls.Question question, DiskCalls.Answer answer) implements DiskInput {}
+
+    /**
+     * What the guests' own counters show.
+     *
+     * @param completedNs when a write of any guest was last found completed
+     */
+    record Writes(boolean isAnyPending, long completedNs) implements DiskInput {}
+
+    /** Answers {@link DiskCommand.AskTurn} with yes. */
+    record TurnGiven(HostId peer, long askedNs) implements DiskInput {}
 }

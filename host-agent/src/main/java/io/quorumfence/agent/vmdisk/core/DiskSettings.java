@@ -13,8 +13,13 @@ import java.util.stream.Stream;
  * The configuration of {@link DiskCore}.
  *
  * @param lostAfter for disks that no storage entry covers; empty if no VM is ever stopped
+ * @param resetsHost whether the host resets itself when the disks of all its VMs have hung for that long
  */
-public record DiskSettings(CellConfig cell, Optional<Duration> lostAfter) {
+public record DiskSettings(CellConfig cell, Optional<Duration> lostAfter, boolean resetsHost) {
+    public DiskSettings(CellConfig cell, Optional<Duration> lostAfter) {
+        this(cell, lostAfter, false);
+    }
+
     HostId self() {
         return cell.host();
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds guest writes that stay pending, on any storage. It only alerts: nothing here reaches the rules that stop a VM.
+ * Finds guest writes that stay pending, on any storage. It alerts, and it can keep {@link ResetRule} from acting.
  *
  * <p>libvirt counts only completed writes, so a disk that hangs looks idle. Two signs raise a suspicion: qemu reports
  * the first write after each look as it is submitted, and a guest that wrote steadily stops. The disk's virtio queues
@@ -218,6 +218,15 @@ public final class PendingWrites {
         silent.removeAll(settled);
         awaiting.addAll(silent);
         return awaiting;
+    }
+
+    public DiskInput.Writes summary() {
+        return new DiskInput.Writes(
+                disks.values().stream().anyMatch(state -> state.isPending),
+                disks.values().stream()
+                        .mapToLong(state -> state.changedNs)
+                        .max()
+                        .orElse(Timing.NEVER));
     }
 
     /** A guest may give up after its first errors, so that alert stands until a write succeeds. */

@@ -108,10 +108,14 @@ final class StopRule {
     }
 
     private static Optional<String> objection(Guest guest, DiskSight sight, long nowNs) {
+        return obstacle(guest.vm, false).or(() -> hostObjection(guest, sight, nowNs));
+    }
+
+    static Optional<String> hostObjection(Guest guest, DiskSight sight, long nowNs) {
         // The disk may have been detached since, and the host could not report the VM absent either.
         boolean isListOld = nowNs - guest.listedNs > LISTED_NS;
-        return obstacle(guest.vm)
-                .or(() -> sight.agent().whyNoStop(guest.vm.vm()))
+        return sight.agent()
+                .whyNoStop(guest.vm.vm())
                 .or(() -> Optional.of("libvirt does not answer").filter(any -> isListOld));
     }
 
@@ -132,13 +136,13 @@ final class StopRule {
                         .isPresent();
     }
 
-    /** Why no other host could take the VM, whatever it answers. */
-    static Optional<String> obstacle(RunningVm vm) {
+    /** Why no other host could take the VM, whatever it answers. A reset of this host empties its page cache. */
+    static Optional<String> obstacle(RunningVm vm, boolean byReset) {
         if (vm.pause() == RunningVm.Pause.OTHER) {
             return Optional.of("it is paused for another reason");
         }
         for (RunningVm.Disk disk : vm.disks()) {
-            if (disk.cached()) {
+            if (disk.cached() && !byReset) {
                 return Optional.of("writes to " + disk.target()
                         + " wait in this host's page cache and may still land; use cache='none'");
             }

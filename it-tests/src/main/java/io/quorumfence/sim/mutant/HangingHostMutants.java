@@ -1,0 +1,39 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What keeps a host whose disks or libvirt hang from being reset without need. */
+final class HangingHostMutants {
+    private static final String RULE = "ResetRule.java";
+
+    private HangingHostMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                DiskMutants.watch("resets-by-default", RULE, "!settings.resetsHost() || ", "", "hung-disk"),
+                DiskMutants.watch("resets-out-of-turn", RULE, " && turns.take(nowNs, out)", "", "hung-reset-in-turn"),
+                DiskMutants.watch(
+                        "resets-a-healthy-vm", RULE, "if (!hangs(guest, nowNs))", "if (false)", "hung-beside-healthy"),
+                DiskMutants.watch(
+                        "resets-writing-guests",
+                        RULE,
+                        "writes = now;",
+                        "writes = new DiskInput.Writes(true, 0);",
+                        "hung-only-for-agent"),
+                DiskMutants.watch(
+                        "resets-the-last-to-return",
+                        RULE,
+                        "Math.max(sinceNs, offeredNs)",
+                        "sinceNs",
+                        "hung-last-to-return"),
+                Mutant.of("fence-order-spares-host", "0130")
+                        .core("ResetDesk.java", "s.policy.oweReset();", "")
+                        .shownBy("hung-libvirt"),
+                Mutant.of("reset-without-votes", "0130")
+                        .core("ResetDesk.java", "agents < Quorum.blocking(living.size())", "false")
+                        .shownBy("hung-refused"),
+                Mutant.of("reset-on-hold", "0130")
+                        .core("ResetDesk.java", "s.lease.isOnHold(nowNs)", "false")
+                        .shownBy("hung-refused"));
+    }
+}
