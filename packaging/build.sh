@@ -109,7 +109,8 @@ agent() {
   begin quorumfence-agent
   program host-agent
   units agent keeper stand-in classes joined down drain mounts etcd
-  cp "$home/conf/systemd/quorumfence-storage.target" "$root/lib/systemd/system"
+  cp "$home/conf/systemd/quorumfence-storage.target" "$home/conf/systemd/quorumfence-agent.path" \
+    "$root/lib/systemd/system"
   for prefix in ceph- drbd- drbd@ linstor-; do
     install -D "$home/conf/systemd/storage.conf" "$root/lib/systemd/system/$prefix.service.d/quorumfence.conf"
   done

@@ -43,22 +43,15 @@ static void compress(uint32_t state[8], const uint8_t block[BLOCK]) {
         state[i] += sums[i];
 }
 
-/* SHA-256 of the padded key, each byte xor `pad`, followed by the text. */
-static void keyed_hash(const uint8_t key[HMAC_BYTES], uint8_t pad, const uint8_t *text, size_t length,
-                       uint8_t digest[HMAC_BYTES]) {
-    uint32_t state[8];
+/* Ends a hash whose state has taken in `before` bytes, in whole blocks. */
+static void finish(uint32_t state[8], size_t before, const uint8_t *text, size_t length, uint8_t digest[HMAC_BYTES]) {
     uint8_t block[2 * BLOCK];
-    memcpy(state, initial, sizeof state);
-    for (size_t i = 0; i < BLOCK; i++)
-        block[i] = i < HMAC_BYTES ? key[i] ^ pad : pad;
-    compress(state, block);
-
     size_t rest = length % BLOCK;
     for (size_t at = 0; at < length - rest; at += BLOCK)
         compress(state, text + at);
 
     size_t end = rest < BLOCK - 8 ? BLOCK : 2 * BLOCK;
-    uint64_t bits = 8 * ((uint64_t)length + BLOCK);
+    uint64_t bits = 8 * ((uint64_t)length + before);
     memset(block, 0, sizeof block);
     memcpy(block, text + length - rest, rest);
     block[rest] = 0x80;
@@ -69,6 +62,24 @@ static void keyed_hash(const uint8_t key[HMAC_BYTES], uint8_t pad, const uint8_t
 
     for (size_t i = 0; i < HMAC_BYTES; i++)
         digest[i] = (uint8_t)(state[i / 4] >> (24 - 8 * (i % 4)));
+}
+
+void sha256(const uint8_t *text, size_t length, uint8_t digest[HMAC_BYTES]) {
+    uint32_t state[8];
+    memcpy(state, initial, sizeof state);
+    finish(state, 0, text, length, digest);
+}
+
+/* SHA-256 of the padded key, each byte xor `pad`, followed by the text. */
+static void keyed_hash(const uint8_t key[HMAC_BYTES], uint8_t pad, const uint8_t *text, size_t length,
+                       uint8_t digest[HMAC_BYTES]) {
+    uint32_t state[8];
+    uint8_t block[BLOCK];
+    memcpy(state, initial, sizeof state);
+    for (size_t i = 0; i < BLOCK; i++)
+        block[i] = i < HMAC_BYTES ? key[i] ^ pad : pad;
+    compress(state, block);
+    finish(state, BLOCK, text, length, digest);
 }
 
 void hmac_sha256(const uint8_t key[HMAC_BYTES], const uint8_t *text, size_t length, uint8_t digest[HMAC_BYTES]) {

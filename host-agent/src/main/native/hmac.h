@@ -8,6 +8,7 @@
 
 #define HMAC_BYTES 32
 
+void sha256(const uint8_t *text, size_t length, uint8_t digest[HMAC_BYTES]);
 void hmac_sha256(const uint8_t key[HMAC_BYTES], const uint8_t *text, size_t length, uint8_t digest[HMAC_BYTES]);
 
 #endif

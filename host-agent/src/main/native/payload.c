@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#define NUMBER_BYTES 10
-
 static uint64_t in_range(struct reader *from, uint64_t value, uint64_t lowest, uint64_t highest) {
     from->bad |= value < lowest || value > highest;
     return from->bad ? lowest : value;

@@ -6,6 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define NUMBER_BYTES 10 /* at most */
+
 /* Bytes that belong to somebody else. */
 struct span {
     const uint8_t *at;

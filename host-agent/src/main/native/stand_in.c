@@ -51,6 +51,21 @@ static void send_round(void) {
     }
 }
 
+static void summon_agent(void) {
+    tell("<3>Too few hosts answer to renew this host's lease. The stand-in asks systemd to start the agent.\n");
+    host_summon_agent(&host);
+}
+
+/* What an answer says must be on tmpfs before it is sent. */
+static bool is_backed(const struct stand_in_orders *orders) {
+    if (orders->promise == 0)
+        return orders->give_up == 0 || host_give_up(&host, orders->give_up);
+    bool stored = host_promise(&host, &core, orders);
+    tell(stored ? "<5>The stand-in has promised to stop renewing the lease of a peer that is being fenced.\n"
+                : "<4>The stand-in could not store a promise, so this host's vote is missing. Start the agent.\n");
+    return stored;
+}
+
 /* The datagram has arrived before the look, so the view's time is later than the round that it may renew. */
 static void step(size_t plane, size_t peer, struct span datagram) {
     struct stand_in_view view;
@@ -76,7 +91,9 @@ static void step(size_t plane, size_t peer, struct span datagram) {
         send_round();
     if (orders.search)
         vms_search(&vms, view.now_ns);
-    if (orders.answer_bytes != 0 && (orders.give_up == 0 || host_give_up(&host, orders.give_up)))
+    if (orders.summon)
+        summon_agent();
+    if (orders.answer_bytes != 0 && is_backed(&orders))
         net_send(&net, &core.brief, plane, peer, (struct span){answer, (size_t)orders.answer_bytes});
 }
 

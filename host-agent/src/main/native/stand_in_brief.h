@@ -8,6 +8,7 @@
 #define BRIEF_PEERS_MAX 256
 #define BRIEF_PLANES_MAX 8
 #define BRIEF_KEYS_MAX 5
+#define NAME_MAX_BYTES 63
 
 struct brief_host {
     struct span name;
@@ -19,11 +20,13 @@ struct brief_peer {
     bool counted;
     uint64_t barred; /* its incarnations up to this one get no acknowledgement; 0 for none */
     uint64_t token;  /* the claim that says so */
+    struct span bar; /* the bytes of those two */
 };
 
 struct brief {
     uint64_t counter;
     uint64_t membership;
+    uint64_t epoch;
     int64_t lease_ns;
     int64_t act_ns;
     int64_t beat_ns;
@@ -45,5 +48,9 @@ struct brief {
 
 /* False for an empty or malformed text. */
 bool brief_read(struct brief *brief, struct span text);
+
+/* Changes the text that `brief` was read from, so that it bars this incarnation of a peer too, and reads it again.
+ * `text` has room for BRIEF_BYTES_MAX. False if the brief would not fit; nothing has changed then. */
+bool brief_bar(struct brief *brief, uint8_t *text, size_t *length, size_t peer, uint64_t counter, uint64_t token);
 
 #endif

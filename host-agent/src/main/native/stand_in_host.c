@@ -10,12 +10,14 @@
 
 #include "pidfd.h"
 #include "rawclock.h"
+#include "stand_in_promises.h"
 
 #define PAGE_MAGIC UINT64_C(0x3130495346514B51)
 #define AGENT_BYTE 0
 #define STAND_IN_BYTE 1
 #define SHARING_BYTE 2
 #define HOLDER_UNKNOWN (-1)
+#define NO_KILL (-1)
 
 /* An agent that knows no stand-in overwrites this file and renames it, before its uptime begins. */
 #define TRIPWIRE "agent.new"
@@ -91,6 +93,9 @@ static bool is_tripwire_intact(const struct stand_in_host *host) {
 void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_in_view *view) {
     struct keeper_shm *keeper = host->keeper;
     view->now_ns = raw_now();
+    /* The mark before the lock: an agent that takes the lock after this look clears the mark after it too. */
+    int64_t cleared = 0;
+    view->agent_began = atomic_compare_exchange_strong(&host->page->killed_ns, &cleared, NO_KILL);
     view->agent = holder(host, AGENT_BYTE);
     view->shared = host->can_share && view->agent > 0 && holder(host, SHARING_BYTE) == view->agent;
     view->announced_ns = view->shared ? atomic_load(&host->page->announced_ns) : 0;
@@ -108,6 +113,11 @@ void host_look(struct stand_in_host *host, struct stand_in *core, struct stand_i
     view->unused_from = listed ? atomic_load(&host->page->unused_from) : 0;
     for (size_t i = 0; i < STAND_IN_PERMITS; i++)
         view->unused[i] = atomic_load(&host->page->unused[i]);
+
+    uint64_t remarks = atomic_load(&host->page->remarks);
+    bool remarked = remarks >> REMARK_BITS == host->generation;
+    view->may_vote = remarked && (remarks & REMARK_MAY_VOTE) != 0;
+    view->agent_stopped = remarked && (remarks & REMARK_STOPPED) != 0;
 
     uint64_t generation = atomic_load(&host->page->generation);
     if (generation != host->generation) {
@@ -148,19 +158,54 @@ bool host_note(struct stand_in_host *host, const struct stand_in_view *view, con
            atomic_load(&page->generation) == host->generation;
 }
 
+static bool set_agent_lock(const struct stand_in_host *host, short type) {
+    struct flock lock = lock_of(AGENT_BYTE);
+    lock.l_type = type;
+    return fcntl(host->file, F_SETLK, &lock) == 0;
+}
+
 /* Under the agent's lock. An agent that has run since the look has written a brief before it allowed any start. */
 bool host_give_up(struct stand_in_host *host, int64_t permit) {
     char name[64];
     (void)snprintf(name, sizeof name, "barriers/00000000-0000-0e4d-%04" PRIx64 "-%012" PRIx64, (uint64_t)permit >> 48,
                    (uint64_t)permit & UINT64_C(0xffffffffffff));
-    struct flock lock = lock_of(AGENT_BYTE);
-    if (fcntl(host->file, F_SETLK, &lock) != 0)
+    if (!set_agent_lock(host, F_WRLCK))
         return false;
     bool unchanged = atomic_load(&host->page->generation) == host->generation && is_tripwire_intact(host);
     int marker = unchanged ? openat(host->run, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600) : -1;
-    lock.l_type = F_UNLCK;
-    (void)fcntl(host->file, F_SETLK, &lock);
+    (void)set_agent_lock(host, F_UNLCK);
     return marker >= 0 && close(marker) == 0;
+}
+
+/* As an agent does it. What belonged to the last generation belongs to this one. */
+static void store_brief(struct stand_in_host *host, const struct stand_in *core) {
+    struct stand_in_page *page = host->page;
+    uint64_t last = host->generation++;
+    struct stand_in_slot *slot = host->generation % 2 == 0 ? &page->even : &page->odd;
+    slot->length = stand_in_copy_brief(core, slot->text);
+    atomic_store(&page->generation, host->generation);
+    if (atomic_load(&page->listed_generation) == last)
+        atomic_store(&page->listed_generation, host->generation);
+    if (atomic_load(&page->remarks) >> REMARK_BITS == last)
+        atomic_fetch_add(&page->remarks, UINT64_C(1) << REMARK_BITS);
+}
+
+bool host_promise(struct stand_in_host *host, const struct stand_in *core, const struct stand_in_orders *orders) {
+    if (!set_agent_lock(host, F_WRLCK))
+        return false;
+    bool alone = atomic_load(&host->page->killed_ns) != 0 && atomic_load(&host->page->generation) == host->generation;
+    bool listed = alone && promises_add(host->run, core->brief.peers[orders->suspect].host.name, orders);
+    if (listed)
+        store_brief(host, core);
+    (void)set_agent_lock(host, F_UNLCK);
+    /* The tripwire last: an agent that takes no lock cuts it before it reads the list. */
+    return listed && is_tripwire_intact(host);
+}
+
+void host_summon_agent(const struct stand_in_host *host) {
+    int file = openat(host->run, "agent-wanted", O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+    if (file >= 0)
+        (void)close(file);
 }
 
 /* An agent may have started or woken since the look. What it has stored stays, such as a lifted expiry. */

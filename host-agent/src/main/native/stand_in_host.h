@@ -6,6 +6,9 @@
 #include "stand_in_core.h"
 
 #define NOTED_PEERS_MAX 512
+#define REMARK_MAY_VOTE 1
+#define REMARK_STOPPED 2
+#define REMARK_BITS 8
 
 struct stand_in_slot {
     uint64_t length;
@@ -26,7 +29,7 @@ struct stand_in_page {
     _Atomic int64_t pid;         /* 16 */
     _Atomic int64_t tick_ns;     /* 24 */
     _Atomic int64_t renewed_ns;  /* 32: when the stand-in last renewed the lease */
-    _Atomic int64_t killed_ns;   /* 40: when it last killed a stalled agent */
+    _Atomic int64_t killed_ns;   /* 40: when it last killed a stalled agent, or -1; each new agent clears it */
     _Atomic int64_t kills;       /* 48: how many in a row that made */
     _Atomic int64_t announced_ns; /* 56 AGENT */
     struct stand_in_slot even;    /* 64 AGENT */
@@ -36,7 +39,8 @@ struct stand_in_page {
     _Atomic uint64_t listed_generation; /* AGENT: the next two are current if this is the brief's generation */
     _Atomic int64_t unused_from;
     _Atomic int64_t unused[STAND_IN_PERMITS];
-    uint64_t spare[1020 - STAND_IN_PERMITS];
+    _Atomic uint64_t remarks; /* AGENT: REMARK flags, and above them the generation of the brief that they belong to */
+    uint64_t spare[1019 - STAND_IN_PERMITS];
     struct stand_in_slot odd; /* AGENT */
     struct stand_in_note peers[NOTED_PEERS_MAX];
 };
@@ -74,6 +78,13 @@ bool host_note(struct stand_in_host *host, const struct stand_in_view *view, con
 /* Leaves the marker that keeps every later agent from using the permit (rule 20). False if an agent may have run since
  * the look. */
 bool host_give_up(struct stand_in_host *host, int64_t permit);
+
+/* Stores the core's brief and the promise where the next stand-in and agent of any release read them. False if that
+ * failed, or an agent may have run since the look. */
+bool host_promise(struct stand_in_host *host, const struct stand_in *core, const struct stand_in_orders *orders);
+
+/* Writes the file that quorumfence-agent.path watches. */
+void host_summon_agent(const struct stand_in_host *host);
 
 void host_renew(struct stand_in_host *host, const struct stand_in_view *view, const struct stand_in_orders *orders);
 

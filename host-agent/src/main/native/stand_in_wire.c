@@ -5,8 +5,8 @@
 #define TAG_BYTES 16
 #define FLAGS_OFFSET 7
 #define FROM_STAND_IN 1
-#define NO_VMS 2
 #define ROUNDED_LEASE 4
+#define TAKES_MESSAGES 8
 #define PHASE_JOINED 2
 #define PHASES 3
 #define ACTIONS 9
@@ -30,15 +30,15 @@ static bool is_sealed(const struct brief *brief, struct span key_id, struct span
 
 static uint64_t take_any(struct reader *from) { return take_number(from, 0, UINT64_MAX); }
 
-/* The stand-in fences nobody, so it needs nothing of a peer's terms but their form. */
-static void skip_terms(struct reader *from) {
+/* The stand-in fences nobody, so it needs nothing of a peer's terms but their form and the suspicion time. */
+static void read_terms(struct reader *from, struct datagram *found) {
     (void)take_octet(from, 1, ACTIONS);    /* action */
     (void)take_number(from, 1, INT64_MAX); /* lease */
     (void)take_number(from, 0, INT64_MAX); /* time to act */
     (void)take_number(from, 0, INT64_MAX); /* watchdog timeout */
     (void)take_octet(from, 1, WATCHDOGS);  /* kind of watchdog */
     (void)take_octet(from, 0, 1);          /* armed */
-    (void)take_number(from, 1, INT64_MAX); /* suspicion time */
+    found->silence_ns = take_number(from, 1, INT64_MAX);
     (void)take_number(from, 0, INT64_MAX); /* margin */
 }
 
@@ -47,11 +47,11 @@ static void read_request(struct reader *from, struct datagram *found) {
     (void)take_fixed(from, 16); /* boot id */
     found->joined = take_octet(from, 1, PHASES) == PHASE_JOINED;
     found->sequence = take_any(from);
-    (void)take_any(from); /* echo */
+    found->echo = take_any(from);
     (void)take_any(from); /* record version */
     found->membership = take_number(from, 0, INT32_MAX);
     (void)take_any(from); /* epoch */
-    skip_terms(from);
+    read_terms(from, found);
 }
 
 static void read_answer(struct reader *from, struct datagram *found) {
@@ -64,13 +64,30 @@ static void read_answer(struct reader *from, struct datagram *found) {
     found->membership = take_number(from, 0, INT32_MAX);
 }
 
+static void read_question(struct reader *from, struct datagram *found) {
+    found->echo = take_any(from);
+    found->sequence = take_any(from);
+    found->suspect = take_bytes(from, 1, NAME_MAX_BYTES);
+    found->counter = take_number(from, 1, INT64_MAX);
+    found->silence_ns = take_number(from, 1, INT64_MAX);
+    found->token = take_number(from, 0, INT64_MAX);
+    found->record_version = take_number(from, 0, INT64_MAX);
+}
+
+static void read_count(struct reader *from, struct datagram *found) {
+    found->counter = take_any(from);
+    found->membership = take_number(from, 0, INT32_MAX);
+    found->epoch = take_any(from);
+    found->counted = take_bytes(from, 1, BRIEF_PEERS_MAX);
+}
+
 bool datagram_read(const struct brief *brief, size_t peer, struct span bytes, struct datagram *found) {
     if (peer >= brief->peer_count || bytes.length < TAG_BYTES || bytes.length > DATAGRAM_BYTES_MAX)
         return false;
     const struct span sealed = {bytes.at, bytes.length - TAG_BYTES};
     struct reader from = {sealed, false};
     bool ours = span_equals(take_fixed(&from, magic_and_format.length), magic_and_format);
-    *found = (struct datagram){.kind = take_octet(&from, DATAGRAM_REQUEST, DATAGRAM_ANSWER)};
+    *found = (struct datagram){.kind = take_octet(&from, DATAGRAM_REQUEST, DATAGRAM_COUNT)};
     (void)take_fixed(&from, 1); /* flags */
     ours &= span_equals(take_fixed(&from, brief->cell.length), brief->cell);
     if (!ours || !is_sealed(brief, take_fixed(&from, 4), sealed))
@@ -79,8 +96,12 @@ bool datagram_read(const struct brief *brief, size_t peer, struct span bytes, st
     ours &= span_equals(take_bytes(&from, 1, DATAGRAM_BYTES_MAX), brief->self.name);
     if (found->kind == DATAGRAM_REQUEST)
         read_request(&from, found);
-    else
+    else if (found->kind == DATAGRAM_ANSWER)
         read_answer(&from, found);
+    else if (found->kind == DATAGRAM_QUESTION)
+        read_question(&from, found);
+    else
+        read_count(&from, found);
     return ours && is_read_whole(&from);
 }
 
@@ -124,8 +145,8 @@ static uint8_t *put_with_hold(uint8_t *at, struct span fields, int64_t left_ns, 
 }
 
 size_t datagram_request(const struct brief *brief, size_t peer, uint64_t sequence, uint64_t echo, int64_t left_ns,
-                        bool no_vms, uint8_t *to) {
-    uint8_t flags = no_vms ? FROM_STAND_IN | NO_VMS : FROM_STAND_IN;
+                        uint8_t flags, uint8_t *to) {
+    flags |= FROM_STAND_IN | TAKES_MESSAGES;
     uint8_t *at = put_fixed(begin(brief, peer, DATAGRAM_REQUEST, flags, to), brief->before_sequence);
     at = put_number(put_number(at, sequence), echo);
     return seal(brief, to, put_with_hold(at, brief->behind_echo, left_ns, &to[FLAGS_OFFSET]));
@@ -138,4 +159,12 @@ size_t datagram_answer(const struct brief *brief, size_t peer, const struct data
     at = put_number(put_number(at, answer->nonce), answer->token);
     at = put_number(at, 0); /* it knows no record */
     return seal(brief, to, put_number(at, answer->membership));
+}
+
+size_t datagram_vote(const struct brief *brief, size_t peer, const struct datagram *question, enum opinion opinion,
+                     int64_t age_ns, uint8_t *to) {
+    uint8_t *at = put_number(begin(brief, peer, DATAGRAM_VOTE, 0, to), question->sequence);
+    at = put_number(put_bytes(at, question->suspect), question->token);
+    *at++ = (uint8_t)opinion;
+    return seal(brief, to, put_number(at, (uint64_t)age_ns));
 }

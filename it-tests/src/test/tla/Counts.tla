@@ -16,6 +16,7 @@ CONSTANTS Others,    \* all that may ever be in the cell beside S
 VARIABLES
     counts,   \* record: the counted hosts, S apart, one set an epoch
     known,    \* epoch of the record that S has read
+    told,     \* a later epoch that a peer has told S's stand-in, which goes on showing the known one; 0 for none
     acks,     \* who acknowledged S's open round
     since,    \* who acknowledged S since the newest round that renewed it was sent
     shown,    \* per host: the epoch S showed it in the last request that it acknowledged, 0 for none
@@ -25,7 +26,7 @@ VARIABLES
     promised, \* whose promises the claimer holds
     ended     \* record: whose newest life is proven over by its own promise, its kernel perhaps not
 
-suspect == <<known, acks>>
+suspect == <<known, told, acks>>
 evidence == <<since, shown>>
 machines == <<up, joined>>
 claimVars == <<claim, bound, promised, ended>>
@@ -44,19 +45,24 @@ Majority(hosts, epoch) == 2 * (Cardinality(hosts \cap counts[epoch]) + 1) > Card
 Gone(epoch) == UNION {Others \ counts[e] : e \in IF Off("GoneUntilItJoins") THEN 1..epoch ELSE {epoch}}
 Silent(epoch) == promised \cup Gone(epoch) \cup ended
 
-Init == /\ counts = <<First>> /\ known = 1 /\ acks = {} /\ since = First
+Init == /\ counts = <<First>> /\ known = 1 /\ told = 0 /\ acks = {} /\ since = First
         /\ shown = [o \in Others |-> 0] /\ up = First /\ joined = First
         /\ claim = "none" /\ bound = {} /\ promised = {} /\ ended = {}
 
 ---------------------------------------------------------------------------
 (* S. A round counts from its sending, by the record that S has when the last acknowledgement arrives. *)
-SendAckRequest == acks' = {} /\ UNCHANGED <<counts, known, evidence, machines, claimVars>>
+SendAckRequest == acks' = {} /\ UNCHANGED <<counts, known, told, evidence, machines, claimVars>>
 
 AckArrived(o) ==
     /\ o \in up /\ o \notin bound /\ o \notin acks /\ (o \in joined \/ Off("JoinedAcknowledge"))
     /\ acks' = acks \cup {o} /\ shown' = [shown EXCEPT ![o] = known]
-    /\ since' = (IF Majority(acks', known) THEN acks' ELSE since \cup {o}) \ ({o} \cap Silent(Len(counts)))
-    /\ UNCHANGED <<counts, known, machines, claimVars>>
+    /\ since' = (IF \E e \in {known, told} \ {0} : Majority(acks', e) THEN acks' ELSE since \cup {o})
+                \ ({o} \cap Silent(Len(counts)))
+    /\ UNCHANGED <<counts, known, told, machines, claimVars>>
+
+(* The stand-in renews by a majority of either epoch. The message may be late. *)
+MessageArrived == /\ told' \in {e \in Epochs : e > known \/ Off("ToldIsNewer")}
+                  /\ UNCHANGED <<counts, known, acks, evidence, machines, claimVars>>
 
 (* A request that is heard and not acknowledged: S has latched, or the other one does not know the record yet. *)
 AckRequestArrived(o) ==
@@ -64,11 +70,11 @@ AckRequestArrived(o) ==
     /\ UNCHANGED <<counts, suspect, since, machines, claimVars>>
 
 (* A record in which the claim is proven ends S's lease, so no later one matters. *)
-BallotsRead == /\ known < Len(counts) /\ known' = known + 1
+BallotsRead == /\ known < Len(counts) /\ known' = known + 1 /\ told' = 0
                /\ UNCHANGED <<counts, acks, evidence, machines, claimVars>>
 
 (* S's next process goes on with the record that its predecessor showed. *)
-SuspectStarted == /\ acks' = {} /\ known' = (IF Off("RecordSurvives") THEN 1 ELSE known)
+SuspectStarted == /\ acks' = {} /\ known' = (IF Off("RecordSurvives") THEN 1 ELSE known) /\ told' = 0
                   /\ UNCHANGED <<counts, evidence, machines, claimVars>>
 
 (* An idle host does not latch while its agent is stopped. Its next agent acknowledges only after a renewal, and the
@@ -138,7 +144,7 @@ SuspectProven ==
 
 AbsenceProven(h) == IF h = Suspect THEN SuspectProven ELSE OtherProven(h)
 
-Next == \/ SendAckRequest \/ BallotsRead \/ AgentStarted \/ StoreRecord
+Next == \/ SendAckRequest \/ BallotsRead \/ AgentStarted \/ StoreRecord \/ MessageArrived
         \/ \E h \in Others \cup {Suspect} : AbsenceProven(h)
         \/ \E o \in Others : \/ AckArrived(o) \/ AckRequestArrived(o) \/ PowerLost(o) \/ HostBoots(o) \/ HostJoined(o)
                              \/ LeaseLost(o) \/ HostLeft(o) \/ ClaimDecided(o) \/ PromiseReceived(o)

@@ -67,6 +67,7 @@ class ConfFilesLawTest {
                             "grafana/quorumfence.json",
                             "logback.xml",
                             "prometheus/alerts.yaml",
+                            "systemd/quorumfence-agent.path",
                             "systemd/quorumfence-agent.service",
                             "systemd/quorumfence-classes.service",
                             "systemd/quorumfence-coordinator.service",

@@ -76,6 +76,8 @@ class ModelTest {
                 "TermsThreeStorages",
                 "StandInOneHost",
                 "StandInTwoLiberties",
+                "VoteOneHost",
+                "JoinOneHost",
                 "HoldOneHost",
                 "FreezeConfirmed",
                 "FreezeThreeHosts",
@@ -200,6 +202,21 @@ class ModelTest {
                 arguments("TermsThreeStorages", Set.of("NewestHolds"), "ProvenHeldAnExpiry"));
     }
 
+    static Stream<Arguments> rulesOfMessages() {
+        return Stream.of(
+                arguments("VoteOneHost", Set.of("UnderTheLock"), "PromiseIsKept"),
+                arguments("VoteOneHost", Set.of("MarkShowsAgent"), "PromiseIsKept"),
+                arguments("VoteOneHost", Set.of("SecondLook"), "PromiseIsKept"),
+                arguments("VoteOneHost", Set.of("OwnAcksCount"), "PromiseIsKept"),
+                arguments("VoteOneHost", Set.of("MarkUnderTheLock"), "PromiseIsKept"),
+                arguments("VoteOneHost", Set.of("PromiseIsListed"), "PromiseIsKept"),
+                arguments("VoteOneHost", Set.of("BriefBars"), "PromiseIsKept"),
+                arguments("VoteOneHost", Set.of("TripwireLast"), "PromiseIsKept"),
+                arguments("CountsFourHosts", Set.of("ToldIsNewer"), "RenewedBeforeLastSeen"),
+                arguments("JoinOneHost", Set.of("WishAfterFlight"), "JoinedAfterFlight"),
+                arguments("JoinOneHost", Set.of("WishNamesEntry"), "RunningIsRecorded"));
+    }
+
     static Stream<Arguments> rulesOfOutages() {
         return Stream.of(
                 arguments("HoldOneHost", Set.of("HoldOnStorages"), "ProvenIsGone"),
@@ -264,7 +281,7 @@ class ModelTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"rulesThatTakeLonger", "rulesOfProofs", "rulesOfOutages"})
+    @MethodSource({"rulesThatTakeLonger", "rulesOfProofs", "rulesOfOutages", "rulesOfMessages"})
     @EnabledIfSystemProperty(named = "qf.test.tier", matches = "nightly")
     void withoutTheRuleItIsViolatedAfterLonger(String configuration, Set<String> rules, String property)
             throws Exception {

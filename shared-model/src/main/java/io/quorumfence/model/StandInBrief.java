@@ -12,6 +12,7 @@ import java.util.Set;
  * @param patienceNs how long a stalled agent is left alive; 0 for ever
  * @param acknowledges whether this host may acknowledge peers at all
  * @param barred the incarnations that it must not acknowledge
+ * @param votes whether it may give opinions and promises; the brief's bytes, which older stand-ins read, leave this out
  */
 public record StandInBrief(
         Incarnation life,
@@ -24,11 +25,27 @@ public record StandInBrief(
         long actNs,
         long patienceNs,
         boolean acknowledges,
-        List<Promise> barred) {
+        List<Promise> barred,
+        boolean votes) {
 
     public StandInBrief {
         members = List.copyOf(members);
         barred = List.copyOf(barred);
+    }
+
+    public StandInBrief(
+            Incarnation life,
+            int membership,
+            long epoch,
+            List<HostId> members,
+            Set<HostId> gone,
+            Terms terms,
+            long leaseNs,
+            long actNs,
+            long patienceNs,
+            boolean acknowledges,
+            List<Promise> barred) {
+        this(life, membership, epoch, members, gone, terms, leaseNs, actNs, patienceNs, acknowledges, barred, false);
     }
 
     /** Whether that host's acknowledgement counts towards a majority. */

@@ -4,6 +4,7 @@ import io.quorumfence.model.Ack;
 import io.quorumfence.model.ClaimStage;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.MailStage;
+import io.quorumfence.model.Opinion;
 import io.quorumfence.model.PermitStage;
 import io.quorumfence.model.ProofLevel;
 import io.quorumfence.model.Rung;
@@ -39,6 +40,7 @@ final class Codes<E extends Enum<E>> {
             new Codes<>(WatchdogKind.NONE, WatchdogKind.DEVICE, WatchdogKind.SOFTDOG, WatchdogKind.FIFO_LAB);
     static final Codes<Ack.Kind> ACK =
             new Codes<>(Ack.Kind.ACKNOWLEDGED, Ack.Kind.FENCED, Ack.Kind.ABSTAINED, Ack.Kind.FROZEN);
+    static final Codes<Opinion> OPINION = new Codes<>(Opinion.SEEN, Opinion.SILENT, Opinion.UNFIT);
 
     private final List<E> constants;
 

@@ -4,13 +4,14 @@ import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.CellId;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Terms;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The two datagrams of the network plane; always shorter than {@link #MAX_BYTES}. Confined to one thread.
+ * The datagrams of the network plane; always shorter than {@link #MAX_BYTES}. Confined to one thread.
  *
  * <pre>
  * 0 u32 magic "QFDG"  4 u16 format  6 u8 kind  7 u8 flags  8 u64 cell  16 u32 key id  20 payload  .. 16 bytes MAC
@@ -34,6 +35,9 @@ public final class DatagramCodec {
      */
     private static final int ROUNDED_LEASE = 4;
 
+    private static final int TAKES_MESSAGES = 8;
+    private static final int VOTES = 16;
+
     private final Seals seals;
     private final long cell;
 
@@ -48,6 +52,8 @@ public final class DatagramCodec {
     public record Request(AckRequest request) implements Datagram {}
 
     public record Answer(Ack ack) implements Datagram {}
+
+    public record Message(PeerMessage message) implements Datagram {}
 
     /** Not to be answered and not to be counted; one line says why. */
     public record Refused(Cause cause, String detail) implements Datagram {}
@@ -72,6 +78,7 @@ public final class DatagramCodec {
         to.number(request.membership());
         to.number(request.epoch());
         int flags = (request.standIn() ? FROM_STAND_IN : 0) | (request.noVms() ? NO_VMS : 0);
+        flags |= (request.takesMessages() ? TAKES_MESSAGES : 0) | (request.votes() ? VOTES : 0);
         Terms terms = request.terms();
         if (terms.isAlone() && terms.selfNs() < Long.MAX_VALUE) {
             flags |= ROUNDED_LEASE;
@@ -93,6 +100,12 @@ public final class DatagramCodec {
         to.number(ack.recordVersion());
         to.number(ack.membership());
         return seal(ANSWER, 0, to.toBytes());
+    }
+
+    public byte[] encode(PeerMessage message) {
+        Payload.Writer to = new Payload.Writer();
+        int kind = MessageCodec.write(to, message);
+        return seal(kind, 0, to.toBytes());
     }
 
     private byte[] seal(int kind, int flags, byte[] payload) {
@@ -137,7 +150,7 @@ public final class DatagramCodec {
             Datagram datagram = switch (kind) {
                 case REQUEST -> new Request(readRequest(from, flags));
                 case ANSWER -> new Answer(readAck(from));
-                default -> throw new MalformedException("kind " + kind);
+                default -> new Message(MessageCodec.read(kind, from));
             };
             from.end();
             return datagram;
@@ -159,7 +172,9 @@ public final class DatagramCodec {
                 from.number(),
                 readTerms(from, flags),
                 (flags & FROM_STAND_IN) != 0,
-                (flags & NO_VMS) != 0);
+                (flags & NO_VMS) != 0,
+                (flags & TAKES_MESSAGES) != 0,
+                (flags & VOTES) != 0);
     }
 
     private static Terms readTerms(Payload.Reader from, int flags) {

@@ -2,6 +2,7 @@ package io.quorumfence.agent.core;
 
 import io.quorumfence.agent.core.base.Out;
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.observation.PeerObservation;
 
 /** Hands what peers send to the components. */
@@ -25,6 +26,10 @@ final class PeerDesk {
                 } else {
                     s.lease.acknowledged(arrived.ack());
                 }
+            }
+        } else if (observation instanceof PeerObservation.MessageArrived arrived) {
+            if (arrived.message() instanceof PeerMessage.Vote vote) {
+                s.fencing.voted(vote, nowNs, out);
             }
         } else if (observation instanceof PeerObservation.StorageSaid said) {
             s.detector.storageSaid(said);

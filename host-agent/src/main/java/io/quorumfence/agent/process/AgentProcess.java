@@ -179,12 +179,17 @@ public final class AgentProcess {
                 .watchHealth(
                         RecoveryWiring.health(config, callers.disks().agent().trouble(), agent));
         CertificateWatch.start(config.security(), cell.host(), inbox);
-        LastLines.after(() -> OrderlyEnd.leave(config, agent, callers.recovery(), () -> isShuttingDown = true));
+        LastLines.after(() -> leave(port, agent, callers.recovery()));
         if (cell.reaction().standIn()) {
             port.watch(natives.resolve("qf-stand-in"), inbox);
         }
         startAlerts(ledger, journal);
         tellStart();
+    }
+
+    private void leave(StandInPort port, AgentLoop agent, RecoveryAgent recovery) {
+        port.stopsOnPurpose();
+        OrderlyEnd.leave(config, agent, recovery, () -> isShuttingDown = true);
     }
 
     private void startAlerts(AlertLedger ledger, JournalLog journal) {
@@ -449,6 +454,8 @@ public final class AgentProcess {
         if (command instanceof PeerCommand.SendAckRequest c) {
             datagrams.send(c);
         } else if (command instanceof PeerCommand.SendAck c) {
+            datagrams.send(c);
+        } else if (command instanceof PeerCommand.SendMessage c) {
             datagrams.send(c);
         } else if (command instanceof PeerCommand.AskOpinion c) {
             calls.ask(c);

@@ -5,6 +5,7 @@ import io.quorumfence.agent.probe.net.DropCause;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.wire.MacKeys;
 
 /** The datagram port over the wire format; one event loop, for the MAC inside is confined to it. */
@@ -26,12 +27,19 @@ final class WireDatagrams implements DatagramCodec {
     }
 
     @Override
+    public byte[] encode(PeerMessage message) {
+        return codec.encode(message);
+    }
+
+    @Override
     public Incoming decode(byte[] bytes) {
         io.quorumfence.wire.DatagramCodec.Datagram datagram = codec.decode(bytes);
         if (datagram instanceof io.quorumfence.wire.DatagramCodec.Request r) {
             return new Incoming.Request(r.request());
         } else if (datagram instanceof io.quorumfence.wire.DatagramCodec.Answer a) {
             return new Incoming.Answer(a.ack());
+        } else if (datagram instanceof io.quorumfence.wire.DatagramCodec.Message m) {
+            return new Incoming.Message(m.message());
         }
         return new Incoming.Unusable(cause(((io.quorumfence.wire.DatagramCodec.Refused) datagram).cause()));
     }

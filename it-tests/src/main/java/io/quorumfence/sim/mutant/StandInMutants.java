@@ -10,7 +10,7 @@ final class StandInMutants {
     private StandInMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(stalls(), agentless(), handover(), lease(), agent())
+        return Stream.of(stalls(), agentless(), votes(), absences(), handover(), lease(), agent())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -83,6 +83,59 @@ final class StandInMutants {
                         .shownBy("agentless-permit-used"));
     }
 
+    private static List<Mutant> votes() {
+        return List.of(
+                Mutant.of("stand-in-never-votes", "21")
+                        .core("Briefing.java", "!context.config().reaction().shadow()", "false")
+                        .shownBy("agentless-voter"),
+                Mutant.of("stand-in-votes-unasked", "21")
+                        .inC(CORE, "view->may_vote && ", "")
+                        .shownBy("agentless-voter-old-brief"),
+                Mutant.of("stand-in-sees-no-peer", "I5")
+                        .inC(CORE, "if (view->now_ns - s->seen_ns[suspect] < silence_ns)", "if (false)")
+                        .shownBy("agentless-voter-sees"),
+                Mutant.of("stand-in-forgets-its-acknowledgements", "2")
+                        .inC(CORE, "later_of(s->alone_ns, s->seen_ns[suspect])", "s->alone_ns")
+                        .shownBy("agentless-voter-age"),
+                Mutant.of("stand-in-forgets-the-agent", "2")
+                        .inC(CORE, "later_of(s->alone_ns, s->seen_ns[suspect])", "s->seen_ns[suspect]")
+                        .shownBy("agentless-voter-new"),
+                Mutant.of("stand-in-breaks-its-promise", "21")
+                        .inC(
+                                CORE,
+                                "!brief_bar(&s->brief, s->text, &s->length, suspect, question->counter, question->token)",
+                                "false")
+                        .shownBy("agentless-promise"),
+                Mutant.of("promise-is-not-listed", "21")
+                        .model("SimStandIn.java", "Stream.of(promise)", "Stream.<Promise>empty()")
+                        .shownBy("agentless-promise-agent"),
+                Mutant.of("promise-is-not-in-the-brief", "21")
+                        .model("SimStandIn.java", "amended = rule.copyBrief();", "")
+                        .shownBy("agentless-promise-downgrade"));
+    }
+
+    private static List<Mutant> absences() {
+        return List.of(
+                Mutant.of("stopped-vms-count-as-lost", "27")
+                        .inC(CORE, "!view->agent_stopped && ", "")
+                        .shownBy("owner-stop"),
+                Mutant.of("stand-in-keeps-its-count", "15")
+                        .core("Acknowledging.java", "record.epoch() > request.epoch()", "record.epoch() < 0")
+                        .shownBy("stale-count"),
+                Mutant.of("later-count-needs-no-majority", "15")
+                        .inC(CORE, "s->later.needed = hosts / 2;", "s->later.needed = 1;")
+                        .shownBy("stale-count-minority"),
+                Mutant.of("alert-ignores-an-old-count", "21")
+                        .core("AbsentAgents.java", "set.epoch() == heard.epoch()", "set.epoch() < 0")
+                        .shownBy("stale-count-old"),
+                Mutant.of("agent-is-never-summoned", "21")
+                        .inC(CORE, "        summon_if_due(s, view, orders);", "")
+                        .shownBy("summon"),
+                Mutant.of("summons-undoes-an-order", "27")
+                        .inC(CORE, " && !is_majority(s, heard)", "")
+                        .shownBy("owner-stop-fence"));
+    }
+
     private static List<Mutant> handover() {
         return List.of(
                 Mutant.of("tripwire-ignored", "21")
@@ -108,13 +161,10 @@ final class StandInMutants {
                         .inC(CORE, "return same && !latched && !expired;", "return same && !latched;")
                         .shownBy("AWAYLATE"),
                 Mutant.of("stand-in-needs-no-majority", "I3")
-                        .inC(CORE, "if (round->count < brief->needed)", "if (false)")
-                        .shownBy("AWAYCUT"),
-                Mutant.of("stand-in-counts-each-plane", "I3")
-                        .inC(CORE, " && !round->acknowledged[peer]", "")
+                        .inC(CORE, "if (!is_majority(s, round->acknowledged))", "if (false)")
                         .shownBy("AWAYCUT"),
                 Mutant.of("stand-in-counts-every-peer", "15")
-                        .inC(CORE, " || !brief->peers[peer].counted", "")
+                        .inC(CORE, " && s->brief.peers[peer].counted", "")
                         .shownBy("AWAYGONE"),
                 Mutant.of("stand-in-acknowledges-without-a-lease", "1")
                         .inC(CORE, "bool fit = lives && ", "bool fit = ")

@@ -2,6 +2,7 @@ package io.quorumfence.sim.schedule;
 
 import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimHost;
+import io.quorumfence.sim.world.SimStandIn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -42,6 +43,9 @@ public final class StandInDraw {
         SplittableRandom aside = new SplittableRandom(schedule.seed() * 41 + SALT);
         int kind = schedule.story() == Story.ANY && !schedule.installed() ? aside.nextInt(ONE_IN) : ONE_IN;
         cell.standIns &= kind != 0;
+        if (schedule.story() == Story.ANY) {
+            later(schedule, cell);
+        }
         if (kind == 2) {
             cell.hosts().forEach(host -> host.standIn.nextAgentReadsNoNotes = aside.nextBoolean());
         }
@@ -56,5 +60,32 @@ public final class StandInDraw {
                         () -> host.standIn.nextAgentIsOlder = !host.standIn.nextAgentIsOlder);
             }
         }
+    }
+
+    /** In some cells, hosts change to the stand-in and briefs of 0.4 and back. In others, an operator stops agents. */
+    private static void later(Schedule schedule, SimCell cell) {
+        SplittableRandom aside = new SplittableRandom(schedule.seed() * 43 + SALT);
+        int kind = aside.nextInt(ONE_IN);
+        // The oracle expects a host to be fenced if it loses its VMs while its agent stays away for good.
+        boolean allReturn = schedule.faults().stream().noneMatch(fault -> fault.kind() == Fault.Kind.AGENT_STAYS_AWAY);
+        for (SimHost host : cell.hosts()) {
+            long oneNs = aside.nextLong(schedule.faultsUntilNs());
+            long otherNs = aside.nextLong(schedule.faultsUntilNs());
+            if (kind == 0) {
+                List.of(oneNs, otherNs).forEach(atNs -> cell.time.after(atNs, () -> changeRelease(host.standIn)));
+            } else if (kind == 1
+                    && allReturn
+                    && aside.nextInt(cell.size()) < 2
+                    && Math.min(oneNs, otherNs) > Schedule.WARM_UP_NS) {
+                cell.time.after(Math.min(oneNs, otherNs), host.standIn::operatorStopsAgent);
+                cell.time.after(Math.max(oneNs, otherNs), host.agent::start);
+            }
+        }
+    }
+
+    private static void changeRelease(SimStandIn standIn) {
+        standIn.isOfRelease04 = !standIn.isOfRelease04;
+        standIn.nextAgentRemarksNothing = standIn.isOfRelease04;
+        standIn.restart();
     }
 }

@@ -25,7 +25,12 @@ final class StandInAttacks {
     private StandInAttacks() {}
 
     static List<Attack> all() {
-        return Stream.of(away(), StallAttacks.all(), AgentlessAttacks.all())
+        return Stream.of(
+                        away(),
+                        StallAttacks.all(),
+                        AgentlessAttacks.all(),
+                        StandInVoteAttacks.all(),
+                        StoppedAgentAttacks.all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -52,7 +57,7 @@ final class StandInAttacks {
                 new Attack("AWAYCONFIRM", "one of three is away, and another dies", StandInAttacks::confirm));
     }
 
-    private static Stage stage(int hosts) {
+    static Stage stage(int hosts) {
         return new Stage(Schedule.configs(hosts, 1, 1, Profile.FAST.deadlines(), STOP_VMS, hosts, false), 42, true);
     }
 
@@ -296,9 +301,10 @@ final class StandInAttacks {
         return stage.verdict();
     }
 
-    /** One agent is no blocking set of three, so it takes an operator. */
+    /** A stand-in of 0.4 does not vote, and one agent is no blocking set of three. So it takes an operator. */
     private static String confirm() {
         Stage stage = allBusy(3);
+        stage.h(2).standIn.isOfRelease04 = true;
         stage.h(2).agent.stop();
         stage.run(8_000);
         stage.powerOff(3);

@@ -274,7 +274,8 @@ public final class Obstacles {
         long up = members()
                 .filter(host -> host.powered && (isWell(host) || !record.isNewcomer(host.id)))
                 .count();
-        Optional<Limit> always = ofCell().or(() -> when(2L * judges.size() < up + 1, Limit.TOO_FEW_HOSTS));
+        List<SimHost> voting = withStandIns(judges);
+        Optional<Limit> always = ofCell().or(() -> when(2L * voting.size() < up + 1, Limit.TOO_FEW_HOSTS));
         if (always.isPresent() || cell.oracle.operators.isConfirmed(life(dead).orElseThrow())) {
             return always;
         }
@@ -282,13 +283,22 @@ public final class Obstacles {
                 .filter(host -> host.powered || (isCounted(host) && !hasEnded(host)))
                 .count();
 
-        return when(2L * judges.size() < voters, Limit.TOO_FEW_HOSTS)
+        return when(2L * voting.size() < voters, Limit.TOO_FEW_HOSTS)
                 .or(() -> when(!hasPromisedEnd(dead) && !provable, Limit.NO_END_PROMISED))
                 .or(() -> when(countedSets(dead).anyMatch(Set.of(dead.id)::equals) && !provable, Limit.LAST_HOST))
                 .or(() ->
-                        when(countedSets(dead).anyMatch(counted -> hasMajority(counted, judges)), Limit.TOO_FEW_HOSTS))
+                        when(countedSets(dead).anyMatch(counted -> hasMajority(counted, voting)), Limit.TOO_FEW_HOSTS))
                 .or(() -> when(isStormLimitReached(dead), Limit.STORM_LIMIT))
                 .or(() -> deferral(dead));
+    }
+
+    /** Stand-ins vote too, if an agent asks them. */
+    private List<SimHost> withStandIns(List<SimHost> judges) {
+        Stream<SimHost> standIns = members()
+                .filter(host -> !judges.isEmpty()
+                        && host.standIn.isDueToVote()
+                        && proof(host).isEmpty());
+        return Stream.concat(judges.stream(), standIns).toList();
     }
 
     /** Whether the storage is so slow that the host's hook may refuse any start. */

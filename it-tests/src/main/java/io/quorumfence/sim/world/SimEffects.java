@@ -76,6 +76,8 @@ public final class SimEffects {
     private void peer(SimHost host, PeerCommand command) {
         if (command instanceof PeerCommand.SendAckRequest c) {
             cell.network.send(host, c);
+        } else if (command instanceof PeerCommand.SendMessage c) {
+            cell.network.send(host, c);
         } else if (command instanceof PeerCommand.AskOpinion c) {
             cell.calls.ask(host, c);
         } else if (command instanceof PeerCommand.AskPromise c) {

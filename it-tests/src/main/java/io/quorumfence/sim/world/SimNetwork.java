@@ -27,6 +27,17 @@ final class SimNetwork {
         datagram(from, to, plane, new PeerObservation.AckArrived(command.plane(), command.ack()));
     }
 
+    void send(SimHost from, PeerCommand.SendMessage command) {
+        SimHost to = cell.host(command.message().to());
+        for (int plane = 0; plane < cell.faults.planes(); plane++) {
+            datagram(from, to, plane, new PeerObservation.MessageArrived(cell.plane(plane), command.message()));
+        }
+    }
+
+    void reply(SimHost from, PeerObservation.MessageArrived reply) {
+        datagram(from, cell.host(reply.message().to()), cell.planeIndex(reply.plane()), reply);
+    }
+
     private void datagram(SimHost from, SimHost to, int plane, Observation what) {
         SimFaults faults = cell.faults;
         if (faults.dropsDatagrams(plane, from.index, to.index)

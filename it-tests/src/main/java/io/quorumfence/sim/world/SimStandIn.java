@@ -1,8 +1,11 @@
 package io.quorumfence.sim.world;
 
 import io.quorumfence.agent.core.host.StartBarriers;
+import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.PlaneId;
+import io.quorumfence.model.Promise;
 import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.command.LocalCommand.ListUnusedPermits;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One host's stand-in: the production core in C, the production codecs, and the files and ticks around them. */
@@ -36,6 +40,10 @@ public final class SimStandIn {
     /** The next agent reads no notes, like one of the first release with a stand-in. */
     public boolean nextAgentReadsNoNotes;
 
+    /** Its requests lack the flags of later releases than 0.4, and it understands no message. */
+    public boolean isOfRelease04;
+    /** The next agent's briefs come without remarks, like those of 0.4. */
+    public boolean nextAgentRemarksNothing;
     /** Agents that it has killed. */
     public int kills;
 
@@ -46,6 +54,16 @@ public final class SimStandIn {
     private @Nullable StandInCore core;
     private @Nullable DatagramCodec datagrams;
     private boolean isBriefNew;
+    /** The brief as the stand-in has changed it; null if it has not. */
+    private byte @Nullable [] amended;
+
+    private boolean agentBegan;
+    private boolean agentRemarks;
+    private boolean mayVote;
+    private boolean isAgentStopped;
+    /** Whether systemd can start the agent. One that has ended in any other way than by an operator cannot. */
+    private boolean isAgentStartable;
+
     private List<HostId> peers = List.of();
     private boolean ticking;
     private boolean speaking;
@@ -73,6 +91,7 @@ public final class SimStandIn {
         unused = StandInCore.NO_LIST;
         killsInARow = 0;
         duty.end();
+        isAgentStartable = false;
         ticking = false;
         speaking = false;
     }
@@ -85,6 +104,9 @@ public final class SimStandIn {
         }
         tripwireIntact = !agentIsOlder;
         shared = !agentIsOlder && !nextAgentReadsNoNotes;
+        agentBegan |= !agentIsOlder;
+        agentRemarks = shared && !nextAgentRemarksNothing;
+        isAgentStartable = false;
         notes = new StandInNotes();
         unused = shared ? unused : StandInCore.NO_LIST;
         duty.agentStarts();
@@ -92,6 +114,21 @@ public final class SimStandIn {
             duty.end();
         }
         wake();
+    }
+
+    /** As {@code systemctl stop quorumfence-agent}. */
+    public void operatorStopsAgent() {
+        if (host.agent.isUp()) {
+            isAgentStopped |= agentRemarks && host.agent.isResponsive();
+            isAgentStartable = true;
+            host.agent.stop();
+        }
+    }
+
+    /** Its process ends, and systemd starts another. */
+    public void restart() {
+        core = null;
+        isBriefNew = true;
     }
 
     void agentTicked() {
@@ -121,6 +158,9 @@ public final class SimStandIn {
         brief = next;
         briefs = next == null ? null : new StandInCodec(host.config, KEYS, 1, address -> NOTHING);
         isBriefNew = true;
+        amended = null;
+        mayVote = next != null && next.votes() && agentRemarks;
+        isAgentStopped = false;
     }
 
     /** Its agent has ended or paused. While an agent steps, the real one's ticks change nothing. */
@@ -152,6 +192,8 @@ public final class SimStandIn {
                 step(peer, datagrams().encode(arrived.request()), arrived.plane());
             } else if (peer >= 0 && datagram instanceof PeerObservation.AckArrived arrived) {
                 step(peer, datagrams().encode(arrived.ack()), arrived.plane());
+            } else if (peer >= 0 && !isOfRelease04 && datagram instanceof PeerObservation.MessageArrived arrived) {
+                step(peer, datagrams().encode(arrived.message()), arrived.plane());
             }
         });
     }
@@ -160,6 +202,7 @@ public final class SimStandIn {
         StandInCore rule = follow();
         StandInCore.Orders orders = rule.step(view(), peer, datagram);
         speaking = orders.speak();
+        agentBegan = false;
         if (speaking && ((host.agent.isUp() && !shared) || host.tmpfs.latched >= host.keeper.counter())) {
             host.cell.oracle.broken(
                     "RULE21", "the stand-in of " + host.id + " speaks beside an older agent, or after a latch");
@@ -180,15 +223,14 @@ public final class SimStandIn {
             host.keeper.set(host.keeper.counter(), orders.expiryNs());
             host.tmpfs.leaseEndNs = orders.leaseEndNs();
         }
-        for (int to = 0; orders.round() && to < peers.size(); to++) {
-            DatagramCodec.Request sent = (DatagramCodec.Request) datagrams().decode(rule.request(to));
-            host.cell.oracle.standInAsks(host, sent.request());
-            host.cell.network.send(host, new PeerCommand.SendAckRequest(sent.request()));
+        if (orders.promised().token() != 0) {
+            store(orders.promised(), rule);
         }
-        if (orders.answer().length > 0) {
-            DatagramCodec.Answer sent = (DatagramCodec.Answer) datagrams().decode(orders.answer());
-            host.cell.oracle.answered(host, sent.ack());
-            host.cell.network.send(host, new PeerCommand.SendAck(plane, sent.ack()));
+        send(rule, orders, plane);
+        if (orders.summon() && isAgentStartable && !isOfRelease04) {
+            isAgentStartable = false;
+            host.note("stand-in has the agent started");
+            host.after(RESTART_NS, host.agent::start);
         }
         if (orders.kill() > 0 && killedProcess != host.agent.lockHolder()) {
             killedProcess = host.agent.lockHolder();
@@ -198,6 +240,48 @@ public final class SimStandIn {
             host.agent.stop();
             host.after(host.cell.upTo(RESTART_NS), host.agent::start);
         }
+    }
+
+    private void store(StandInCore.Promised made, StandInCore rule) {
+        Promise promise = new Promise(
+                new FenceToken(made.token()), peers.get(made.suspect()), made.counter(), made.recordVersion());
+        host.note("stand-in promises " + promise);
+        host.tmpfs.promises = Stream.concat(host.tmpfs.promises.stream(), Stream.of(promise))
+                .distinct()
+                .toList();
+        amended = rule.copyBrief();
+    }
+
+    private void send(StandInCore rule, StandInCore.Orders orders, PlaneId plane) {
+        for (int to = 0; orders.round() && to < peers.size(); to++) {
+            AckRequest sent = ((DatagramCodec.Request) datagrams().decode(rule.request(to))).request();
+            host.cell.oracle.standInAsks(host, sent);
+            host.cell.network.send(host, new PeerCommand.SendAckRequest(isOfRelease04 ? asOf04(sent) : sent));
+        }
+        DatagramCodec.Datagram answer = orders.answer().length > 0 ? datagrams().decode(orders.answer()) : null;
+        if (answer instanceof DatagramCodec.Message vote) {
+            host.cell.network.reply(host, new PeerObservation.MessageArrived(plane, vote.message()));
+        } else if (answer != null) {
+            DatagramCodec.Answer sent = (DatagramCodec.Answer) answer;
+            host.cell.oracle.answered(host, sent.ack());
+            host.cell.network.send(host, new PeerCommand.SendAck(plane, sent.ack()));
+        }
+    }
+
+    private static AckRequest asOf04(AckRequest r) {
+        return new AckRequest(
+                r.from(),
+                r.to(),
+                r.incarnation(),
+                r.phase(),
+                r.sequence(),
+                r.echo(),
+                r.recordVersion(),
+                r.membership(),
+                r.epoch(),
+                r.terms(),
+                true,
+                r.noVms());
     }
 
     private StandInCore.View view() {
@@ -214,6 +298,7 @@ public final class SimStandIn {
                 holder != 0 && shared,
                 holder != 0 && shared ? notes.announcedNs : 0,
                 emptyNs,
+                new StandInCore.Remarks(agentBegan, mayVote, isAgentStopped && !isOfRelease04),
                 unused);
     }
 
@@ -221,7 +306,8 @@ public final class SimStandIn {
         core = core == null ? new StandInCore() : core;
         if (isBriefNew) {
             isBriefNew = false;
-            core.brief(brief == null || briefs == null ? NOTHING : briefs.encode(brief));
+            byte[] written = brief == null || briefs == null ? NOTHING : briefs.encode(brief);
+            core.brief(Objects.requireNonNullElse(amended, written));
             peers = briefs == null
                     ? List.of()
                     : briefs.peers().stream().map(member -> member.host()).toList();
@@ -240,6 +326,18 @@ public final class SimStandIn {
         boolean needed = host.agent.lockHolder() == 0 || (shared && host.agent.stalledNs() > graceNs);
         boolean hasLooked = host.cell.time.nowNs() - wokenNs >= TICK_NS;
         return needed && hasLooked && host.responds() && duty.exists();
+    }
+
+    /** By the manual: whether it ought to give opinions and promises now. */
+    boolean isDueToVote() {
+        return isDue()
+                && host.agent.lockHolder() == 0
+                && agentRemarks
+                && !isOfRelease04
+                && brief != null
+                && brief.acknowledges()
+                && !host.config.reaction().shadow()
+                && host.holdsLeaseAt(host.nowNs());
     }
 
     /** The record that it has to go by; empty while it need not speak. */

@@ -20,6 +20,7 @@ public final class StandInCore {
     static final int TICK_MS = 100;
     private static final int DATAGRAM_BYTES = 1200;
     private static final int PERMITS = 32;
+    private static final int BRIEF_BYTES = 57_336;
     static final ListUnusedPermits NO_LIST = new ListUnusedPermits(0, List.of());
 
     static {
@@ -42,7 +43,16 @@ public final class StandInCore {
             boolean shared,
             long announcedNs,
             long emptyNs,
+            Remarks remarks,
             ListUnusedPermits unused) {}
+
+    /** What the last agent has left on the page beside its brief. */
+    record Remarks(boolean agentBegan, boolean mayVote, boolean agentStopped) {
+        static final Remarks NONE = new Remarks(false, false, false);
+    }
+
+    /** The token is 0 for none. */
+    record Promised(long token, int suspect, long counter, long recordVersion) {}
 
     /** As {@code struct stand_in_orders}; the answer is empty if there is none. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -56,7 +66,9 @@ public final class StandInCore {
             boolean extendsLease,
             boolean acknowledges,
             boolean search,
-            long giveUp) {}
+            long giveUp,
+            Promised promised,
+            boolean summon) {}
 
     StandInCore() {
         state.clear();
@@ -80,13 +92,16 @@ public final class StandInCore {
             view.shared ? 1 : 0,
             view.announcedNs,
             view.emptyNs,
+            view.remarks.agentBegan ? 1 : 0,
+            view.remarks.mayVote ? 1 : 0,
+            view.remarks.agentStopped ? 1 : 0,
             view.unused.from()
         };
         long[] whole = Arrays.copyOf(seen, seen.length + PERMITS);
         for (int i = 0; i < Math.min(PERMITS, view.unused.earlier().size()); i++) {
             whole[seen.length + i] = view.unused.earlier().get(i);
         }
-        long[] told = new long[10];
+        long[] told = new long[15];
         stand_in_step(state, whole, peer, datagram, datagram.length, told, out);
         return new Orders(
                 told[0] != 0,
@@ -98,7 +113,14 @@ public final class StandInCore {
                 told[6] != 0,
                 told[7] != 0,
                 told[8] != 0,
-                told[9]);
+                told[9],
+                new Promised(told[10], (int) told[11], told[12], told[13]),
+                told[14] != 0);
+    }
+
+    byte[] copyBrief() {
+        byte[] text = new byte[BRIEF_BYTES];
+        return Arrays.copyOf(text, (int) stand_in_copy_brief(state, text));
     }
 
     byte[] request(int peer) {
@@ -124,6 +146,8 @@ public final class StandInCore {
     private static native long stand_in_size();
 
     private static native void stand_in_brief(Pointer state, byte[] text, long length);
+
+    private static native long stand_in_copy_brief(Pointer state, byte[] to);
 
     private static native void stand_in_step(
             Pointer state, long[] view, long peer, byte[] datagram, long length, long[] orders, byte[] answer);

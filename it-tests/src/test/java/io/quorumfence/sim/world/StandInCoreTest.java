@@ -6,9 +6,13 @@ import io.quorumfence.config.CellConfig;
 import io.quorumfence.config.Profile;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.Opinion;
+import io.quorumfence.model.PeerMessage;
+import io.quorumfence.model.Promise;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.Terms;
@@ -21,6 +25,7 @@ import io.quorumfence.wire.StandInCodec;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -42,11 +47,26 @@ class StandInCoreTest {
             .get(0);
     private static final HostId SELF = CELL.host();
     private static final HostId PEER = CELL.hosts().get(1);
+    private static final HostId THIRD = CELL.hosts().get(2);
+    private static final Optional<FenceToken> TOKEN = Optional.of(new FenceToken(200));
+    private static final long TICK_NS = StandInCore.TICK_MS * SimCell.MILLI;
     private static final Incarnation LIFE = new Incarnation(7, new UUID(-1, 2));
     private static final Terms TERMS =
             new Terms(SelfFenceAction.STOP_VMS, 10_000_000_000L, 3, 5, WatchdogKind.DEVICE, true, 3_000_000_000L, 6);
     private static final StandInCore.View ALONE = new StandInCore.View(
-            NOW_NS, 0, true, LIFE.counter(), 0, NOW_NS + 4, NOW_NS + 1, 0, false, 0, 0, StandInCore.NO_LIST);
+            NOW_NS,
+            0,
+            true,
+            LIFE.counter(),
+            0,
+            NOW_NS + 4,
+            NOW_NS + 1,
+            0,
+            false,
+            0,
+            0,
+            StandInCore.Remarks.NONE,
+            StandInCore.NO_LIST);
 
     private final MacKeys keys = new MacKeys(MacKey.ofHex(WRITING), List.of(MacKey.ofHex(ACCEPTED)));
     private final DatagramCodec codec = new DatagramCodec(keys, CELL.cell());
@@ -57,9 +77,9 @@ class StandInCoreTest {
         core.brief(brief);
     }
 
-    private byte[] briefWith(Terms terms) {
-        StandInBrief content =
-                new StandInBrief(LIFE, 1, 4, CELL.hosts(), Set.of(), terms, terms.selfNs(), 3, 0, true, List.of());
+    private byte[] briefWith(Terms terms, Promise... barred) {
+        StandInBrief content = new StandInBrief(
+                LIFE, 1, 4, CELL.hosts(), Set.of(), terms, terms.selfNs(), 3, 0, true, List.of(barred));
         return new StandInCodec(CELL, keys, 1, address -> new byte[0]).encode(content);
     }
 
@@ -71,7 +91,8 @@ class StandInCoreTest {
     @Test
     void itsRequestIsTheAgentsWithAFlag() {
         assertThat(core.step(ALONE, 0, new byte[0]).round()).isTrue();
-        AckRequest expected = new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, TERMS, true);
+        AckRequest expected =
+                new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, TERMS, true, false, true, false);
         assertThat(core.request(0)).isEqualTo(codec.encode(expected));
 
         Ack ack = new Ack(PEER, SELF, LIFE.counter(), NOW_NS, Ack.Kind.ACKNOWLEDGED, 77, 0, 5, 1);
@@ -87,11 +108,24 @@ class StandInCoreTest {
         long endNs = NOW_NS + leftSeconds * 1_000_000_000L;
         core.brief(briefWith(terms));
         StandInCore.View view = new StandInCore.View(
-                NOW_NS, 0, true, LIFE.counter(), 0, endNs + 3, endNs, 0, false, 0, 0, StandInCore.NO_LIST);
+                NOW_NS,
+                0,
+                true,
+                LIFE.counter(),
+                0,
+                endNs + 3,
+                endNs,
+                0,
+                false,
+                0,
+                0,
+                StandInCore.Remarks.NONE,
+                StandInCore.NO_LIST);
         assertThat(core.step(view, 0, new byte[0]).round()).isTrue();
 
         Terms sent = terms.withHold(endNs - NOW_NS);
-        AckRequest expected = new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, sent, true);
+        AckRequest expected =
+                new AckRequest(SELF, PEER, LIFE, HostPhase.JOINED, NOW_NS, 0, 0, 1, 4, sent, true, false, true, false);
         assertThat(core.request(0)).isEqualTo(codec.encode(expected));
     }
 
@@ -136,5 +170,89 @@ class StandInCoreTest {
             core.brief(Arrays.copyOf(brief, length));
             assertThat(core.step(ALONE, 0, new byte[0]).speak()).isFalse();
         }
+    }
+
+    private static StandInCore.View at(long nowNs, long agent, boolean agentBegan) {
+        return new StandInCore.View(
+                nowNs,
+                agent,
+                true,
+                LIFE.counter(),
+                0,
+                nowNs + 2 * TERMS.selfNs(),
+                nowNs + TERMS.selfNs(),
+                0,
+                agent != 0,
+                0,
+                0,
+                new StandInCore.Remarks(agentBegan, true, false),
+                StandInCore.NO_LIST);
+    }
+
+    /** Returns the time of the last tick. */
+    private long tick(long fromNs, int ticks, long agent) {
+        for (int i = 1; i <= ticks; i++) {
+            core.step(at(fromNs + i * TICK_NS, agent, false), 0, new byte[0]);
+        }
+        return fromNs + ticks * TICK_NS;
+    }
+
+    private StandInCore.Orders ask(StandInCore.View view, long echo) {
+        return core.step(
+                view,
+                0,
+                codec.encode(new PeerMessage.Question(PEER, SELF, echo, 5, THIRD, 300, TERMS.suspectNs(), TOKEN, 12)));
+    }
+
+    private byte[] vote(Opinion opinion, long ageNs) {
+        return codec.encode(new PeerMessage.Vote(SELF, PEER, 5, THIRD, TOKEN, opinion, ageNs));
+    }
+
+    @Test
+    void itsPromiseLeavesTheBriefThatAnAgentWouldWrite() {
+        long nowNs = tick(NOW_NS, 42, 0);
+        StandInCore.Orders orders = ask(at(nowNs, 0, false), nowNs);
+
+        assertThat(orders.answer()).isEqualTo(vote(Opinion.SILENT, 40 * TICK_NS));
+        assertThat(orders.promised()).isEqualTo(new StandInCore.Promised(200, 1, 300, 12));
+        assertThat(core.copyBrief()).isEqualTo(briefWith(TERMS, new Promise(TOKEN.orElseThrow(), THIRD, 300, 12)));
+    }
+
+    @Test
+    void itCountsTheSilenceAnewAfterAnAgentThatItNeverSaw() {
+        long nowNs = tick(NOW_NS, 42, 0);
+        assertThat(ask(at(nowNs, 0, true), nowNs).answer()).isEmpty();
+
+        nowNs = tick(nowNs, 3, 0);
+        assertThat(ask(at(nowNs, 0, false), nowNs).answer()).isEqualTo(vote(Opinion.UNFIT, TICK_NS));
+    }
+
+    @Test
+    void itHasSeenNoSilenceWhileItSlept() {
+        long nowNs = tick(NOW_NS, 2, 0) + 50 * TICK_NS;
+        assertThat(ask(at(nowNs, 0, false), nowNs).answer()).isEqualTo(vote(Opinion.UNFIT, 50 * TICK_NS));
+    }
+
+    @Test
+    void itPromisesNothingForAnOldQuestionOrBesideAStalledAgent() {
+        long nowNs = tick(NOW_NS, 42, 0);
+        assertThat(ask(at(nowNs, 0, false), NOW_NS).answer()).isEmpty();
+
+        nowNs = tick(nowNs, 42, 99);
+        StandInCore.Orders orders = ask(at(nowNs, 99, false), nowNs);
+        assertThat(orders.speak()).isTrue();
+        assertThat(orders.answer()).isEmpty();
+        assertThat(core.copyBrief()).isEqualTo(brief);
+    }
+
+    /** The brief has epoch 4, and needs one peer. Each count is of this host alone. */
+    @ParameterizedTest
+    @CsvSource({"7, 1, 5, true", "7, 1, 4, false", "6, 1, 5, false", "7, 2, 5, false"})
+    void itTakesOnlyALaterCountForItsOwnIncarnationAndMembers(long counter, int membership, long epoch, boolean taken) {
+        core.step(
+                ALONE,
+                0,
+                codec.encode(new PeerMessage.Count(PEER, SELF, counter, membership, epoch, List.of(false, false))));
+        assertThat(core.step(ALONE, 0, new byte[0]).extendsLease()).isEqualTo(taken);
     }
 }

@@ -5,6 +5,7 @@ import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.Claim;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.record.CellRecord;
@@ -23,6 +24,15 @@ public sealed interface PeerCommand extends Command {
 
     /** A datagram on the plane the request came in by. */
     record SendAck(PlaneId plane, Ack ack) implements PeerCommand {}
+
+    /** A datagram on every configured plane. A question for a promise waits for the journal like {@link AskPromise}. */
+    record SendMessage(PeerMessage message) implements PeerCommand {
+        @Override
+        public boolean needsFlush() {
+            return message instanceof PeerMessage.Question asked
+                    && asked.token().isPresent();
+        }
+    }
 
     /** Asked over HTTP on any plane; answered by OpinionGiven or PeerCallFailed with the same work. */
     record AskOpinion(HostId peer, long work, HostId suspect, Incarnation life) implements PeerCommand {}

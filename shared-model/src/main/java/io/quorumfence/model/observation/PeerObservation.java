@@ -5,6 +5,7 @@ import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.Opinion;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.PromiseAnswer;
 import io.quorumfence.model.ShellAnswer;
@@ -19,6 +20,8 @@ public sealed interface PeerObservation extends Observation {
     record AckRequestArrived(PlaneId plane, AckRequest request) implements PeerObservation {}
 
     record AckArrived(PlaneId plane, Ack ack) implements PeerObservation {}
+
+    record MessageArrived(PlaneId plane, PeerMessage message) implements PeerObservation {}
 
     /** @param work names the fence work that asked */
     record OpinionGiven(HostId peer, long work, Opinion opinion) implements PeerObservation {}

@@ -1,6 +1,7 @@
 package io.quorumfence.agent.core.detection;
 
 import io.quorumfence.agent.core.base.StandingAlert;
+import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.quorum.Quorum;
@@ -8,23 +9,50 @@ import io.quorumfence.record.CellRecord;
 import io.quorumfence.record.EndedLives;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The alert about hosts that live by their stand-in, with what the cell survives meanwhile. */
 final class AbsentAgents {
     private AbsentAgents() {}
 
-    static StandingAlert alert(HostId host, CellRecord record, List<HostId> away) {
-        int counted = record.counted().size();
+    /** @param away the newest request of each such host */
+    static StandingAlert alert(AckRequest heard, CellRecord record, List<AckRequest> away) {
+        HostId host = heard.from();
+        Set<HostId> counted = countedBy(heard, record);
         Set<HostId> living = EndedLives.living(record);
-        long agents = living.stream().filter(other -> !away.contains(other)).count();
-        boolean keepsMajority = living.size() - 1 >= Quorum.majority(counted);
-        boolean failsOver = agents - 1 >= Quorum.blocking(living.size());
+        String whom = counted.equals(record.counted())
+                ? ""
+                : " It counts only "
+                        + counted.stream().map(HostId::value).sorted().collect(Collectors.joining(", ")) + ".";
+        boolean keepsMajority =
+                counted.stream().filter(living::contains).count() - 1 >= Quorum.majority(counted.size());
         String text = host + " has no running agent. Its stand-in keeps its lease while it reaches "
-                + Quorum.majority(counted) + " of " + counted
-                + " hosts, itself included. Its VMs are not watched, and none can start. "
-                + "If another host fails, "
-                + (failsOver ? "its VMs are still recovered" : "its VMs stay down until you run `qf host confirm-dead`")
-                + (keepsMajority ? "." : ", and " + host + " fences itself.");
+                + Quorum.majority(counted.size()) + " of " + counted.size() + " hosts, itself included." + whom
+                + " Its VMs are not watched, and none can start. If another host fails or is shut down, "
+                + recovery(living, away)
+                + (keepsMajority ? "." : ", and " + host + " may fence itself unless its agent starts at once.");
         return new StandingAlert(AlertCode.AGENT_AWAY, host, text);
+    }
+
+    /** A stand-in that takes no messages goes on with the epoch of its brief. */
+    private static Set<HostId> countedBy(AckRequest heard, CellRecord record) {
+        return record.goneHistory().stream()
+                .filter(set -> !heard.takesMessages() && set.epoch() == heard.epoch())
+                .map(set -> record.countedWithout(set.gone()))
+                .filter(counted -> counted.contains(heard.from()))
+                .findFirst()
+                .orElseGet(record::counted);
+    }
+
+    private static String recovery(Set<HostId> living, List<AckRequest> away) {
+        List<AckRequest> absent =
+                away.stream().filter(heard -> living.contains(heard.from())).toList();
+        long agents = living.size() - absent.size() - 1L;
+        if (agents < 1) {
+            return "its VMs stay down until an agent runs";
+        }
+        return agents + absent.stream().filter(AckRequest::votes).count() >= Quorum.blocking(living.size())
+                ? "its VMs are still recovered"
+                : "its VMs stay down until you run `qf host confirm-dead`";
     }
 }

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -349,12 +350,12 @@ public final class FailureDetector implements DetectorView {
 
     /** Alerts about each host whose stand-in is heard, and whose agent has been away for longer than a restart. */
     public void addAlerts(long nowNs, List<StandingAlert> alerts) {
-        List<HostId> away = peers.all().stream()
+        List<AckRequest> away = peers.all().stream()
                 .filter(peer -> peer.isStandIn() && isHeard(peer, nowNs))
                 .filter(peer -> nowNs - peer.agentHeardNs() > timing.selfNs())
-                .map(PeerView::host)
+                .flatMap(peer -> Stream.ofNullable(peer.request()))
                 .toList();
-        replica.known().ifPresent(record -> away.forEach(host -> alerts.add(AbsentAgents.alert(host, record, away))));
+        replica.known().ifPresent(record -> away.forEach(heard -> alerts.add(AbsentAgents.alert(heard, record, away))));
     }
 
     public void storageSaid(PeerObservation.StorageSaid said) {

@@ -11,6 +11,7 @@ import io.quorumfence.model.LockAnswer;
 import io.quorumfence.model.MailEntry;
 import io.quorumfence.model.MailStage;
 import io.quorumfence.model.Opinion;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.StorageId;
 import io.quorumfence.model.command.LocalCommand;
@@ -130,7 +131,9 @@ final class Declaration {
         lockedNs = nowNs;
         work.enter(FenceWork.Stage.OPINIONS, nowNs);
         for (HostId peer : s.others(work.suspect)) {
-            out.command(new PeerCommand.AskOpinion(peer, work.id, work.suspect, work.life));
+            if (!StandInVotes.ask(s, work, peer, nowNs, out)) {
+                out.command(new PeerCommand.AskOpinion(peer, work.id, work.suspect, work.life));
+            }
         }
     }
 
@@ -163,6 +166,18 @@ final class Declaration {
             opinions.put(given.peer(), given.opinion());
             answered.add(given.peer());
             weighOpinions(nowNs, out);
+        }
+    }
+
+    /** A datagram may be late, so it counts only for the very question or claim that it names. */
+    void voted(PeerMessage.Vote vote, long nowNs, Out out) {
+        if (vote.token().isEmpty() && work.stage == FenceWork.Stage.OPINIONS && vote.askedNs() == work.sinceNs) {
+            opinions.put(vote.from(), vote.opinion());
+            weighOpinions(nowNs, out);
+        } else if (vote.token().filter(token -> token.equals(work.token)).isPresent()
+                && !promises.byPeer().containsKey(vote.from())) {
+            promiseGiven(
+                    new PeerObservation.PromiseGiven(vote.from(), work.id, StandInVotes.promise(vote)), nowNs, out);
         }
     }
 

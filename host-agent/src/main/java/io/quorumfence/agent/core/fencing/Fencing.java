@@ -18,6 +18,7 @@ import io.quorumfence.model.Beat;
 import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.Slot;
 import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.EffectObservation;
@@ -114,6 +115,12 @@ public final class Fencing implements FencingView {
         } else if (observation instanceof PeerObservation.PeerCallFailed failed) {
             declarations.deliver(failed.work(), d -> d.callFailed(failed));
         }
+    }
+
+    public void voted(PeerMessage.Vote vote, long nowNs, Out out) {
+        declarations
+                .on(vote.suspect())
+                .ifPresent(on -> declarations.deliver(on.work.id, d -> d.voted(vote, nowNs, out)));
     }
 
     /** Takes in the result of a lock, SSH or power command. */

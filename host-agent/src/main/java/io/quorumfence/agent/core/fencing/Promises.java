@@ -50,8 +50,10 @@ final class Promises {
             if (other && due && !held.containsKey(peer)) {
                 record.claim(work.requireToken()).ifPresent(claim -> {
                     askedNs.put(peer, nowNs);
-                    out.command(new PeerCommand.AskPromise(
-                            peer, work.id, claim, work.claimVersion, unseen(record, peer, nowNs)));
+                    if (!StandInVotes.ask(s, work, peer, nowNs, out)) {
+                        out.command(new PeerCommand.AskPromise(
+                                peer, work.id, claim, work.claimVersion, unseen(record, peer, nowNs)));
+                    }
                 });
             }
         }

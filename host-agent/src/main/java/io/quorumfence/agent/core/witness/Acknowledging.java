@@ -8,11 +8,14 @@ import io.quorumfence.agent.core.network.Peers;
 import io.quorumfence.agent.core.replica.RecordView;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.Promise;
 import io.quorumfence.model.command.PeerCommand;
 import io.quorumfence.record.CellRecord;
+import java.util.List;
 
 /** Whether this host may acknowledge a peer's round: the network witness (rules 3, 14, 16). */
 public final class Acknowledging {
@@ -44,6 +47,9 @@ public final class Acknowledging {
         if (kind == Ack.Kind.ACKNOWLEDGED || kind == Ack.Kind.FROZEN) {
             peers.acknowledged(request, nowNs);
         }
+        if (kind == Ack.Kind.ACKNOWLEDGED && request.standIn() && request.takesMessages()) {
+            tellCount(request, replica.known().orElseThrow(), out);
+        }
         out.command(new PeerCommand.SendAck(
                 plane,
                 new Ack(
@@ -56,6 +62,24 @@ public final class Acknowledging {
                         kind == Ack.Kind.ACKNOWLEDGED && permit != 0 ? Ack.tokenOfPermit(permit) : token,
                         replica.knownVersion(),
                         replica.known().map(CellRecord::membership).orElse(0))));
+    }
+
+    /** A stand-in reads no record, so it learns from its peers that hosts have returned or left (rule 15). */
+    private void tellCount(AckRequest request, CellRecord record, Out out) {
+        HostId host = request.from();
+        if (record.epoch() > request.epoch() && record.counted().contains(host)) {
+            List<Boolean> counted = record.members().stream()
+                    .filter(member -> !member.equals(host))
+                    .map(member -> !record.gone().contains(member))
+                    .toList();
+            out.command(new PeerCommand.SendMessage(new PeerMessage.Count(
+                    context.self(),
+                    host,
+                    request.incarnation().counter(),
+                    record.membership(),
+                    record.epoch(),
+                    counted)));
+        }
     }
 
     /** For a frozen peer (rule 25). A promise may have outlived the record that it was made under. */

@@ -91,7 +91,8 @@ public final class Briefing {
                 context.timing().actNs(),
                 PATIENCE_LEASES * lease.lengthNs(),
                 record.isJoined(context.self(), local.requireLife()),
-                witness.binding()));
+                witness.binding(),
+                !context.config().reaction().shadow()));
     }
 
     private boolean isOn() {

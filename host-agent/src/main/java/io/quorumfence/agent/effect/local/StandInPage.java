@@ -41,6 +41,11 @@ final class StandInPage {
     private static final int LISTED_GENERATION = LEASE_END_NS + Long.BYTES;
     private static final int UNUSED_FROM = LISTED_GENERATION + Long.BYTES;
     private static final int UNUSED_MAX = 32;
+    /** Flags beside the brief, and above them its generation: the brief of an agent that writes none voids them. */
+    private static final int REMARKS = UNUSED_FROM + (1 + UNUSED_MAX) * Long.BYTES;
+
+    private static final int MAY_VOTE = 1;
+    private static final int STOPPED = 2;
     private static final int PEERS = SIZE - NOTES_BYTES;
 
     private static final int AGENT_BYTE = 0;
@@ -148,7 +153,10 @@ final class StandInPage {
         return 0;
     }
 
-    /** When the stand-in killed an agent since the last call; 0 if it did not. */
+    /**
+     * When the stand-in killed an agent since the last call; not positive if it did not. The cleared word also tells
+     * the stand-in that an agent has run, so call it before this one acknowledges any peer.
+     */
     long takeKill() {
         return bytes == null ? 0 : (long) WORD.getAndSet(bytes, KILLED_NS, 0L);
     }
@@ -165,5 +173,13 @@ final class StandInPage {
         bytes.put(slot + Long.BYTES, brief, 0, length);
         WORD.setVolatile(bytes, GENERATION, next);
         WORD.setVolatile(bytes, LISTED_GENERATION, next);
+    }
+
+    /** About the present brief. */
+    void remark(boolean mayVote, boolean stopped) {
+        if (bytes != null) {
+            WORD.setVolatile(
+                    bytes, REMARKS, load(GENERATION) << Byte.SIZE | (mayVote ? MAY_VOTE : 0) | (stopped ? STOPPED : 0));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import io.quorumfence.agent.host.Threads;
 import io.quorumfence.agent.probe.clock.NanoClock;
+import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.command.LocalCommand;
 import io.quorumfence.model.command.LocalCommand.BriefStandIn;
 import io.quorumfence.model.observation.LocalObservation;
@@ -43,6 +44,8 @@ public final class StandInPort {
     private final StandInPage page;
 
     private boolean dismissed;
+    private boolean mayVote;
+    private boolean stops;
     private long killedAgents;
 
     /** The notes that the core has been told, or that are older than this process. */
@@ -158,6 +161,14 @@ public final class StandInPort {
     /** Stores to shared memory; never blocks. */
     public synchronized void brief(BriefStandIn command) {
         page.store(command.brief().filter(any -> !dismissed).map(codec::encode).orElse(NO_BRIEF));
+        mayVote = command.brief().filter(StandInBrief::votes).isPresent();
+        page.remark(mayVote, stops);
+    }
+
+    /** An operator ends this process, and may stop the VMs next. The stand-in shall not report them as lost. */
+    public synchronized void stopsOnPurpose() {
+        stops = true;
+        page.remark(mayVote, true);
     }
 
     /** The stand-in shall not speak after this process. */

@@ -2,12 +2,18 @@ package io.quorumfence.agent.probe.net;
 
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
+import io.quorumfence.model.PeerMessage;
 
 /** Bytes of a datagram, keyed MAC included. Pure, any thread, never blocks. */
 public interface DatagramCodec {
     byte[] encode(AckRequest request);
 
     byte[] encode(Ack ack);
+
+    /** No bytes from a codec that has no form for it; nothing is sent then. */
+    default byte[] encode(PeerMessage message) {
+        return new byte[0];
+    }
 
     /** Decodes and verifies; whatever the bytes are, it answers and does not throw. */
     Incoming decode(byte[] bytes);
@@ -17,6 +23,8 @@ public interface DatagramCodec {
         record Request(AckRequest request) implements Incoming {}
 
         record Answer(Ack ack) implements Incoming {}
+
+        record Message(PeerMessage message) implements Incoming {}
 
         /** Not to be used; proves nothing about the host it names. */
         record Unusable(DropCause cause) implements Incoming {}

@@ -2,6 +2,7 @@ package io.quorumfence.agent.probe.net;
 
 import io.quorumfence.config.CellConfig;
 import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.PlaneId;
 import io.quorumfence.model.observation.PeerObservation;
 import java.util.Set;
@@ -45,6 +46,11 @@ final class Intake {
                     given.ack().from(),
                     given.ack().to(),
                     new PeerObservation.AckArrived(plane, given.ack()));
+        }
+        if (incoming instanceof DatagramCodec.Incoming.Message told) {
+            PeerMessage message = told.message();
+            return judge(
+                    plane, source, message.from(), message.to(), new PeerObservation.MessageArrived(plane, message));
         }
         return new Verdict.Dropped(((DatagramCodec.Incoming.Unusable) incoming).cause());
     }

@@ -107,6 +107,16 @@ public final class PeerDatagrams implements Deployable {
         onLoop(() -> send(command.plane(), command.ack().to(), codec.encode(command.ack())));
     }
 
+    /** Sends to {@code message.to()} on every plane it has an address on. */
+    public void send(PeerCommand.SendMessage command) {
+        onLoop(() -> {
+            byte[] bytes = codec.encode(command.message());
+            if (bytes.length > 0) {
+                cell.planes().forEach(plane -> send(plane, command.message().to(), bytes));
+            }
+        });
+    }
+
     private void onLoop(Runnable task) {
         Context own = context;
         if (own != null) {

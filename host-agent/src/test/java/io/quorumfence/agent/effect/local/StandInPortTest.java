@@ -2,6 +2,7 @@ package io.quorumfence.agent.effect.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.util.NetUtil;
 import io.quorumfence.agent.core.host.StartBarriers;
 import io.quorumfence.agent.probe.clock.RawClock;
 import io.quorumfence.config.CellConfig;
@@ -10,10 +11,14 @@ import io.quorumfence.config.Profile;
 import io.quorumfence.model.Ack;
 import io.quorumfence.model.AckRequest;
 import io.quorumfence.model.CellId;
+import io.quorumfence.model.FenceToken;
 import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
+import io.quorumfence.model.Opinion;
+import io.quorumfence.model.PeerMessage;
 import io.quorumfence.model.PlaneId;
+import io.quorumfence.model.Promise;
 import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.StandInBrief;
 import io.quorumfence.model.Terms;
@@ -29,6 +34,7 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,8 +59,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StandInPortTest {
     private static final RawClock CLOCK = new RawClock();
     private static final long LEASE_NS = Duration.ofMinutes(10).toNanos();
+    private static final long SILENCE_NS = Duration.ofSeconds(1).toNanos();
     private static final HostId SELF = new HostId("h1");
     private static final HostId PEER = new HostId("h2");
+    private static final HostId THIRD = new HostId("h3");
     private static final PlaneId PLANE = new PlaneId("management");
     private static final Incarnation LIFE = new Incarnation(7, new UUID(1, 2));
     private static final MacKeys KEYS = MacKeys.ofHex("5a".repeat(32));
@@ -64,7 +73,8 @@ class StandInPortTest {
             SELF,
             List.of(
                     new Member(SELF, Map.of(PLANE, "127.0.0.1"), Optional.empty()),
-                    new Member(PEER, Map.of(PLANE, "127.0.0.2"), Optional.empty())),
+                    new Member(PEER, Map.of(PLANE, "127.0.0.2"), Optional.empty()),
+                    new Member(THIRD, Map.of(PLANE, "127.0.0.3"), Optional.empty())),
             List.of(PLANE),
             List.of(),
             Profile.FAST.deadlines(),
@@ -88,6 +98,17 @@ class StandInPortTest {
     private void stallOn(String literal) throws IOException {
         Facility.RAW_SOCKET.require();
         InetAddress address = InetAddress.getByName(literal);
+        begin(address, any -> address.getAddress());
+    }
+
+    /** No agent runs, and this process has the peer's own address. Returns the stand-in's. */
+    private SocketAddress leave() throws IOException {
+        begin(InetAddress.getByName("127.0.0.2"), NetUtil::createByteArrayFromIpAddressString);
+        Files.readAllBytes(run.resolve("stand-in")); // closing it ends this process's locks
+        return new InetSocketAddress("127.0.0.1", socket.getLocalPort());
+    }
+
+    private void begin(InetAddress address, Function<String, byte[]> addresses) throws IOException {
         socket = new DatagramSocket(0, address);
         socket.setSoTimeout(30_000);
         keeper = KeeperPort.open(
@@ -97,11 +118,14 @@ class StandInPortTest {
         long endNs = CLOCK.nowNs() + LEASE_NS;
         first = new SetExpiry(LIFE.counter(), endNs + TERMS.actNs(), endNs);
         keeper.setExpiry(first);
-        port = StandInPort.takeOver(
-                run, new StandInCodec(CELL, KEYS, socket.getLocalPort(), any -> address.getAddress()), CLOCK);
+        port = StandInPort.takeOver(run, new StandInCodec(CELL, KEYS, socket.getLocalPort(), addresses), CLOCK);
         // Patience 0: it never kills this process.
         port.brief(new LocalCommand.BriefStandIn(Optional.of(new StandInBrief(
-                LIFE, 1, 1, CELL.hosts(), Set.of(), TERMS, LEASE_NS, TERMS.actNs(), 0, true, List.of()))));
+                LIFE, 1, 1, CELL.hosts(), Set.of(), TERMS, LEASE_NS, TERMS.actNs(), 0, true, List.of(), true))));
+        startStandIn();
+    }
+
+    private void startStandIn() throws IOException {
         standIn = new ProcessBuilder(Natives.program("qf-stand-in").toString(), "--run", run.toString()).start();
     }
 
@@ -184,6 +208,74 @@ class StandInPortTest {
         try (Stream<Path> found = Files.list(barriers)) {
             assertThat(found).containsExactlyInAnyOrderElementsOf(markers);
         }
+    }
+
+    @Test
+    void itsPromiseBindsTheNextAgentAndTheNextStandIn() throws Exception {
+        Promise earlier = new Promise(new FenceToken(3), PEER, 1, 4);
+        Path list = Files.writeString(
+                run.resolve(TmpfsState.PROMISES), StateText.ofPromises(LIFE.bootId(), List.of(earlier)));
+        SocketAddress own = leave();
+        for (int i = 0; i < 2; i++) {
+            assertThat(askForPromise(own, 9).opinion()).isEqualTo(Opinion.SILENT);
+        }
+        assertThat(StateText.promises(Files.readString(list), LIFE.bootId()))
+                .containsExactly(earlier, new Promise(new FenceToken(9), THIRD, 5, 12));
+
+        standIn.destroyForcibly().waitFor();
+        long endedNs = CLOCK.nowNs();
+        startStandIn();
+        awaitRound(round -> round.sequence() > endedNs && round.votes());
+        socket.close();
+        socket = new DatagramSocket(((InetSocketAddress) own).getPort(), InetAddress.getByName("127.0.0.3"));
+        socket.setSoTimeout(30_000);
+        send(
+                own,
+                codec.encode(new AckRequest(
+                        THIRD, SELF, new Incarnation(5, LIFE.bootId()), HostPhase.JOINED, 5, 0, 0, 1, 1, TERMS)));
+        assertThat(await(DatagramCodec.Answer.class, any -> true).ack())
+                .matches(ack -> ack.kind() == Ack.Kind.FENCED && ack.token() == 9);
+    }
+
+    /** The answer to the second question comes first, so the first got none. */
+    @Test
+    void itSendsNoPromiseThatItCannotStore() throws Exception {
+        String whole = StateText.ofPromises(LIFE.bootId(), List.of());
+        Path list = Files.writeString(run.resolve(TmpfsState.PROMISES), whole.replace("v1", "v2"));
+        SocketAddress own = leave();
+        long echo = awaitRound(AckRequest::votes).sequence();
+        awaitRound(round -> round.sequence() > echo + SILENCE_NS);
+        send(own, question(Optional.of(new FenceToken(9))));
+        send(own, question(Optional.empty()));
+
+        assertThat(awaitVote()).matches(vote -> vote.token().isEmpty() && vote.opinion() == Opinion.SILENT);
+        assertThat(list).hasContent(whole.replace("v1", "v2"));
+    }
+
+    @Test
+    void itAsksForTheAgentWhenNoPeerAnswers() throws Exception {
+        leave();
+        Await.until("asked", () -> Files.exists(run.resolve("agent-wanted")));
+    }
+
+    private PeerMessage.Vote askForPromise(SocketAddress own, long token) throws IOException {
+        long firstNs = awaitRound(AckRequest::votes).sequence();
+        awaitRound(round -> round.sequence() > firstNs + SILENCE_NS);
+        send(own, question(Optional.of(new FenceToken(token))));
+        return awaitVote();
+    }
+
+    private byte[] question(Optional<FenceToken> token) {
+        return codec.encode(new PeerMessage.Question(PEER, SELF, CLOCK.nowNs(), 1, THIRD, 5, SILENCE_NS, token, 12));
+    }
+
+    private PeerMessage.Vote awaitVote() throws IOException {
+        return (PeerMessage.Vote)
+                await(DatagramCodec.Message.class, any -> true).message();
+    }
+
+    private void send(SocketAddress to, byte[] bytes) throws IOException {
+        socket.send(new DatagramPacket(bytes, bytes.length, to));
     }
 
     private void send(byte[] bytes) throws IOException {

@@ -1,0 +1,67 @@
+-------------------------------- MODULE Join --------------------------------
+(* A peer commits the join of a host H, from a wish that H has sent. The wish may arrive at any later time, and again.
+   A join with a new boot id proves that the VMs of the record's incarnation are gone, so it must be the newest boot. *)
+EXTENDS Naturals
+
+CONSTANTS Boots, Counters,
+          Removed  \* rules taken out
+
+VARIABLES
+    entry,   \* record: H's newest incarnation
+    boot,    \* H's kernel
+    landed,  \* the newest boot before which all writes have landed: H has been up for the flight time
+    stored,  \* the highest counter on tmpfs
+    known,   \* the counter in the record that the agent has read
+    life,    \* the agent's incarnation; None before it has chosen one
+    running, \* the incarnation under which H has VMs; None without VMs
+    wishes   \* all that were ever sent
+
+vars == <<entry, boot, landed, stored, known, life, running, wishes>>
+
+Off(rule) == rule \in Removed
+None == [counter |-> 0, boot |-> 0]
+First == [counter |-> 1, boot |-> 1]
+Max(a, b) == IF a > b THEN a ELSE b
+
+Init == /\ entry = First /\ boot = 1 /\ landed = 1 /\ stored = 1 /\ known = 1
+        /\ life = First /\ running = First /\ wishes = {}
+
+HostBoots == /\ boot < Boots /\ boot' = boot + 1 /\ stored' = 0 /\ known' = entry.counter
+             /\ life' = None /\ running' = None /\ UNCHANGED <<entry, landed, wishes>>
+
+LateWriteLands == landed' = boot /\ UNCHANGED <<entry, boot, stored, known, life, running, wishes>>
+
+(* Before its join is decided, or after it has latched and its VMs are verified gone. *)
+AgentEnded == life' = None /\ running' = None /\ UNCHANGED <<entry, boot, landed, stored, known, wishes>>
+
+BallotsRead == known' = entry.counter /\ UNCHANGED <<entry, boot, landed, stored, life, running, wishes>>
+
+AgentStarted == /\ life = None /\ stored' = Max(known, stored) + 1 /\ stored' <= Counters
+                /\ life' = [counter |-> stored', boot |-> boot]
+                /\ UNCHANGED <<entry, boot, landed, known, running, wishes>>
+
+Waits == life # None /\ running = None
+
+SendMessage == /\ Waits /\ (landed = boot \/ Off("WishAfterFlight"))
+               /\ wishes' = wishes \cup {[life |-> life, replaces |-> known]}
+               /\ UNCHANGED <<entry, boot, landed, stored, known, life, running>>
+
+Commit(next) == /\ next.counter > entry.counter /\ entry' = next
+                /\ UNCHANGED <<boot, landed, stored, known, life, running, wishes>>
+
+Decided == \/ Waits /\ landed = boot /\ Commit(life)
+           \/ \E wish \in wishes : (wish.replaces = entry.counter \/ Off("WishNamesEntry")) /\ Commit(wish.life)
+
+HostJoined == Waits /\ entry = life /\ running' = life /\ UNCHANGED <<entry, boot, landed, stored, known, life, wishes>>
+
+Next == \/ HostBoots \/ LateWriteLands \/ AgentEnded \/ BallotsRead \/ AgentStarted \/ SendMessage \/ Decided
+        \/ HostJoined
+
+Spec == Init /\ [][Next]_vars
+
+---------------------------------------------------------------------------
+(* Rule 3: no join ends an incarnation that has VMs. *)
+RunningIsRecorded == running # None => entry = running
+(* Rule 5: nor one whose last writes may still land. *)
+JoinedAfterFlight == entry.boot <= landed
+=============================================================================

@@ -1,0 +1,93 @@
+package io.quorumfence.wire;
+
+import io.quorumfence.model.FenceToken;
+import io.quorumfence.model.HostId;
+import io.quorumfence.model.PeerMessage;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The payloads of the datagrams that are no part of a renewal. {@code stand_in_wire.c} has the other side. */
+final class MessageCodec {
+    private static final int QUESTION = 3;
+    private static final int COUNT = 4;
+    private static final int VOTE = 5;
+
+    private MessageCodec() {}
+
+    /** Returns the datagram's kind. */
+    static int write(Payload.Writer to, PeerMessage message) {
+        to.text(message.from().value());
+        to.text(message.to().value());
+        if (message instanceof PeerMessage.Question question) {
+            to.number(question.echo());
+            to.number(question.askedNs());
+            to.text(question.suspect().value());
+            to.number(question.counter());
+            to.number(question.silenceNs());
+            write(to, question.token());
+            to.number(question.recordVersion());
+            return QUESTION;
+        }
+        if (message instanceof PeerMessage.Count count) {
+            to.number(count.counter());
+            to.number(count.membership());
+            to.number(count.epoch());
+            to.number(count.counted().size());
+            count.counted().forEach(to::flag);
+            return COUNT;
+        }
+        PeerMessage.Vote vote = (PeerMessage.Vote) message;
+        to.number(vote.askedNs());
+        to.text(vote.suspect().value());
+        write(to, vote.token());
+        Codes.OPINION.write(to, vote.opinion());
+        to.number(vote.ageNs());
+        return VOTE;
+    }
+
+    private static void write(Payload.Writer to, Optional<FenceToken> token) {
+        to.number(token.map(FenceToken::value).orElse(0L));
+    }
+
+    static PeerMessage read(int kind, Payload.Reader from) {
+        return switch (kind) {
+            case QUESTION ->
+                new PeerMessage.Question(
+                        host(from),
+                        host(from),
+                        from.number(),
+                        from.number(),
+                        host(from),
+                        from.number(),
+                        from.number(),
+                        token(from),
+                        from.number());
+            case COUNT ->
+                new PeerMessage.Count(
+                        host(from),
+                        host(from),
+                        from.number(),
+                        from.small(),
+                        from.number(),
+                        Stream.generate(from::flag).limit(from.count()).toList());
+            case VOTE ->
+                new PeerMessage.Vote(
+                        host(from),
+                        host(from),
+                        from.number(),
+                        host(from),
+                        token(from),
+                        Codes.OPINION.read(from),
+                        from.number());
+            default -> throw new MalformedException("kind " + kind);
+        };
+    }
+
+    private static HostId host(Payload.Reader from) {
+        return new HostId(from.text());
+    }
+
+    private static Optional<FenceToken> token(Payload.Reader from) {
+        return Optional.of(from.number()).filter(value -> value != 0).map(FenceToken::new);
+    }
+}
