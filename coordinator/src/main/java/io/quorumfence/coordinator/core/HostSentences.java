@@ -1,5 +1,7 @@
 package io.quorumfence.coordinator.core;
 
+import io.quorumfence.coordinator.core.status.HostTerms;
+import io.quorumfence.coordinator.core.status.HostView;
 import io.quorumfence.coordinator.core.status.RecordView.ClaimView;
 import io.quorumfence.coordinator.view.HostState;
 import io.quorumfence.coordinator.view.SelfFencing;
@@ -9,9 +11,14 @@ import io.quorumfence.model.message.AlertCode;
 import io.quorumfence.model.message.Phrases;
 import io.quorumfence.model.message.StartRefusal;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** A host's state in an operator's words. They hold no age, so they change only when the host does. */
 public final class HostSentences {
+    /** More than any published margin, and than the votes and the record take. */
+    private static final long OVERDUE_MS = 20_000;
+
     private HostSentences() {}
 
     public static String text(HostAssessment host, CellView view) {
@@ -58,10 +65,37 @@ public final class HostSentences {
     /** Empty if there is nothing to do. */
     public static String nextStep(HostAssessment host, CellView view) {
         boolean isMissed = host.state() == HostState.SUSPECTED || host.isUnheard();
-        return isMissed && view.hold().remainingMs(host.host()).isPresent()
-                ? "Restore its network, and do not start its VMs by hand. If it is powered off, qf host confirm-dead "
-                        + host.host() + " --why TEXT ends the wait."
+        if (isMissed && view.hold().remainingMs(host.host()).isPresent()) {
+            return "Restore its network, and do not start its VMs by hand. If it is powered off, qf host confirm-dead "
+                    + host.host() + " --why TEXT ends the wait.";
+        }
+        return isProofOverdue(host, view)
+                ? "Its peers cannot prove it gone by waiting. Boot it, or make sure that it is powered off and run"
+                        + " qf host confirm-dead " + host.host() + " --why TEXT."
                 : nextStep(host);
+    }
+
+    /** As when too few hosts can vote, or the silent ones could still renew each other's leases. */
+    private static boolean isProofOverdue(HostAssessment host, CellView view) {
+        long slackMs = OVERDUE_MS + TimeUnit.NANOSECONDS.toMillis(view.extraWaitNs(Awaited.PROOF));
+        List<HostView> seen = host.sights().stream()
+                .filter(sight -> view.readsStorage(sight.answer().status()))
+                .map(CellView.Sight::view)
+                .toList();
+        return (host.state() == HostState.SUSPECTED || host.state() == HostState.FENCING)
+                && host.selfFencing() == SelfFencing.READY
+                && !SilentHost.stormGuardShut(host.sights())
+                && !seen.isEmpty()
+                && seen.stream().allMatch(one -> isSilentPastDeadline(one, slackMs));
+    }
+
+    private static boolean isSilentPastDeadline(HostView seen, long slackMs) {
+        HostTerms terms = seen.terms();
+        Long ageMs = seen.storageAgeMs();
+        return terms != null
+                && ageMs != null
+                && Objects.requireNonNullElse(seen.timeRung().opensInMs(), 0L) == 0
+                && ageMs > terms.selfMs() + terms.actMs() + 2 * terms.watchdogMs() + slackMs;
     }
 
     /** The next step without a hold. */

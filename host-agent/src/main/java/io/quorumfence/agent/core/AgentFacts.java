@@ -9,11 +9,14 @@ import io.quorumfence.model.HostId;
 import io.quorumfence.model.HostPhase;
 import io.quorumfence.model.Incarnation;
 import io.quorumfence.model.StorageId;
+import io.quorumfence.model.VmId;
+import io.quorumfence.model.VmSeen;
 import io.quorumfence.record.CellRecord;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Questions that the simulator, the status page and tests ask of a state. Any thread; changes nothing. */
 public final class AgentFacts {
@@ -125,6 +128,13 @@ public final class AgentFacts {
     /** Whether the hook is set to enforce, and libvirt calls it. */
     public static boolean hookEnforces(AgentState state) {
         return state.context.asksForEachStart();
+    }
+
+    /** The VMs on this host; empty while one that is missing from them may still run. */
+    public static Optional<Set<VmId>> presentVms(AgentState state) {
+        return Optional.of(state.inventory)
+                .filter(inventory -> inventory.showsEnds(hookEnforces(state)))
+                .map(inventory -> inventory.vms().stream().map(VmSeen::vm).collect(Collectors.toSet()));
     }
 
     /** What slow storage adds to the deadline of the starts that wait in the hook. */

@@ -75,6 +75,7 @@ final class RecoveryWiring {
                         .filter(host -> AgentFacts.isSuspect(state, host))
                         .collect(Collectors.toSet()),
                 AgentFacts.hookEnforces(state),
-                AgentFacts.unstartedPermits(state));
+                AgentFacts.unstartedPermits(state),
+                AgentFacts.presentVms(state));
     }
 }

@@ -82,6 +82,7 @@ public final class RecoveryAgent {
     private final VmMigrator migrator;
     private final Optional<MigrationSurvey> estimates;
     private final HostWatch watch;
+    private final CrashWatch crashes;
     private final RecentAlerts ownAlerts = new RecentAlerts();
     private final HealthWatch health;
 
@@ -135,6 +136,7 @@ public final class RecoveryAgent {
         hostDisks = host.resources().disks();
         survey = new HostSurvey(host);
         watch = new HostWatch(host, survey, events);
+        crashes = new CrashWatch(host);
         migrator = new VmMigrator(host, watch, MigrationNetwork.of(spec.peers()), spec.run());
         estimates = host.hypervisor().migrations().map(access -> new MigrationSurvey(host, access, spec.peers()));
     }
@@ -325,6 +327,7 @@ public final class RecoveryAgent {
             var unused = PeerFeed.followAll(spec.peers(), replica).thenRun(() -> synced.complete(true));
             // An old catalog would make an old definition look like its owner's edit.
             guard.awaitNews();
+            threads.execute(crashes);
             watch.run();
         });
     }

@@ -129,7 +129,7 @@ final class ReplicaFiles {
     /** Written last, and only as far as the entries on the disk go. */
     private void saveProgress(Catalog.Sync sync) throws IOException {
         long before = progress.sequence();
-        progress.merge(new Catalog.Sync(List.of(), sync.reached(), sync.omitted()));
+        progress.merge(new Catalog.Sync(List.of(), sync.reached(), sync.omitted(), sync.spread()));
         if (progress.sequence() != before) {
             write(
                     PROGRESS,

@@ -32,6 +32,15 @@ final class HangingHostMutants {
                 Mutant.of("reset-without-votes", "0130")
                         .core("ResetDesk.java", "agents < Quorum.blocking(living.size())", "false")
                         .shownBy("hung-refused"),
+                Mutant.of("crash-needs-libvirt", "13")
+                        .core("VmInventory.java", "(scanned && wasComplete && hookEnforces)", "false")
+                        .shownBy("hung-libvirt-crash"),
+                Mutant.of("crash-has-no-last-writes", "0193")
+                        .core(
+                                "VmDisks.java",
+                                "s.inventory.showsEnds(s.context.asksForEachStart())",
+                                "listed.complete()")
+                        .shownBy("hung-libvirt-late-write"),
                 Mutant.of("reset-on-hold", "0130")
                         .core("ResetDesk.java", "s.lease.isOnHold(nowNs)", "false")
                         .shownBy("hung-refused"));

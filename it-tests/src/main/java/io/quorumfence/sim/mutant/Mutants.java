@@ -36,6 +36,7 @@ public final class Mutants {
                         DiskMutants.ofPeers(),
                         DiskMutants.ofRestarts(),
                         HangingHostMutants.all(),
+                        BlackoutMutants.all(),
                         StorageMutants.ofLastWrites(),
                         CloudStackMutants.all(),
                         MemberMutants.all(),

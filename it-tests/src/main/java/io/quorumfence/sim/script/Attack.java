@@ -99,6 +99,7 @@ public record Attack(String name, String what, Supplier<String> script) {
                 DirectPermitAttacks.all(),
                 DegradedHostAttacks.all(),
                 HangingHostAttacks.all(),
+                BlackoutAttacks.all(),
                 GuestAttacks.all(),
                 CatalogAttacks.all(),
                 ImageAttacks.all(),

@@ -2,6 +2,8 @@ package io.quorumfence.sim.script;
 
 import static io.quorumfence.sim.script.DiskAttacks.disks;
 
+import io.quorumfence.config.Profile;
+import io.quorumfence.model.SelfFenceAction;
 import io.quorumfence.model.VmId;
 import io.quorumfence.sim.schedule.GuideSettings;
 import io.quorumfence.sim.schedule.StoryPlan;
@@ -9,6 +11,7 @@ import io.quorumfence.sim.world.SimCell;
 import io.quorumfence.sim.world.SimDiskPaths.Path;
 import io.quorumfence.sim.world.SimGuestDisks.Quirk;
 import io.quorumfence.sim.world.SimOperators;
+import io.quorumfence.sim.world.SimOwners;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,9 @@ final class HangingHostAttacks {
                 alerting("hung-disk", "an operator fences a host whose disks hang", 3, HangingHostAttacks::fenced),
                 alerting("hung-disk-of-two", "the same with two hosts", 2, HangingHostAttacks::fenced),
                 alerting("hung-libvirt", "the same with a libvirt that hangs", 3, HangingHostAttacks::libvirt),
+                alerting("hung-libvirt-crash", "a VM crashes while its libvirt hangs", 3, HangingHostAttacks::crash),
+                new Attack(
+                        "hung-libvirt-late-write", "its storage holds its last write", HangingHostAttacks::lateWrite),
                 alerting("hung-refused", "the order would help no VM", 3, HangingHostAttacks::refused),
                 resetting("hung-reset", "the host resets itself", 3, cell -> {
                     pullCable(cell, 1);
@@ -102,6 +108,32 @@ final class HangingHostAttacks {
         mustAnswer(cell, 1, "accepted");
         cell.mustMove(1, PROOF_MS);
         cell.stage.must(cell.stage.await(30_000, () -> cell.h(1).boots > 1), "ORDER", "the host is not reset");
+    }
+
+    private static void crash(InstalledCell cell) {
+        cell.h(1).vms.libvirtHangs = true;
+        cell.run(2_000);
+        cell.h(1).vms.crash(DefaultCell.vmOf(1));
+        cell.mustMove(1, 20_000);
+        cell.h(1).vms.libvirtHangs = false;
+        cell.recovery.mustHaveStarted(1, 20_000);
+        cell.stage.must(cell.h(1).boots == 1, "STOP", "the host is reset");
+    }
+
+    private static String lateWrite() {
+        Stage stage = Stage.enforcing(DefaultCell.configs(3, Profile.FAST, SelfFenceAction.STOP_VMS, false).stream()
+                .map(config -> StorageAttacks.caring(config, false))
+                .toList());
+        RecoveryStage cell = new RecoveryStage(stage, SimOwners.Setup.PLAIN);
+        cell.h(1).disks.put(RecoveryStage.VM, 0);
+        cell.run(3_000);
+        cell.h(1).vms.libvirtHangs = true;
+        stage.hang(1, 0, 1);
+        cell.h(1).vms.crash(RecoveryStage.VM);
+        cell.mustHaveStarted(0, 30_000);
+        stage.hang(1, 0, -1);
+        cell.within(30_000, () -> cell.runs(RecoveryStage.VM), "the VM stays down");
+        return stage.verdict();
     }
 
     private static void refused(InstalledCell cell) {

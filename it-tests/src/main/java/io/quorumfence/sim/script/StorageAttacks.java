@@ -66,7 +66,7 @@ final class StorageAttacks {
         return stage.vmOn(1);
     }
 
-    private static CellConfig caring(CellConfig config, boolean maintenance) {
+    static CellConfig caring(CellConfig config, boolean maintenance) {
         List<StorageSpec> specs = config.storages().stream()
                 .map(spec -> new StorageSpec(
                         spec.id(),

@@ -12,6 +12,7 @@ import io.quorumfence.model.VmId;
 import io.quorumfence.model.observation.RequestObservation;
 import io.quorumfence.model.recovery.BeatMarks;
 import io.quorumfence.model.recovery.RecoveryCalls;
+import io.quorumfence.model.recovery.VmEntry;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -79,7 +80,8 @@ final class SimRecoveryProcess {
                         .filter(peer -> AgentFacts.isSuspect(state, peer))
                         .collect(Collectors.toSet()),
                 AgentFacts.hookEnforces(state),
-                AgentFacts.unstartedPermits(state));
+                AgentFacts.unstartedPermits(state),
+                AgentFacts.presentVms(state));
     }
 
     /** Whether it has the peers' catalogs and, by joining, has read their beats. */
@@ -107,6 +109,11 @@ final class SimRecoveryProcess {
         isWatching = isWatching || hasNews() || host.cell.time.nowNs() - begunNs >= NEWS_WAIT_NS;
         if (host.cell.time.nowNs() >= scanNs) {
             scan();
+        }
+        if (isWatching && host.vms.libvirtHangs) {
+            core.unattendedEnds(view(), host.nowNs()).stream()
+                    .filter(entry -> host.vms.endOf(entry.vm()) == VmEntry.State.CRASHED)
+                    .forEach(core::crashedUnattended);
         }
     }
 

@@ -8,7 +8,8 @@ import java.util.List;
  * that the survivors of its failure can tell which of their entries are behind. No fencing decision reads them.
  *
  * @param newest the newest change first
- * @param omitted the stamp of the newest unconfirmed change that is not listed; 0 if all are listed
+ * @param omitted the stamp of the newest unconfirmed change that is not listed; 0 if all are listed. Below 0, only
+ *     {@link #rerunUpTo reruns} are left out, and a release that does not know them takes it for 0
  */
 public record BeatMarks(List<Mark> newest, long omitted) {
     public static final BeatMarks NONE = new BeatMarks(List.of(), 0);
@@ -24,12 +25,18 @@ public record BeatMarks(List<Mark> newest, long omitted) {
         }
     }
 
+    /** The stamp of the newest {@link Catalog.Change#reruns rerun} that is left out, unless a change is too. */
+    public long rerunUpTo() {
+        return Math.max(0, -omitted);
+    }
+
     /** These marks with at most so many listed. */
     public BeatMarks limitedTo(int count) {
         if (newest.size() <= count) {
             return this;
         }
         return new BeatMarks(
-                newest.subList(0, count), Math.max(omitted, newest.get(count).stamp()));
+                newest.subList(0, count),
+                Math.max(Math.abs(omitted), newest.get(count).stamp()));
     }
 }

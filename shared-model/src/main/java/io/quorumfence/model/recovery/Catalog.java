@@ -23,10 +23,15 @@ public final class Catalog {
             new Table<>(Policy::vm, (Policy one, Policy other) -> one.merged(other));
     private final Table<HostId, Drain> drains = new Table<>(Drain::host, Comparator.comparingLong(Drain::revision));
     private final Table<VmId, VmOrigin> origins = new Table<>(VmOrigin::vm, VmOrigin.ORDER);
-    private final Table<VmId, Change> announced =
-            new Table<>(Change::vm, Comparator.comparingLong(Change::run).thenComparingLong(Change::edit));
+    private final Table<VmId, Change> announced = new Table<>(
+            Change::vm,
+            Comparator.comparingLong(Change::run)
+                    .thenComparingLong(Change::edit)
+                    .thenComparing(Change::reruns));
     private final Table<HostId, Progress> reached = progress();
     private final Table<HostId, Progress> omitted = progress();
+    private final Table<HostId, Spread> spread =
+            new Table<>(Spread::host, (Spread one, Spread other) -> one.merged(other));
     private List<VmEntry> starts = List.of();
     private long sequence;
     private List<VmEntry> wanted = List.of();
@@ -81,8 +86,25 @@ public final class Catalog {
     /** An operator's latest drain or resume of a host. */
     public record Drain(HostId host, long revision, boolean drained, String by, String why) {}
 
-    /** The newest version of a VM's entry that is known to exist, which this replica may lack. */
-    public record Change(VmId vm, long run, long edit, HostId by) {
+    /**
+     * The newest version of a VM's entry that is known to exist, which this replica may lack.
+     *
+     * @param rerun true if it describes the same machine as an entry that every member has; else null
+     */
+    public record Change(
+            VmId vm,
+            long run,
+            long edit,
+            HostId by,
+            @Nullable Boolean rerun) {
+        public Change(VmId vm, long run, long edit, HostId by) {
+            this(vm, run, edit, by, null);
+        }
+
+        public boolean reruns() {
+            return Boolean.TRUE.equals(rerun);
+        }
+
         public long stamp() {
             return Math.max(run, edit);
         }
@@ -92,12 +114,38 @@ public final class Catalog {
     public record Progress(HostId host, long stamp) {}
 
     /**
+     * How far the changes of one host have come, as stamps.
+     *
+     * @param toSome another host has them up to here
+     * @param toAll every member has them up to here
+     * @param rerunUpTo its beats spoke of reruns up to here, without naming their VMs
+     */
+    public record Spread(HostId host, long toSome, long toAll, long rerunUpTo) {
+        private Spread merged(Spread other) {
+            return new Spread(
+                    host,
+                    Math.max(toSome, other.toSome),
+                    Math.max(toAll, other.toAll),
+                    Math.max(rerunUpTo, other.rerunUpTo));
+        }
+    }
+
+    /**
      * What tells a replica whether it is behind.
      *
      * @param reached the replica has all changes of these hosts up to here
      * @param omitted the beats of these hosts spoke of changes up to here without naming their VMs
+     * @param spread null from an older agent
      */
-    public record Sync(List<Change> announced, List<Progress> reached, List<Progress> omitted) {
+    public record Sync(
+            List<Change> announced,
+            List<Progress> reached,
+            List<Progress> omitted,
+            @Nullable List<Spread> spread) {
+        public Sync(List<Change> announced, List<Progress> reached, List<Progress> omitted) {
+            this(announced, reached, omitted, null);
+        }
+
         public Sync {
             announced = List.copyOf(announced);
             reached = List.copyOf(reached);
@@ -111,7 +159,8 @@ public final class Catalog {
                             .map(mark -> new Change(mark.vm(), mark.run(), mark.edit(), host))
                             .toList(),
                     List.of(),
-                    marks.omitted() == 0 ? List.of() : List.of(new Progress(host, marks.omitted())));
+                    marks.omitted() <= 0 ? List.of() : List.of(new Progress(host, marks.omitted())),
+                    marks.rerunUpTo() == 0 ? List.of() : List.of(new Spread(host, 0, 0, marks.rerunUpTo())));
         }
     }
 
@@ -163,7 +212,7 @@ public final class Catalog {
                 vms.since(seen),
                 policies.since(seen),
                 drains.since(seen),
-                new Sync(announced.since(seen), reached.since(seen), omitted.since(seen)),
+                new Sync(announced.since(seen), reached.since(seen), omitted.since(seen), spread.since(seen)),
                 starts,
                 origins.since(seen));
     }
@@ -188,6 +237,7 @@ public final class Catalog {
         sync.announced().forEach(announced::merge);
         sync.reached().forEach(reached::merge);
         sync.omitted().forEach(omitted::merge);
+        Optional.ofNullable(sync.spread()).ifPresent(all -> all.forEach(spread::merge));
     }
 
     public Optional<Change> latestChange(VmId vm) {
@@ -214,7 +264,41 @@ public final class Catalog {
                 .or(() -> omitted.since(0).stream()
                         .filter(gap -> gap.stamp() > reached(gap.host()) && gap.stamp() > Math.max(run, edit))
                         .map(Progress::host)
-                        .findFirst());
+                        .findFirst())
+                .or(() -> mayHaveRerunOlder(vm, run));
+    }
+
+    /** A host that never heard of the VM's last change may have restarted the VM without it. */
+    private Optional<HostId> mayHaveRerunOlder(VmId vm, long run) {
+        boolean isShared = announced
+                .find(vm)
+                .filter(change ->
+                        change.reruns() || change.stamp() <= spread(change.by()).toSome())
+                .isPresent();
+        return isShared || run == 0
+                ? Optional.empty()
+                : unheardReruns()
+                        .filter(one -> one.rerunUpTo() > run)
+                        .map(Spread::host)
+                        .findFirst();
+    }
+
+    private Stream<Spread> unheardReruns() {
+        return spread.since(0).stream().filter(one -> one.rerunUpTo() > reached(one.host()));
+    }
+
+    private Spread spread(HostId host) {
+        return spread.find(host).orElseGet(() -> new Spread(host, 0, 0, 0));
+    }
+
+    /** Whether every member has an entry that describes the VM as this replica's does. */
+    public boolean isKnownToAll(VmId vm) {
+        return isBehind(vm).isEmpty()
+                && announced
+                        .find(vm)
+                        .filter(change -> change.reruns()
+                                || change.stamp() <= spread(change.by()).toAll())
+                        .isPresent();
     }
 
     /** Why the entry may not describe the VM as it last was. */
@@ -231,7 +315,8 @@ public final class Catalog {
         return Stream.of(
                         vm(vm).map(VmEntry::stamp).stream(),
                         announced.find(vm).map(Change::stamp).stream(),
-                        omitted.since(0).stream().map(Progress::stamp))
+                        omitted.since(0).stream().map(Progress::stamp),
+                        unheardReruns().map(Spread::rerunUpTo))
                 .flatMap(Function.identity())
                 .reduce(0L, Math::max);
     }

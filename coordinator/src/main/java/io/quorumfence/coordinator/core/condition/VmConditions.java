@@ -68,6 +68,9 @@ final class VmConditions {
     private final Map<VmId, VmOutlook> outlooks = new HashMap<>();
     private final Map<String, List<Alert>> alerts = new HashMap<>();
     private final Map<VmId, HostId> permitted = new HashMap<>();
+    /** After a blackout, the catalog of the hosts that have returned may not know that a VM had moved there. */
+    private final Map<VmId, HostAssessment> onUnfenced = new HashMap<>();
+
     private Set<HostId> failed = Set.of();
 
     VmConditions(
@@ -126,6 +129,9 @@ final class VmConditions {
     /** @param lost the VMs that each failed host had */
     Map<VmId, VmCondition> all(Map<HostId, Set<VmId>> lost) {
         failed = lost.keySet();
+        view.assessments().stream()
+                .filter(host -> host.state() == HostState.SUSPECTED || host.state() == HostState.FENCING)
+                .forEach(host -> inHeartbeats(host).forEach(vm -> onUnfenced.put(vm, host)));
         Map<VmId, Place> places = new HashMap<>();
         List<HostAssessment> silent = new ArrayList<>();
         for (HostAssessment host : view.assessments()) {
@@ -209,6 +215,10 @@ final class VmConditions {
             return Optional.empty();
         }
         HostAssessment host = view.assessment(outlook == null ? place.host() : outlook.host());
+        HostAssessment later = onUnfenced.getOrDefault(vm, host);
+        if (!later.host().equals(host.host()) && entry.isPresent()) {
+            return Optional.of(unlisted(ref, later, outlook));
+        }
         boolean hasEnded = host.proof().isPresent()
                 || host.hasEnded()
                 || entry.filter(known -> known.state() != VmEntry.State.RUNNING || hasRebooted(known))

@@ -70,7 +70,7 @@ public final class VmDisks {
 
     /** Takes in a list of VMs; {@code selfFencing} says that the self-fence is stopping them. */
     public void vmsListed(LocalObservation.VmsListed listed, boolean selfFencing, long nowNs) {
-        LastWrites.listed(s, listed.complete(), selfFencing, nowNs);
+        LastWrites.listed(s, s.inventory.showsEnds(s.context.asksForEachStart()), selfFencing, nowNs);
         DiskStops.listed(s, listed, nowNs);
     }
 

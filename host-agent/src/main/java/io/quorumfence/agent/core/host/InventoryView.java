@@ -14,6 +14,14 @@ public interface InventoryView {
     /** Whether the last list shows every VM. */
     boolean isComplete();
 
+    /**
+     * Whether a VM that the latest list lacks has ended (rule 13). With an enforcing hook the process table is enough,
+     * once libvirt has told this agent which storages the VMs write.
+     */
+    default boolean showsEnds(boolean hookEnforces) {
+        return isComplete();
+    }
+
     /** Whether a start may be under way that has no process yet. */
     boolean isStartInFlight();
 

@@ -17,6 +17,8 @@ public final class VmInventory implements InventoryView {
 
     private List<VmSeen> vms = List.of();
     private boolean complete;
+    private boolean wasComplete;
+    private boolean scanned;
     private boolean startInFlight;
     private Map<VmId, VmTraits> traits = Map.of();
     private VmList published = new VmList(List.of(), false);
@@ -30,6 +32,8 @@ public final class VmInventory implements InventoryView {
         VmInventory twin = new VmInventory(lanes, replica);
         twin.vms = vms;
         twin.complete = complete;
+        twin.wasComplete = wasComplete;
+        twin.scanned = scanned;
         twin.startInFlight = startInFlight;
         twin.traits = traits;
         twin.published = published;
@@ -44,6 +48,11 @@ public final class VmInventory implements InventoryView {
     @Override
     public boolean isComplete() {
         return complete;
+    }
+
+    @Override
+    public boolean showsEnds(boolean hookEnforces) {
+        return complete || (scanned && wasComplete && hookEnforces);
     }
 
     @Override
@@ -94,6 +103,8 @@ public final class VmInventory implements InventoryView {
     public void listed(LocalObservation.VmsListed listed) {
         vms = listed.vms();
         complete = listed.complete();
+        wasComplete |= complete;
+        scanned = listed.scanned();
         startInFlight = listed.inFlight();
     }
 

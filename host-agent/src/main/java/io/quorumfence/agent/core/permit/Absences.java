@@ -120,7 +120,7 @@ final class Absences {
         if (present) {
             answer = Absence.PRESENT;
             detail = "listed as running here";
-        } else if (!listed.complete()) {
+        } else if (!agent.inventory.showsEnds(agent.context.asksForEachStart())) {
             answer = Absence.UNKNOWN;
             detail = "the VM list is incomplete";
         } else if (listed.unnamed()) {

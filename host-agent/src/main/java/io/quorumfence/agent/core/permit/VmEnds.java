@@ -119,7 +119,7 @@ final class VmEnds {
                     && agent.local.isJoined()
                     && agent.disks.mayStillWrite(permit.vm()).isEmpty()
                     && isUsedUp(permit)
-                    && listed.complete()
+                    && agent.inventory.showsEnds(agent.context.asksForEachStart())
                     && !listed.unnamed()
                     && isBarred(permit.vm(), listed, out)) {
                 permits.end(permit.id(), true, nowNs);

@@ -92,30 +92,52 @@ public final class HostCatalog {
         catalog.merge(
                 new Catalog.Changes(List.of(), changes.policies(), changes.drains(), null, null, changes.origins()));
         Optional.ofNullable(changes.sync())
-                .ifPresent(sync -> catalog.merge(new Sync(sync.announced(), List.of(), sync.omitted())));
+                .ifPresent(sync -> catalog.merge(new Sync(sync.announced(), List.of(), sync.omitted(), sync.spread())));
         return changes.vms().stream().filter(catalog::lacks).map(VmEntry::vm).toList();
     }
 
     /** This host has all entries of that feed, and so everything that the peer had. */
     public void fetched(Catalog.Changes changes) {
-        Optional.ofNullable(changes.sync()).ifPresent(catalog::merge);
+        Optional.ofNullable(changes.sync()).ifPresent(sync -> {
+            catalog.merge(sync);
+            // Both this host and the peer have these changes, and at most one of the two made them.
+            List<Catalog.Spread> spread = sync.reached().stream()
+                    .map(row -> new Catalog.Spread(
+                            row.host(), row.stamp(), row.host().equals(self) ? confirmed() : 0, 0))
+                    .toList();
+            catalog.merge(new Sync(List.of(), List.of(), List.of(), spread));
+        });
+    }
+
+    /** The stamp up to which every peer has said that it has this host's changes. */
+    private long confirmed() {
+        return peers.stream()
+                .mapToLong(peer -> confirmations.reached(peer, self))
+                .min()
+                .orElse(0);
     }
 
     /** What this host's beats shall say. An older agent would take the marks for VMs. */
     public BeatMarks marks() {
-        long confirmed = peers.stream()
-                .mapToLong(peer -> confirmations.reached(peer, self))
-                .min()
-                .orElse(0);
+        long confirmed = confirmed();
         if (confirmed >= catalog.reached(self) || peers.stream().anyMatch(confirmations::isOlder)) {
             return BeatMarks.NONE;
         }
-        List<BeatMarks.Mark> open = catalog.latestChanges().stream()
+        List<Change> open = catalog.latestChanges().stream()
                 .filter(change -> change.by().equals(self) && change.stamp() > confirmed)
                 .sorted(Comparator.comparingLong(Change::stamp).reversed())
-                .map(change -> new BeatMarks.Mark(change.vm(), change.run(), change.edit()))
                 .toList();
-        return new BeatMarks(open, 0).limitedTo(MARKS_MAX);
+        return new BeatMarks(
+                        open.stream()
+                                .filter(change -> !change.reruns())
+                                .map(change -> new BeatMarks.Mark(change.vm(), change.run(), change.edit()))
+                                .toList(),
+                        -open.stream()
+                                .filter(Change::reruns)
+                                .mapToLong(Change::stamp)
+                                .max()
+                                .orElse(0))
+                .limitedTo(MARKS_MAX);
     }
 
     /** Whether the peer has said that it has the latest change of the VM. */
@@ -212,9 +234,13 @@ public final class HostCatalog {
     }
 
     private void publish(VmEntry entry, @Nullable Definition definition) {
+        boolean isRerun = catalog.isKnownToAll(entry.vm())
+                && find(entry.vm())
+                        .filter(known -> Reruns.isRerun(known, new Bundle.Vm(entry, definition)))
+                        .isPresent();
         merge(entry, definition);
         catalog.merge(new Sync(
-                List.of(new Change(entry.vm(), entry.run(), entry.edit(), self)),
+                List.of(new Change(entry.vm(), entry.run(), entry.edit(), self, isRerun ? true : null)),
                 List.of(new Progress(self, entry.stamp())),
                 List.of()));
     }

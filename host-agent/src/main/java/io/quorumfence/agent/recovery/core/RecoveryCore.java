@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -178,6 +179,23 @@ public final class RecoveryCore {
                 .sorted()
                 .toList();
         return out;
+    }
+
+    /** The VMs that have lost their process while the hypervisor does not answer, so that no scan can tell why. */
+    public List<VmEntry> unattendedEnds(Scan.Cell cell, long nowNs) {
+        Set<VmId> present = cell.present().orElse(null);
+        if (present == null || nowNs - answeredNs < SILENT_NS || !cell.hookEnforces()) {
+            return List.of();
+        }
+        return catalog.entries().wanted().stream()
+                .filter(entry -> tracker.runsHere(entry) && !present.contains(entry.vm()))
+                .filter(entry -> !jobs.starting.contains(entry.vm()) && !jobs.isMigrating(entry.vm()))
+                .toList();
+    }
+
+    /** Nobody has stopped this VM of {@link #unattendedEnds}. */
+    public void crashedUnattended(VmEntry entry) {
+        catalog.count(entry, current -> tracker.runsHere(current) ? current.ended(VmEntry.State.CRASHED) : current);
     }
 
     public void scanFailed() {

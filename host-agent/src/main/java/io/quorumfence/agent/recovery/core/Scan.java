@@ -54,8 +54,18 @@ public record Scan(
      * @param hookEnforces libvirt starts nothing on this host without asking the agent
      * @param unstarted direct permits under which the hook may still admit a start. Read them before the hypervisor's
      *     list, which then shows every start that was admitted under another permit
+     * @param present the VMs on this host, also while the hypervisor does not answer; empty if they are not known
      */
-    public record Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces, Set<Long> unstarted) {
+    public record Cell(
+            Optional<CellRecord> record,
+            Set<HostId> suspects,
+            boolean hookEnforces,
+            Set<Long> unstarted,
+            Optional<Set<VmId>> present) {
+        public Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces, Set<Long> unstarted) {
+            this(record, suspects, hookEnforces, unstarted, Optional.empty());
+        }
+
         public Cell(Optional<CellRecord> record, Set<HostId> suspects, boolean hookEnforces) {
             this(record, suspects, hookEnforces, Set.of());
         }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** The three places where libvirt says why a domain ended: its event, its state and its log. */
@@ -15,6 +16,9 @@ final class DomainEnds {
     private static final int LOG_TAIL = 16 * 1024;
     private static final Pattern LOG_LINE =
             Pattern.compile("(?m)^[-0-9]+ [0-9:.+]+: (?:starting up|shutting down, reason=(\\w+))");
+    private static final String SIGNAL = ": terminating on signal";
+    private static final Pattern LOG_LINE_OR_SIGNAL = Pattern.compile(LOG_LINE.pattern() + "|" + SIGNAL);
+
     /** In the order of virDomainShutoffReason. */
     private static final List<String> SHUTOFF_REASONS = List.of(
             "unknown", "shutdown", "destroyed", "crashed", "migrated", "saved", "failed", "from_snapshot", "daemon");
@@ -32,13 +36,27 @@ final class DomainEnds {
 
     /** For a transient domain that ended while nobody listened, only the log is left. */
     static Optional<End> ofLog(Path log) {
+        return last(LOG_LINE, log).map(line -> line.group(1)).flatMap(DomainEnds::ofWord);
+    }
+
+    /**
+     * For a qemu that has gone while libvirt does not answer. qemu outlives its guest's shutdown, and logs the signal
+     * with which libvirt or an operator ends it. So it has crashed if nothing of that follows its start.
+     */
+    static boolean hasCrashed(Path log) {
+        return last(LOG_LINE_OR_SIGNAL, log)
+                .filter(line -> line.group(1) == null
+                        ? !line.group().equals(SIGNAL)
+                        : ofWord(line.group(1)).equals(Optional.of(End.CRASHED)))
+                .isPresent();
+    }
+
+    private static Optional<MatchResult> last(Pattern lines, Path log) {
         try (InputStream in = Files.newInputStream(log)) {
             in.skipNBytes(Math.max(0, Files.size(log) - LOG_TAIL));
-            return LOG_LINE.matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1))
+            return lines.matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1))
                     .results()
-                    .reduce((earlier, later) -> later)
-                    .map(line -> line.group(1))
-                    .flatMap(DomainEnds::ofWord);
+                    .reduce((earlier, later) -> later);
         } catch (IOException e) {
             return Optional.empty();
         }

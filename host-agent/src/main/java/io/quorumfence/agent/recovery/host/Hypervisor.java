@@ -245,6 +245,11 @@ public interface Hypervisor {
     /** Why a VM that was missing from the latest list ended, if that is known yet. */
     Optional<End> endOf(VmId vm, String name);
 
+    /** Whether a VM without a process is known to have crashed. Any thread; it does not call the hypervisor. */
+    default boolean hasCrashed(String name) {
+        return false;
+    }
+
     /** The networks, pools and secrets of this host, named as in {@link VmProfile#needs}, or {@link #unknown}. */
     Set<String> resources();
 

@@ -211,6 +211,11 @@ public final class LibvirtHypervisor implements Hypervisor {
     }
 
     @Override
+    public boolean hasCrashed(String name) {
+        return DomainEnds.hasCrashed(LOGS.resolve(name + ".log"));
+    }
+
+    @Override
     public Set<String> resources() {
         return drivers.stream()
                 .flatMap(driver -> driver.needs(System.nanoTime()))

@@ -1,0 +1,24 @@
+package io.quorumfence.sim.mutant;
+
+import java.util.List;
+
+/** What lets a returning host tell a restart that it has missed from a change. */
+final class BlackoutMutants {
+    private static final String RECOVERY = "host-agent/src/main/java/io/quorumfence/agent/recovery/core/";
+
+    private BlackoutMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                rerun("restart-is-a-change", "false", "restart-is-no-change"),
+                rerun("edit-is-a-rerun", "true", "restart-then-edit"),
+                Mutant.of("rerun-hides-unheard-edit", "recovery")
+                        .shared("Catalog.java", "mayHaveRerunOlder(vm, run))", "Optional.empty())")
+                        .shownBy("restart-without-edit"));
+    }
+
+    private static Mutant rerun(String name, String always, String script) {
+        Mutant.Edit edit = new Mutant.Edit(RECOVERY, "HostCatalog.java", "isRerun ? true", always + " ? true");
+        return new Mutant(name, "recovery", script, 0, List.of(edit), "", List.of());
+    }
+}
