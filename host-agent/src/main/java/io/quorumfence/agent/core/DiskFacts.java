@@ -89,14 +89,7 @@ public interface DiskFacts {
 
             @Override
             public boolean takesVms() {
-                return s.lease.lives(nowNs)
-                        && !s.lease.isHeld()
-                        && s.replica.isRead()
-                        && s.disks.hasStorageMajority(nowNs)
-                        && s.inventory.isComplete()
-                        && !s.local.goesDown()
-                        && s.quarantine.holds().isEmpty()
-                        && !AgentFacts.record(s).retired().contains(s.context.self());
+                return canTakeVms(s, nowNs);
             }
 
             @Override
@@ -109,6 +102,17 @@ public interface DiskFacts {
                 return s.replica.known();
             }
         };
+    }
+
+    private static boolean canTakeVms(AgentState s, long nowNs) {
+        return s.lease.lives(nowNs)
+                && !s.lease.isHeld()
+                && s.replica.isRead()
+                && s.disks.hasStorageMajority(nowNs)
+                && s.inventory.isComplete()
+                && !s.local.goesDown()
+                && s.quarantine.holds().isEmpty()
+                && !AgentFacts.record(s).retired().contains(s.context.self());
     }
 
     private static boolean isOver(AgentState s, HostId host) {

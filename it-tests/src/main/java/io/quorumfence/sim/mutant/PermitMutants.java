@@ -182,7 +182,10 @@ final class PermitMutants {
 
     private static Mutant listCutShortIsAbsence() {
         return Mutant.of("list-cut-short-is-absence", "13")
-                .core("Absences.java", "} else if (!listed.complete()) {", "} else if (listed.question() < 0) {")
+                .core(
+                        "Absences.java",
+                        "!agent.inventory.showsEnds(agent.context.asksForEachStart())",
+                        "listed.question() < 0")
                 .shownBy("CUTLIST");
     }
 
