@@ -130,7 +130,11 @@ final class Samples {
                 number(),
                 below(100),
                 number(),
-                terms());
+                terms(),
+                below(2) == 0,
+                below(2) == 0,
+                below(2) == 0,
+                below(2) == 0);
     }
 
     Ack ack() {

@@ -101,10 +101,7 @@ final class StandInMutants {
                         .inC(CORE, "later_of(s->alone_ns, s->seen_ns[suspect])", "s->seen_ns[suspect]")
                         .shownBy("agentless-voter-new"),
                 Mutant.of("stand-in-breaks-its-promise", "21")
-                        .inC(
-                                CORE,
-                                "!brief_bar(&s->brief, s->text, &s->length, suspect, question->counter, question->token)",
-                                "false")
+                        .inC(CORE, "!brief_bar(&s->brief, s->text,", "false && brief_bar(&s->brief, s->text,")
                         .shownBy("agentless-promise"),
                 Mutant.of("promise-is-not-listed", "21")
                         .model("SimStandIn.java", "Stream.of(promise)", "Stream.<Promise>empty()")
